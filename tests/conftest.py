@@ -80,10 +80,7 @@ running_unit = running_quick = ""
 def is_unit(item: pytest.Item) -> bool:
     """Whether a test must stay inside its process."""
     relative_path = item.path.relative_to(TESTS)
-    is_inside = relative_path.parts[0] in tiers.UNITS and not relative_path.is_relative_to(
-        tiers.STUDENT_CODE
-    )
-    return is_inside and item.get_closest_marker("outside") is None
+    return relative_path.parts[0] in tiers.UNITS and item.get_closest_marker("outside") is None
 
 
 def is_slow(item: pytest.Item) -> bool:

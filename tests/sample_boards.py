@@ -4,8 +4,8 @@ from dataclasses import fields, is_dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.board import (
+from learnetcd.stage import Stage
+from learnetcd.stage.board import (
     Arrow,
     Board,
     Card,

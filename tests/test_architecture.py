@@ -62,7 +62,7 @@ PURE = {
     "session",
     "student_code",
     "figures",
-    "session.controller",
+    *("stage", "prompt", "controller", "playground", "data_files"),
 }
 IMPURE_LIBRARIES = {
     # clocks and chance
@@ -112,8 +112,8 @@ OWNERS = {
     "rich": {"tui", "lectures"},
     "trio": {
         *("net", "server", "client", "recipes", "recipes.demo"),
-        *("verification.fault_injection", "verification.bench", "lectures"),
-        *("tiny", "verification.tiny"),
+        *("verification.fault_injection", "bench", "lectures"),
+        *("tiny", "verification.tiny", "raft_lab"),
     },
     "dns": {"server"},
     "prompt_toolkit": {"ctl"},

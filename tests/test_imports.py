@@ -31,7 +31,7 @@ def test_a_member_starts_without_its_optional_parts():
 
 def test_the_tui_starts_without_the_server_the_exports_or_the_prompt():
     assert not modules_loaded_by("learnetcd_tui.main, learnetcd_tui.app") & {
-        *("learnetcd.figures.exports", "learnetcd.session.prompt", "learnetcd.student_code"),
+        *("learnetcd.figures.exports", "learnetcd.prompt", "learnetcd.student_code"),
         *("learnetcd.server", "learnetcd_lessons", "trio"),
     }
 

@@ -9,12 +9,13 @@ CI runs the quick tier and then the slow one, so every test runs.
 
 UNITS = {
     *("core", "etcd", "history", "paper", "scenarios", "session", "simulator"),
+    *("controller", "figures", "playground", "prompt", "stage"),
     *("test_architecture.py", "test_units.py"),
 }
 """The folders and files that hold unit tests. A test marked `outside` is not one."""
 
-STUDENT_CODE = "session/student_code"
-"""Not unit tests either: a learner's code runs in a process of its own."""
+STUDENT_CODE = "student_code"
+"""The tests of a learner's code, which replaces parts of the plain source."""
 
 SYSTEM_PROGRAMS = {"chromium", "curl", "etcd", "etcdctl", "node", "npm", "pgrep", "ps", "tmux"}
 """Programs that a fresh machine may lack, so a quick test must not run them."""
@@ -38,17 +39,17 @@ SLOW = (
     "etcd/disk/test_crashes.py",
     "recipes/test_plays.py",
     "scenarios/test_broken.py",
-    "session/test_disk_and_member_pictures.py::test_every_library_scene_can_be_drawn",
-    "session/student_code/test_adapters.py",
-    "session/student_code/test_divergence.py",
+    "stage/test_disk_and_member_pictures.py::test_every_library_scene_can_be_drawn",
+    "student_code/test_adapters.py",
+    "student_code/test_divergence.py",
     "simulator/disks/test_file_disk.py",
-    "tiny/raft_lab/",
-    "tiny/test_harness.py",
+    "raft_lab/",
     "verification/",
+    "bench/",
     # These work through the whole course.
     "lectures/test_class_record.py",
-    "lessons/test_api_reference.py",
-    "lessons/test_book.py",
+    "book/test_api_reference.py",
+    "book/test_book.py",
     "lessons/test_chapter_scenes.py",
     "lessons/test_chapters.py",
     "lessons/test_chapters_with_servers.py",
@@ -56,7 +57,7 @@ SLOW = (
     "lessons/test_grading_process.py",
     "lessons/test_notebooks.py::test_every_cell_runs_from_top_to_bottom",
     "lessons/test_pages.py",
-    "lessons/test_printed_book.py",
+    "book/test_printed_book.py",
     "lessons/test_saved_work.py",
     "lessons/test_the_tiny_edition.py",
     "tui/test_play_everything.py",

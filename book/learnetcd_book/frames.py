@@ -22,11 +22,11 @@ import zlib
 from dataclasses import asdict, replace
 from typing import Any
 
+from learnetcd.controller.keys import KEYS
 from learnetcd.figures.svg import element
-from learnetcd.session.controller.keys import KEYS
 from learnetcd.session.session import Session, StepSize
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.library import scene_names
+from learnetcd.stage import Stage
 from learnetcd.widgets import panes
 from learnetcd.widgets.browser_bridge import KEYS_BY_BROWSER_NAME, BrowserBridge
 from learnetcd.widgets.stage_script import build_switchable_script

@@ -17,7 +17,7 @@ import json
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.session.playground.sliders import open_cluster, open_shared_cluster
+from learnetcd.playground.sliders import open_cluster, open_shared_cluster
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.share import read_code
 from learnetcd.widgets.browser_bridge import BrowserBridge

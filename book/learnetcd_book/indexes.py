@@ -18,10 +18,10 @@ import inspect
 from collections.abc import Iterator
 from importlib import import_module
 
+from learnetcd.controller.glossary import ALIASES
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.rules import Rules
 from learnetcd.core.tracing import Rule, TraceEvent
-from learnetcd.session.controller.glossary import ALIASES
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters

@@ -14,7 +14,7 @@ from textwrap import dedent
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.session.playground.sliders import SLIDERS, open_cluster
+from learnetcd.playground.sliders import SLIDERS, open_cluster
 from learnetcd.simulator.language import scene_commands
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 from learnetcd_book import frames

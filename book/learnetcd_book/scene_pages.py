@@ -15,11 +15,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 
+from learnetcd.controller.start_here import START_HERE
 from learnetcd.figures.svg import element
-from learnetcd.session.controller.start_here import START_HERE
-from learnetcd.session.stage.scripts import next_scene, title
 from learnetcd.simulator.language.library import load_scene, scene_names, scenes
 from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.stage.scripts import next_scene, title
 from learnetcd_book import frames, indexes
 from learnetcd_lessons.content.chapter import chapters
 

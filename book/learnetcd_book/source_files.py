@@ -10,8 +10,8 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.figures.stage.stage_still import thumbnail
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.library import load_scene, scene_names
+from learnetcd.stage import Stage
 from learnetcd.widgets import scripts, styles
 from learnetcd_book import api_reference, evening, frames, indexes, playground_page, scene_pages
 from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name

@@ -6,10 +6,10 @@ from dataclasses import astuple
 from typing import Any
 
 from learnetcd.session.session import Session
-from learnetcd.session.stage.pictures.catalog import default_picture
 from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.language.storyboard import Caption, Storyboard
 from learnetcd.simulator.share import read_code
+from learnetcd.stage.pictures.catalog import default_picture
 
 
 def storyboard_to_json(session: Session) -> dict[str, Any]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from argparse import Namespace
 
+from learnetcd.bench import benches
 from learnetcd.cli.entry_point import import_handler
-from learnetcd.verification.bench import benches
 
 
 def run(args: Namespace) -> int:

@@ -5,12 +5,12 @@ from __future__ import annotations
 import shlex
 from argparse import Namespace
 
+from learnetcd.data_files.browser import Browser
+from learnetcd.data_files.contents import read_data_files
+from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.paths import DataPaths
+from learnetcd.data_files.report import report_lines
 from learnetcd.progress import show_elapsed
-from learnetcd.session.data_files.browser import Browser
-from learnetcd.session.data_files.contents import read_data_files
-from learnetcd.session.data_files.findings import Progress
-from learnetcd.session.data_files.paths import DataPaths
-from learnetcd.session.data_files.report import report_lines
 from learnetcd.text import printable
 
 

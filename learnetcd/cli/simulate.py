@@ -23,10 +23,10 @@ from pathlib import Path
 from time import monotonic
 
 from learnetcd.core.tracing import member_name
+from learnetcd.data_files.paths import locate
 from learnetcd.errors import UserError
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.progress import ProgressLine, draw, show_elapsed
-from learnetcd.session.data_files.paths import locate
 from learnetcd.simulator.formatting import client_line
 from learnetcd.simulator.language import quotes
 from learnetcd.simulator.language.library import load_scene, scene_names

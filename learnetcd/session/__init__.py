@@ -14,17 +14,13 @@ owns a cluster or computes anything about Raft. They all query a `Session`, whic
 (with explanations), and views that highlight what changed.
 
 The same scene, seed and actions produce the same views and sentences on every machine.
+
 | package | contents |
 |---|---|
 | `views` | what a user interface can show, as plain values |
 | `build_views` | how those values are computed from a run |
 | `explain` | answers to *why* |
-| `stage` | a run as beats: one picture and one caption at a time |
-| `controller` | the keys and commands that all user interfaces share |
-| `prompt` | `etcdctl` and a small shell, over the simulated cluster |
-| `playground` | sliders for a cluster, and a load test of it |
 | `real` | sessions over real servers |
-| `data_files` | a real member's data directory, WAL or snapshot, described and drawn |
 
 Modules, in reading order: `run_tree`, `navigation`, `stores`, `actions`, `branching`, `queries`,
 `session`, `changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`,

@@ -329,7 +329,7 @@ class Navigation:
         """What a job of the prompt does now, such as renewing its lease, unless steps lie ahead."""
         if self._history.shell is None or self._steps_ahead:
             return None
-        from learnetcd.session.prompt.follower import shell_at  # lazy: few runs need `ctl`
+        from learnetcd.prompt.follower import shell_at  # lazy: few runs need `ctl`
 
         return shell_at(self._history, self._timeline.step).scheduler.wanted_decision()
 

@@ -38,7 +38,7 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world_queries import LOCAL_WORK
 
 if TYPE_CHECKING:
-    from learnetcd.session.prompt.shell import Shell
+    from learnetcd.prompt.shell import Shell
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -1,7 +1,7 @@
 """Verification: random runs, model checking, crash points, mutants, and real processes with faults.
 
-`docs/verification.md` says what each method proves, and how to read a finding. The subpackages
-`fault_injection` and `bench` run real servers.
+`docs/verification.md` says what each method proves, and how to read a finding. The subpackage
+`fault_injection` runs real servers.
 
 | package | contents |
 |---|---|
@@ -12,7 +12,6 @@
 | `jobs` | the processes that run all of these |
 | `fault_injection` | real servers, killed and partitioned |
 | `tiny` | seeded faults on the tiny edition |
-| `bench` | speed and memory, next to etcd's |
 
 Modules, in reading order: `jepsen_history`, `shrinking`.
 """

@@ -15,13 +15,13 @@ from contextlib import suppress
 from time import monotonic
 from typing import Any
 
+from learnetcd.controller.controller import ACTIONS, Controller
+from learnetcd.controller.keys import KEYS, Key, panes_of
+from learnetcd.controller.lists import LISTS, SelectionList
+from learnetcd.controller.target import Target
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.svg import Markup
-from learnetcd.session.controller.controller import ACTIONS, Controller
-from learnetcd.session.controller.keys import KEYS, Key, panes_of
-from learnetcd.session.controller.lists import LISTS, SelectionList
-from learnetcd.session.controller.target import Target
 from learnetcd.session.session import Session
 from learnetcd.widgets import panes, prompts
 from learnetcd.widgets.stage_bridge import StageBridge

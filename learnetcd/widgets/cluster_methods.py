@@ -21,13 +21,13 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from threading import RLock
 
+from learnetcd.controller.arguments import parse_number
+from learnetcd.controller.target import Target
+from learnetcd.controller.view_state import ExplanationView
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.cluster_map import cluster_map
 from learnetcd.figures.exports import PICTURES, ExportRequest, draw_requested_figure
 from learnetcd.figures.figure import Figure
-from learnetcd.session.controller.arguments import parse_number
-from learnetcd.session.controller.target import Target
-from learnetcd.session.controller.view_state import ExplanationView
 from learnetcd.session.session import Session, StepSize
 from learnetcd.session.views import ClusterView, Narration
 from learnetcd.simulator.setup import V2

@@ -12,6 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.controller.keys import GROUPS, KEYS, Key
+from learnetcd.controller.view_state import ExplanationView, Source, ViewState
 from learnetcd.core.tracing import member_name
 from learnetcd.figures.cluster_map import (
     logs_picture,
@@ -21,8 +23,6 @@ from learnetcd.figures.cluster_map import (
     title_of,
 )
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.controller.keys import GROUPS, KEYS, Key
-from learnetcd.session.controller.view_state import ExplanationView, Source, ViewState
 from learnetcd.session.symbols import (
     arrival_text,
     client_response_text,

@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any
 
-from learnetcd.session.playground.explanation import explain
-from learnetcd.session.playground.load_test import DURATION_MS, run_load_test
-from learnetcd.session.playground.sliders import Settings, move_slider
+from learnetcd.playground.explanation import explain
+from learnetcd.playground.load_test import DURATION_MS, run_load_test
+from learnetcd.playground.sliders import Settings, move_slider
 from learnetcd.session.session import Session
 from learnetcd.simulator import world_queries
 from learnetcd.widgets.browser_bridge import BrowserBridge

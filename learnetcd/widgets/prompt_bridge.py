@@ -1,6 +1,6 @@
 """The prompt bridge: runs the lines that are typed under the stage, and reports what they printed.
 
-A line is either for etcdctl's shell (`session.prompt`), or a scene command such as `cut 1|23`.
+A line is either for etcdctl's shell (`learnetcd.prompt`), or a scene command such as `cut 1|23`.
 `stage/types.d.ts` describes the report as `PromptState`, and `stage/prompt.js` draws it.
 """
 
@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.prompt import PromptLine
-from learnetcd.session.prompt.tables import fit_tables
-from learnetcd.session.stage import Stage
+from learnetcd.controller.controller import Controller
+from learnetcd.prompt import PromptLine
+from learnetcd.prompt.tables import fit_tables
 from learnetcd.session.transcript_format import COMMAND, INPUT, with_real_ids
+from learnetcd.stage import Stage
 from learnetcd.widgets.transcript import Transcript
 
 MAX_LINES = 300

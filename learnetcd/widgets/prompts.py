@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.controller.keys import GROUPS, Key
+from learnetcd.controller.lists import Row, SelectionList
+from learnetcd.controller.view_state import PredictionCard
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.controller.keys import GROUPS, Key
-from learnetcd.session.controller.lists import Row, SelectionList
-from learnetcd.session.controller.view_state import PredictionCard
 from learnetcd.widgets.elements import button, html_list, join_markup, span
 
 

@@ -19,11 +19,11 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any
 
+from learnetcd.controller.controller import NEW_BRANCH, Controller
+from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import NEW_BRANCH, Controller
-from learnetcd.session.controller.target import Target
-from learnetcd.session.stage import Stage, scripts
 from learnetcd.session.views import BranchView
+from learnetcd.stage import Stage, scripts
 from learnetcd.widgets.prompt_bridge import PromptBridge
 from learnetcd.widgets.stage_script import build_script
 

@@ -13,7 +13,7 @@ import json
 from typing import Any
 
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Beat, Stage, to_json
+from learnetcd.stage import Beat, Stage, to_json
 from learnetcd.widgets import scripts
 from learnetcd.widgets.stage_script import build_switchable_script
 

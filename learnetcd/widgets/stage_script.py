@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from learnetcd.session.stage import Stage, to_json
+from learnetcd.stage import Stage, to_json
 
 MAX_OTHER_BEATS = 300
 """Raft needs several beats for each beat of another picture."""

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from learnetcd.session.prompt import PromptLine
+from learnetcd.prompt import PromptLine
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
 from learnetcd.session.transcript_format import COMMAND, INPUT, match_output, with_real_ids

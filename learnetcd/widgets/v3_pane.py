@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.controller.target import Target
 from learnetcd.figures.svg import Markup
-from learnetcd.session.controller.target import Target
 from learnetcd.session.views import MemberView
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.text import format_lease_id

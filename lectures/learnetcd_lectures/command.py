@@ -14,8 +14,8 @@ from importlib.resources import files
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.simulator.language import quotes
 from learnetcd.text import printable

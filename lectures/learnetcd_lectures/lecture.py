@@ -43,9 +43,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from string import ascii_uppercase
 
+from learnetcd.controller.keys import key_of_label
+from learnetcd.controller.lists import LISTS
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error
-from learnetcd.session.controller.keys import key_of_label
-from learnetcd.session.controller.lists import LISTS
 from learnetcd.simulator.language import conditions, scene_commands, scene_file
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
 from learnetcd.simulator.language.stage_lines import parse_caption

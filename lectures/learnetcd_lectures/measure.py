@@ -18,9 +18,9 @@ from collections.abc import Iterator
 from statistics import median
 from urllib.parse import urlsplit
 
+from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.bench.servers import SERVERS, pin_to_core, start_client
 from learnetcd.session.session import Session, StepSize
-from learnetcd.verification.bench.figure import Figure, describe_missed_goal, print_table
-from learnetcd.verification.bench.servers import SERVERS, pin_to_core, start_client
 from learnetcd_lectures.room import Question, Room
 from learnetcd_lectures.room_server import serve_room
 

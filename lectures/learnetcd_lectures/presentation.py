@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.keys import Key
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import Key
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes

@@ -17,8 +17,8 @@ import webbrowser
 from dataclasses import replace
 from time import monotonic
 
+from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
-from learnetcd.session.controller.keys import Key
 from learnetcd_lectures.lecture import AnswerPart, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.projector import build_screen, preview_next_screen, speaker_notes

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets.stage_script import build_recorded_script
 from learnetcd_lectures.lecture import (

@@ -15,13 +15,11 @@ from difflib import get_close_matches
 from itertools import chain
 from pathlib import Path
 
+from learnetcd.controller.controller import ACTIONS, Controller
+from learnetcd.controller.keys import Key
+from learnetcd.controller.lists import LISTS
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import ACTIONS, Controller
-from learnetcd.session.controller.keys import Key
-from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.pictures.catalog import RAFT
 from learnetcd.session.views import Narration
 from learnetcd.simulator.language import library, quotes
 from learnetcd.simulator.language.scene_file import SceneLine
@@ -33,6 +31,8 @@ from learnetcd.simulator.language.scene_runner import (
 )
 from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.setup import V2
+from learnetcd.stage import Stage
+from learnetcd.stage.pictures.catalog import RAFT
 from learnetcd_lectures.lecture import (
     ActionPart,
     AnswerPart,

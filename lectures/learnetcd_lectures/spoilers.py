@@ -19,8 +19,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Beat, Frame, Stage, StageView
-from learnetcd.session.stage.board import Board, Row
+from learnetcd.stage import Beat, Frame, Stage, StageView
+from learnetcd.stage.board import Board, Row
 
 METER_KINDS = frozenset({"votes", "commit"})
 

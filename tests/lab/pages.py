@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd.widgets.styles import style_sheet
 from learnetcd_book import frames, source_files
 from learnetcd_lessons.content.chapter import chapter_by_number

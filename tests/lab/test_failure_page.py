@@ -2,10 +2,10 @@
 
 from playwright.sync_api import Page, expect
 
+from learnetcd.raft_lab import film, runner
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.stages import STAGES
 from learnetcd.verification.tiny.editions import FOLDER
-from learnetcd.verification.tiny.lab import film, runner
-from learnetcd.verification.tiny.lab.guard import Program
-from learnetcd.verification.tiny.lab.stages import STAGES
 from learnetcd.widgets.stage_page import render_beats_page
 
 

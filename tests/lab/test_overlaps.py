@@ -8,9 +8,9 @@ from typing import Any
 from playwright.sync_api import Page
 
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.pictures.catalog import RAFT
 from learnetcd.simulator.language import library
+from learnetcd.stage import Stage
+from learnetcd.stage.pictures.catalog import RAFT
 from learnetcd.widgets.stage_page import render_stage_page
 from learnetcd.widgets.stage_script import build_script
 from learnetcd_lectures.catalogue import lecture_names

@@ -11,8 +11,8 @@ from zipfile import ZipFile
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from learnetcd.session.playground.sliders import open_cluster
-from learnetcd.verification.bench import site as bench
+from learnetcd.bench import site as bench
+from learnetcd.playground.sliders import open_cluster
 from learnetcd_book import code_editor, dataclass_cache, frames, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.playground_page import playground_element

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 from learnetcd.cli import main
 from learnetcd.figures.stage.stage_animation import animation
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts

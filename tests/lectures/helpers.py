@@ -5,7 +5,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import ClassRecord

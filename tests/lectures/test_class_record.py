@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lectures import addresses, command, room_server
 from learnetcd_lectures.catalogue import lecture_names

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.session.stage.model import MAX_CAPTION_WORDS
+from learnetcd.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecture import ActionPart, AnswerPart
 from learnetcd_lectures.projector import preview_next_stage

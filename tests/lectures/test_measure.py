@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.verification.bench.servers import start_client
+from learnetcd.bench.servers import start_client
 from learnetcd_lectures import measure
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.simulator.language import scene_file
 from learnetcd_lectures.chapter_lecture import scene_lines

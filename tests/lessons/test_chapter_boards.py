@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played
 from tests.board_checks import defects_of_run

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.model import MAX_CAPTION_WORDS
 from learnetcd.simulator.language.scene_file import Scene, parse
+from learnetcd.stage import Stage
+from learnetcd.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.terminal.pages import played

@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.cli.parser import build_parser
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.scene_file import parse
+from learnetcd.stage import Stage
 from learnetcd_lessons.belief_test.paper import QUESTIONS
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.content.chapter import chapters

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lessons.checks.exercise import Wrong
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters

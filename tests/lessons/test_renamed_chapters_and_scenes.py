@@ -8,9 +8,9 @@ import pytest
 
 from learnetcd.old_names.scenes import SCENES
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.library import load_scene, scene_names, scene_text
 from learnetcd.simulator.language.scene_file import parse
+from learnetcd.stage import Stage
 from learnetcd_book import redirects
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, folder_merge

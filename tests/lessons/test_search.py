@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.search.entries import course_index, plain

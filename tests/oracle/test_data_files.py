@@ -13,10 +13,10 @@ from typing import Any
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.session.data_files.browser import Browser
-from learnetcd.session.data_files.contents import DataFiles, read_data_files
-from learnetcd.session.data_files.paths import locate
-from learnetcd.session.data_files.report import report_lines
+from learnetcd.data_files.browser import Browser
+from learnetcd.data_files.contents import DataFiles, read_data_files
+from learnetcd.data_files.paths import locate
+from learnetcd.data_files.report import report_lines
 from tests.processes import REAL, TIMEOUT_S, Process, environment, free_ports, free_url
 
 FAST = ("--heartbeat-interval=20", "--election-timeout=200")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.verification.bench.servers import Server, measure_rate
+from learnetcd.bench.servers import Server, measure_rate
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import chapters
 from tests.conformance.clusters import Cluster

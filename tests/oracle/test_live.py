@@ -9,6 +9,7 @@ import time
 
 import pytest
 
+from learnetcd.controller.controller import Controller
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
@@ -29,7 +30,6 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.etcd.v3 import request_lines
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import StepSize
 from tests.processes import environment
 from tests.session.demos import (

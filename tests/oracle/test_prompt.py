@@ -4,7 +4,7 @@ import re
 import subprocess
 from difflib import unified_diff
 
-from learnetcd.session.prompt import Prompt
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from tests.processes import REAL, Process, environment
 

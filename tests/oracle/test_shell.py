@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from learnetcd.session.prompt import Prompt
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 
 SUPPORTED = r"""

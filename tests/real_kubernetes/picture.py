@@ -8,9 +8,9 @@ from contextlib import closing
 
 from animation import AnimationFrame, animate
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.real.kubernetes import KubernetesSession
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
 from tests.paths import ROOT
 from tests.real_kubernetes.programs import TIMEOUT_S, Kubectl, eventually

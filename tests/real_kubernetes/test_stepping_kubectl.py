@@ -14,7 +14,7 @@ from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.errors import UserError
 from learnetcd.server.local.control_plane import ControlPlane
 from learnetcd.session.real.kubernetes import DEFAULT_PREFIXES
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from tests.processes import environment, free_url
 from tests.real_kubernetes.programs import TIMEOUT_S, eventually, requests_of
 

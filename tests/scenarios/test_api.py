@@ -6,7 +6,6 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.library import load_scene, scene_names, scene_text
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
@@ -14,6 +13,7 @@ from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import make_share_code, read_code
 from learnetcd.simulator.timeline import Timeline
+from learnetcd.stage import Stage
 
 
 def run(commands, *expected, api="v3"):

@@ -7,7 +7,6 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.connection import Connection
 from learnetcd.simulator.kubernetes.controllers import sync_deployment, sync_replica_set
@@ -18,6 +17,7 @@ from learnetcd.simulator.language.scene_runner import SceneRunner
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.world import World
+from learnetcd.stage import Stage
 
 
 def run_commands(etcd: Connection, commands: str) -> None:

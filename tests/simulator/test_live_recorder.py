@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.controller.controller import Controller
 from learnetcd.core.member import bootstrap, identity
 from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.effects import (
@@ -38,7 +39,6 @@ from learnetcd.core.raft.entry import Snapshot, StoredState
 from learnetcd.core.raft.messages import Heartbeat
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import mapping
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.explain.subjects import Subject
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Cut, Heal, ImpossibleDecisionError, Receive, Submit

@@ -4,6 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.controller.acts import file_export, session_setup
+from learnetcd.controller.controller import Controller
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.raft.entry import Entry, HardState
 from learnetcd.core.wire import raftpb
@@ -13,8 +15,6 @@ from learnetcd.core.wire.rpcpb.auth import (
     AuthUserDeleteRequest,
 )
 from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
-from learnetcd.session.controller.acts import file_export, session_setup
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Receive, Submit
 from learnetcd.simulator.disks.initial_disk import InitialDisk

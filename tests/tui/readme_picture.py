@@ -8,7 +8,7 @@ import asyncio
 
 from animation import AnimationFrame, animate
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 from tests.paths import ROOT

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.session.controller.view_state import ExplanationView, Source
+from learnetcd.controller.view_state import ExplanationView, Source
 from learnetcd.session.views import (
     BranchView,
     Choice,

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, PacketView
 from learnetcd.simulator.language.library import scene_text

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.lists import LISTS
+from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.lists import LISTS
-from learnetcd.session.controller.target import Target
 from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
 from learnetcd_tui.app import Application

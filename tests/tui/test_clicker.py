@@ -2,7 +2,7 @@
 
 from screen_helpers import play
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 

@@ -4,7 +4,7 @@ import pytest
 from screen_helpers import NAMED_KEYS, play, screen_text
 from textual import events
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 

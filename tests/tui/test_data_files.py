@@ -17,15 +17,15 @@ from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.wire import etcdserverpb, raftpb, walpb
 from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.data_files.browser import Browser
+from learnetcd.data_files.contents import DataFiles, read_data_files
+from learnetcd.data_files.database import ReadOnlyFile
+from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.paths import DataPaths, locate
+from learnetcd.data_files.report import report_lines
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk.backend import serialize_store
 from learnetcd.etcd.disk.record import RecordType, make_record, pack_record
-from learnetcd.session.data_files.browser import Browser
-from learnetcd.session.data_files.contents import DataFiles, read_data_files
-from learnetcd.session.data_files.database import ReadOnlyFile
-from learnetcd.session.data_files.findings import Progress
-from learnetcd.session.data_files.paths import DataPaths, locate
-from learnetcd.session.data_files.report import report_lines
 from learnetcd_tui.data_files_app import DataFilesApplication
 from learnetcd_tui.stage.data_files import DataFilesScreen
 from tests.paths import ROOT

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from learnetcd.session.controller.arguments import EXTRA_ACTION_EXAMPLES
-from learnetcd.session.controller.keys import GROUPS, KEYS
+from learnetcd.controller.arguments import EXTRA_ACTION_EXAMPLES
+from learnetcd.controller.keys import GROUPS, KEYS
 from learnetcd_tui.contents import CONTENTS
 from tests.paths import ROOT
 

@@ -4,7 +4,7 @@ import pytest
 from test_keys import new_app, press_keys
 from test_narrate import narration_output
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd_tui.app import Application

@@ -7,12 +7,12 @@ import pytest
 from test_keys import new_app, press_keys
 
 from learnetcd.cli import build_parser
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.differences import DIFFERENCES
+from learnetcd.controller.glossary import GLOSSARY
+from learnetcd.controller.start_here import START_HERE
 from learnetcd.core.raft.config import PROFILES, Config
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.differences import DIFFERENCES
-from learnetcd.session.controller.glossary import GLOSSARY
-from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_lessons.terminal.menu import lessons

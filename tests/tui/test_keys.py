@@ -9,9 +9,9 @@ from sample_views import cut_leader_picture, five_members
 from screen_helpers import CHARACTERS, NAMED_KEYS, play, screen_text, still_app
 from textual.events import Key, Paste
 
-from learnetcd.session.controller.controller import ACTIONS, Controller
-from learnetcd.session.controller.keys import KEYS
-from learnetcd.session.controller.lists import LISTS
+from learnetcd.controller.controller import ACTIONS, Controller
+from learnetcd.controller.keys import KEYS
+from learnetcd.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_tui.app import Application

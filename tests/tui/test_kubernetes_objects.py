@@ -3,14 +3,14 @@
 import pytest
 from screen_helpers import play
 
+from learnetcd.controller.controller import Controller
 from learnetcd.core.kubernetes.keys import key_of
 from learnetcd.core.kubernetes.values import encode
 from learnetcd.core.kubernetes.writes import build_transaction
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.decisions import Submit
+from learnetcd.stage import Stage
 from learnetcd.widgets.v3_pane import v3_store
 from learnetcd_tui.app import Application
 

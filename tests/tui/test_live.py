@@ -12,8 +12,8 @@ from urllib.parse import urlsplit
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.controller.controller import Controller
 from learnetcd.server.local.temporary_folder import TemporaryFolder
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 from tests.session.live import TIMEOUT_S, Curl, choose_ports, ready_session, step_until, wait_for

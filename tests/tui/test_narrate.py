@@ -4,8 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.keys import KEYS
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import KEYS
 from learnetcd.session.session import Session
 from learnetcd_tui.narrate import narrate
 

@@ -6,9 +6,9 @@ from string import ascii_uppercase
 import pytest
 from screen_helpers import play
 
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.stage import Stage
+from learnetcd.controller.controller import Controller
 from learnetcd.simulator.language import library
+from learnetcd.stage import Stage
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.presenter import Presenter
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters

@@ -6,7 +6,7 @@ import pytest
 from test_keys import new_app, press_keys
 from test_narrate import narration_output
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 from learnetcd_tui.app import Application

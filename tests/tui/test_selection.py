@@ -2,7 +2,7 @@
 
 from test_keys import new_app, press_keys
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 from learnetcd_tui.canvas import Line, last_lines

@@ -6,7 +6,7 @@ import pytest
 from sample_views import cut_leader_picture, five_members, picture_with_proxy
 from screen_helpers import assert_looks_like, play, still_app
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
 

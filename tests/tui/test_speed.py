@@ -6,7 +6,7 @@ import gc
 from sample_views import cut_leader_picture
 from screen_helpers import still_app
 
-from learnetcd.session.controller.keys import KEYS
+from learnetcd.controller.keys import KEYS
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
 from learnetcd_tui.shell import GC_THRESHOLD
 

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from screen_helpers import CHARACTERS, NAMED_KEYS, assert_looks_like, play, screen_text
 
+from learnetcd.controller.controller import NEW_BRANCH, Controller
 from learnetcd.figures.stage.stage_layout import Box, ring
-from learnetcd.session.controller.controller import NEW_BRANCH, Controller
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
 from learnetcd_tui.guide import Guide, Page
 from learnetcd_tui.preferences import Preferences

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui import app, shell
 from learnetcd_tui.recovery import save_recovery_file

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import entry_point
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.glossary import ALIASES, GLOSSARY, SEE_ALSO
-from learnetcd.session.controller.lists import LISTS
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.glossary import ALIASES, GLOSSARY, SEE_ALSO
+from learnetcd.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd.simulator.language.scene_index import TERMS

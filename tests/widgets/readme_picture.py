@@ -1,7 +1,7 @@
 """The animation at the top of the README: `make picture`."""
 
 from learnetcd.figures.stage.stage_animation import animation
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from tests.paths import ROOT
 
 PICTURE = ROOT / "docs" / "stage.svg"

@@ -17,8 +17,8 @@ from learnetcd.figures.stage.stage_still import (
     select_key_beats,
     thumbnail,
 )
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.board import Board
+from learnetcd.stage import Stage
+from learnetcd.stage.board import Board
 from tests.sample_boards import SAMPLES, open_lost_update, texts_on, with_every_text
 
 SVG = "{http://www.w3.org/2000/svg}"

@@ -6,9 +6,9 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from learnetcd.controller.controller import ACTIONS
+from learnetcd.controller.keys import KEYS
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import ACTIONS
-from learnetcd.session.controller.keys import KEYS
 from learnetcd.session.session import Session, StepSize
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.browser_bridge import (

@@ -17,14 +17,14 @@ from base64 import b64decode
 
 import pytest
 
-from learnetcd.session.prompt import Prompt
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.pictures.keys.versions import key_text, value_text
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.language import library
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.share import read_code
+from learnetcd.stage import Stage
+from learnetcd.stage.pictures.keys.versions import key_text, value_text
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played

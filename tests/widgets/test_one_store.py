@@ -2,9 +2,9 @@
 
 import pytest
 
+from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.playground.sliders import open_cluster, open_shared_cluster
+from learnetcd.playground.sliders import open_cluster, open_shared_cluster
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 

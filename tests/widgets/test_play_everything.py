@@ -8,7 +8,7 @@ import pytest
 from learnetcd.figures.exports import ExportRequest, export
 from learnetcd.figures.stage.stage_animation import MAX_BEATS, animate_beats
 from learnetcd.figures.stage.stage_still import film_strip, thumbnail
-from learnetcd.session.stage import Beat, Frame, Stage
+from learnetcd.stage import Beat, Frame, Stage
 from learnetcd.widgets.stage_page import render_beats_page
 from tests.shipped import RUNS
 

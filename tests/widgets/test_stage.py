@@ -9,11 +9,11 @@ from xml.etree import ElementTree
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
 from learnetcd.figures.stage import stage_animation, stage_still
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd.widgets import Cluster, scripts
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS

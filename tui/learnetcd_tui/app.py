@@ -12,7 +12,7 @@ import signal
 from textual import events
 from textual.app import SuspendNotSupported
 
-from learnetcd.session.controller.keys import KEYS_BY_NAME, SAVE_PROMPT_KEY
+from learnetcd.controller.keys import KEYS_BY_NAME, SAVE_PROMPT_KEY
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import GUIDE_KEYS
 from learnetcd_tui.overlays.overlay import OverlayClosed

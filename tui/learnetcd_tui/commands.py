@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from learnetcd.session.controller.keys import KEYS, SAVE_PROMPT_KEY, Key, panes_of
-from learnetcd.session.controller.lists import LISTS
+from learnetcd.controller.keys import KEYS, SAVE_PROMPT_KEY, Key, panes_of
+from learnetcd.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V3
 from learnetcd_tui import selection

@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from learnetcd.controller.keys import Key
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.session.controller.keys import Key
 from learnetcd.session.session import Session
 
 AnswerResult = tuple[str, Session | None]

@@ -24,10 +24,10 @@ from urllib.parse import urlsplit
 
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
+from learnetcd.data_files.paths import DataPaths, locate
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.imports import import_at_startup
 from learnetcd.progress import show_elapsed
-from learnetcd.session.data_files.paths import DataPaths, locate
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import SCENE_API, Session
 from learnetcd.simulator.setup import V2, V3
@@ -35,7 +35,7 @@ from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui.preferences import Preferences
 
 if TYPE_CHECKING:
-    from learnetcd.session.controller.controller import Controller
+    from learnetcd.controller.controller import Controller
     from learnetcd_tui.app import Application
     from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 
@@ -74,9 +74,9 @@ def run(args: argparse.Namespace) -> int:
 
 def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     """Step through a real data directory, WAL or snapshot."""
-    from learnetcd.session.data_files.browser import Browser
-    from learnetcd.session.data_files.contents import read_data_files
-    from learnetcd.session.data_files.findings import Progress
+    from learnetcd.data_files.browser import Browser
+    from learnetcd.data_files.contents import read_data_files
+    from learnetcd.data_files.findings import Progress
     from learnetcd_tui.data_files_app import DataFilesApplication, narrate_data_files
     from learnetcd_tui.stage.data_files import DataFilesScreen
 
@@ -177,7 +177,7 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
     }
     is_plain_scene = args.scene and not (given or student_code or args.narrate)
     if is_plain_scene and starts_on_stage(getattr(args, "view", "inspect")):
-        from learnetcd.session.stage import Stage
+        from learnetcd.stage import Stage
 
         return Stage.open(args.scene).session
     api = SCENE_API if args.scene else V3
@@ -309,7 +309,7 @@ def create_controller(session: ReadableSession) -> Controller:
     """Create a controller that continues the score from earlier predictions."""
     from platformdirs import user_state_path
 
-    from learnetcd.session.controller.controller import Controller
+    from learnetcd.controller.controller import Controller
     from learnetcd_tui.saved_score import SavedScore
 
     return Controller(session, SavedScore(user_state_path("learnetcd") / "score.json"))

@@ -26,8 +26,8 @@ from textual import events
 from textual.drivers.headless_driver import HeadlessDriver
 from textual.pilot import Pilot
 
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.keys import key_of_label
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import key_of_label
 from learnetcd.session.session import Session, StepSize
 from learnetcd_tui.app import Application
 

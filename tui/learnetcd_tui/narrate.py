@@ -18,11 +18,11 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields
 from string import ascii_uppercase
 
+from learnetcd.controller.controller import ACTIONS, Controller
+from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
+from learnetcd.controller.lists import LISTS
+from learnetcd.controller.view_state import PredictionCard, ViewState
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import ACTIONS, Controller
-from learnetcd.session.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
-from learnetcd.session.controller.lists import LISTS
-from learnetcd.session.controller.view_state import PredictionCard, ViewState
 from learnetcd.session.symbols import proxy_text, with_citation
 from learnetcd.session.views import ClusterView
 

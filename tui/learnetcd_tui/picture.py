@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import field, fields
 
+from learnetcd.controller.view_state import ViewState
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.session.controller.view_state import ViewState
 from learnetcd_tui.guide import Guide
 from learnetcd_tui.overlays.overlay import Overlay
 from learnetcd_tui.stage.state import StageState

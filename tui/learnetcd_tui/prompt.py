@@ -12,7 +12,7 @@ Here, the application finishes handling each key before it reads the next.
 
 from __future__ import annotations
 
-from learnetcd.session.controller.keys import Key
+from learnetcd.controller.keys import Key
 from learnetcd_tui.line_editor import LineEditor
 
 

@@ -14,7 +14,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.session.controller.score import Score
+from learnetcd.controller.score import Score
 
 
 class SavedScore(Score):

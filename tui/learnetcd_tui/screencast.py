@@ -19,8 +19,8 @@ from itertools import groupby
 
 from rich.color import ColorSystem
 
+from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.contents import CONTENTS

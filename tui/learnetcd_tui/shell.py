@@ -21,7 +21,7 @@ from textual import events
 from textual.app import App, ComposeResult
 from textual.screen import Screen
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.focus import FocusState

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
-from learnetcd.session.controller.lists import Row, scene_rows
-from learnetcd.session.controller.start_here import START_HERE
+from learnetcd.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.controller.lists import Row, scene_rows
+from learnetcd.controller.start_here import START_HERE
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V3
 from learnetcd_tui.canvas import Target

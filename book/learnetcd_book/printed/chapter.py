@@ -16,7 +16,7 @@ from typing import assert_never
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage import stage_still
 from learnetcd.session.sources import source_of
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right

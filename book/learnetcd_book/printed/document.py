@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from learnetcd import __version__
 from learnetcd.figures.stage.stage_still import thumbnail
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.library import load_scene
+from learnetcd.stage import Stage
 from learnetcd_book.printed.chapter import IMPORT, image
 from learnetcd_book.printed.markup import blocks, call, inline, string
 from learnetcd_lessons.content import claims, lesson

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from unicodedata import east_asian_width
 
 from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box
-from learnetcd.session.stage.board import Arrow, Board, Row, Text, Tile
+from learnetcd.stage.board import Arrow, Board, Row, Text, Tile
 
 MARGIN, GUTTER = 18, 30
 AXIS_Y, ROWS_TOP = 46, 62

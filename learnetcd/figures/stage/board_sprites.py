@@ -40,8 +40,8 @@ from learnetcd.figures.stage.stage_sprites import (
     text,
 )
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.stage import Frame
-from learnetcd.session.stage.board import (
+from learnetcd.stage import Frame
+from learnetcd.stage.board import (
     Board,
     ColumnBand,
     CountdownRing,

@@ -10,7 +10,7 @@ from learnetcd.figures.stage.stage_layout import Box, Layout
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.stage.stage_still import caption
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.stage import Beat
+from learnetcd.stage import Beat
 
 FLIGHT_MS, LAND_MS, FADE_MS = 900, 450, 150
 READING_MS, READING_MS_PER_WORD, LAST_MS = 500, 130, 2000

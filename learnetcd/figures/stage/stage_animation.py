@@ -44,7 +44,7 @@ from learnetcd.figures.stage.stage_still import (
 )
 from learnetcd.figures.svg import Markup, element
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Beat, Flight, Stage
+from learnetcd.stage import Beat, Flight, Stage
 
 WIDTH = 800
 MAX_BEATS = 60

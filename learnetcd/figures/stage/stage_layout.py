@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from learnetcd.session.stage import CLIENT, Frame, Message
+from learnetcd.stage import CLIENT, Frame, Message
 
 CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""

@@ -23,7 +23,7 @@ from learnetcd.figures.stage.stage_layout import (
     shorten_to_width,
 )
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
+from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
 
 GROUND, WHITE, INK, DIM, RULE, WIRE = "#fbfaf6", "#fff", "#1f2733", "#566070", "#dcdcd6", "#7a8494"
 FOLLOWER, CANDIDATE, LEADER, ON_LEADER = "#dde3ea", "#6b3fd4", "#f2b134", "#1f2734"

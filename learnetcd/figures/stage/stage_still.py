@@ -24,7 +24,7 @@ from learnetcd.figures.stage.stage_sprites import (
     text,
 )
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.stage import Beat, Frame, Stage
+from learnetcd.stage import Beat, Frame, Stage
 
 WIDE, NARROW = 720, 320
 BOARD_WIDTH, THUMBNAIL_RATIO = 560, 8 / 5

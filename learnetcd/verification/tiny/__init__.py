@@ -4,5 +4,4 @@ The harness replaces only the disk and the network. It runs `learnetcd/tiny`, a 
 that folder, or a copy with a planted bug: `learnetcd check tiny`.
 
 Modules, in reading order: `editions`, `cluster`, `invariants`, `harness`, `drawing`, `stage`.
-The subpackage `lab` tests a `raft.py` that a student has written from scratch.
 """

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from learnetcd.session.stage.model import MessageKind
+from learnetcd.stage.model import MessageKind
 from learnetcd.tiny.raft import Entry, Message
 
 MAX_TILES = 12

@@ -9,7 +9,7 @@ from itertools import combinations
 
 import trio
 
-from learnetcd.session import stage
+from learnetcd import stage
 from learnetcd.tiny.raft import Entry, Message, Raft
 from learnetcd.verification.tiny.cluster import NAMES, Cluster, Step, simulate
 from learnetcd.verification.tiny.drawing import (

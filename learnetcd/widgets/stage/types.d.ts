@@ -1,4 +1,4 @@
-// The JSON form of `learnetcd/session/stage/model.py`, which documents each field, and the types
+// The JSON form of `learnetcd/stage/model.py`, which documents each field, and the types
 // that the modules of this folder share.
 
 interface Tile {
@@ -101,7 +101,7 @@ interface Beat {
   board_before?: Board | null;
 }
 
-// The JSON form of `learnetcd/session/stage/board.py`.
+// The JSON form of `learnetcd/stage/board.py`.
 
 type Tone = "plain" | "muted" | "good" | "active" | "bad";
 

@@ -155,7 +155,7 @@ class Extension(Code):
 
 @dataclass(frozen=True, slots=True)
 class LabStage(Code):
-    """A stage of the Raft lab. Its name selects the tests (`learnetcd.verification.tiny.lab`).
+    """A stage of the Raft lab. Its name selects the tests (`learnetcd.raft_lab`).
 
     All stages share one file, `mine/raft.py`, in a copy of the tiny edition. It starts as the
     chapter's `lab/stub.py`, and its reference solution is the tiny edition's own `raft.py`.

@@ -4,10 +4,10 @@ import os
 from contextlib import redirect_stdout, suppress
 from pathlib import Path
 
-from learnetcd.verification.tiny.lab import film, report
-from learnetcd.verification.tiny.lab.guard import Program
-from learnetcd.verification.tiny.lab.runner import Failure, first_failure
-from learnetcd.verification.tiny.lab.stages import STAGES
+from learnetcd.raft_lab import film, report
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.runner import Failure, first_failure
+from learnetcd.raft_lab.stages import STAGES
 from learnetcd.widgets.stage_page import render_beats_page
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.checks.fault_seeds import personal_seeds

@@ -14,7 +14,7 @@ import re
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.session.prompt import Prompt, can_run, is_scene_command
+from learnetcd.prompt import Prompt, can_run, is_scene_command
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.free_text import without_markup

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from learnetcd.session.controller.glossary import GLOSSARY
+from learnetcd.controller.glossary import GLOSSARY
 
 __all__ = ["GLOSSARY"]

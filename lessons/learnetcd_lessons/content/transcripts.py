@@ -10,8 +10,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from learnetcd.session.prompt import can_run
-from learnetcd.session.prompt.terminals import INTERRUPT, RESUME, SUSPEND
+from learnetcd.prompt import can_run
+from learnetcd.prompt.terminals import INTERRUPT, RESUME, SUSPEND
 from learnetcd.session.transcript_format import ID, Step, parse_steps
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_lessons.content.chapter import Chapter

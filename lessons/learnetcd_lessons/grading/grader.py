@@ -109,7 +109,7 @@ def grade_exercise(
         case LabStage(starts_servers=True) if sys.platform == "emscripten":
             return ExerciseResult(False, "This exercise starts processes, which a browser cannot.")
         case LabStage(starts_servers=True):
-            from learnetcd.verification.tiny.lab.servers import check_servers  # it needs trio
+            from learnetcd.raft_lab.servers import check_servers  # it needs trio
 
             return ExerciseResult(*check_servers(path))
         case Code():

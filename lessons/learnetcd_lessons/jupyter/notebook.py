@@ -20,9 +20,9 @@ from typing import Any
 
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage import stage_still
-from learnetcd.session.stage import Stage
-from learnetcd.session.stage.frames import frame_from_world
 from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.stage import Stage
+from learnetcd.stage.frames import frame_from_world
 from learnetcd.student_code import PARTS
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (

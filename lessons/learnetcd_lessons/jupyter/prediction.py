@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from learnetcd.session.stage import Stage
+from learnetcd.stage import Stage
 from learnetcd.widgets.stage_script import build_recorded_script
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.grading import answer_sheet, explanations

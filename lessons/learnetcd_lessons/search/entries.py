@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
-from learnetcd.session.controller import glossary
+from learnetcd.controller import glossary
 from learnetcd.simulator.language import library
 from learnetcd.simulator.language.scene_file import parse_header
 from learnetcd_lessons.content import lesson

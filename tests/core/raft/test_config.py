@@ -57,7 +57,7 @@ CORE_SETTINGS = {
     "empty_entry",
     "answer_old_terms",
     "remember_commit_index",
-    "parts",  # what they do is shown in tests/session/student_code
+    "parts",  # what they do is shown in tests/student_code
     "rules",
 }
 HOST_SETTINGS = {

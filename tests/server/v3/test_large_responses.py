@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 import trio
 
+from learnetcd.bench.stalls import LoadClient
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest, RangeResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
@@ -18,7 +19,6 @@ from learnetcd.etcd.v3.pieces import PIECE_WEIGHT
 from learnetcd.etcd.v3.services import METHODS, path_of
 from learnetcd.server import pacing
 from learnetcd.server.v3.grpc_call import GrpcCall
-from learnetcd.verification.bench.stalls import LoadClient
 from tests.processes import OURS, Process
 
 VALUE = b"x" * 20_000

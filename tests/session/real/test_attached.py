@@ -15,14 +15,14 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.errors import UserError
 from learnetcd.net.credentials import Credentials, credentials_from_environment
 from learnetcd.server.secure import certificates
-from learnetcd.session.controller.controller import ACTIONS, Controller
 from learnetcd.session.real.attached import AttachedSession
 from learnetcd.session.session import StepSize
-from learnetcd.session.stage import Stage
 from learnetcd.session.views import Mark
+from learnetcd.stage import Stage
 from learnetcd_tui.app import Application
 from tests.certificates import pki
 from tests.ctl.running import run

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.errors import UserError
-from learnetcd.session.controller.controller import ACTIONS, Controller
 from learnetcd.session.real import remote_events
 from learnetcd.session.real.attached_replay import AttachedReplay
 from learnetcd.session.real.member_status import placeholder_view

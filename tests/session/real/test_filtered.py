@@ -19,8 +19,8 @@ from learnetcd.server.local.control_plane import find_programs
 from learnetcd.server.stepped.ticker import Ticker
 from learnetcd.session.real.filtered import GRACE_S, FilteredSession, may_write_prefix
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
 from learnetcd.simulator.decisions import TellUnreachable
+from learnetcd.stage import Stage
 from tests.session.live import WALL_MS, Curl, choose_ports, put, step_until, wait_for
 
 pytestmark = pytest.mark.outside

@@ -10,11 +10,11 @@ import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
+from learnetcd.controller.acts import file_export, membership
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import GROUPS, KEYS, Key
+from learnetcd.controller.lists import LISTS, Row, SelectionList
 from learnetcd.errors import UserError
-from learnetcd.session.controller.acts import file_export, membership
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.keys import GROUPS, KEYS, Key
-from learnetcd.session.controller.lists import LISTS, Row, SelectionList
 from learnetcd_tui.canvas import Line, fit
 from learnetcd_tui.guide import Lesson
 from learnetcd_tui.overlays.comparison import comparison_text

@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from learnetcd.session.controller.glossary import ALIASES, ENTRIES, Entry
-from learnetcd.session.controller.lists import Row
+from learnetcd.controller.glossary import ALIASES, ENTRIES, Entry
+from learnetcd.controller.lists import Row
 from learnetcd.session.views import MemberView
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.overlays.list_overlay import ListOverlay

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.session.controller.keys import GROUPS, KEYS, Key
+from learnetcd.controller.keys import GROUPS, KEYS, Key
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.guide import Lesson
 from learnetcd_tui.stage.keys import ESSENTIAL

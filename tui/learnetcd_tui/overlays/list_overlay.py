@@ -13,8 +13,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from learnetcd.controller.lists import Row
 from learnetcd.search import search
-from learnetcd.session.controller.lists import Row
 from learnetcd_tui.canvas import Line, Target, fit, wrap
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed, draw_frame

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from learnetcd.controller.lists import Row
 from learnetcd.search import normalize
-from learnetcd.session.controller.lists import Row
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.guide import CourseSearch, Lesson, SearchResult
 from learnetcd_tui.overlays.list_overlay import ListOverlay

@@ -5,7 +5,7 @@ A notice that is too long for the status line also ends here.
 
 from __future__ import annotations
 
-from learnetcd.session.controller.keys import KEYS
+from learnetcd.controller.keys import KEYS
 from learnetcd_tui.canvas import Line, Target, fit
 from learnetcd_tui.line_editor import CURSOR
 from learnetcd_tui.panes.status import notice_rows

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import product
 
-from learnetcd.session.controller.view_state import ClusterMode
+from learnetcd.controller.view_state import ClusterMode
 from learnetcd_tui.canvas import Line, Target, format_ms
 from learnetcd_tui.picture import Picture
 

@@ -10,7 +10,7 @@ Press n to run the cluster above, or select with ↑↓ and Enter:
 
 from __future__ import annotations
 
-from learnetcd.session.controller.start_here import START_HERE
+from learnetcd.controller.start_here import START_HERE
 from learnetcd_tui.canvas import Line, Target, fit, last_lines, wrap
 from learnetcd_tui.picture import Picture
 

@@ -1,6 +1,6 @@
 """The stage in the terminal: one picture, one caption and a few keys.
 
-The beats come from `learnetcd.session.stage`. This package only draws and animates them.
+The beats come from `learnetcd.stage`. This package only draws and animates them.
 
 Modules, in reading order: `state`, `grid`, `geometry`, `members`, `network`, `logs`,
 `board_layout`, `board_arrows`, `board`, `screen` (drawing); `tour`, `player`, `keys` (behavior);

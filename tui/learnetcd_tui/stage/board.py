@@ -14,9 +14,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import groupby
 
-from learnetcd.session.stage import Frame
-from learnetcd.session.stage.board import Arrow, Board, ColumnBand, Marker, Row, Text, Tile
-from learnetcd.session.stage.board_motion import group_new_arrows
+from learnetcd.stage import Frame
+from learnetcd.stage.board import Arrow, Board, ColumnBand, Marker, Row, Text, Tile
+from learnetcd.stage.board_motion import group_new_arrows
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board_arrows import (
     Path,

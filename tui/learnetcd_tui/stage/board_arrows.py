@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 
-from learnetcd.session.stage.board import Arrow, Board
+from learnetcd.stage.board import Arrow, Board
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.board_layout import BoardLayout, arrow_ends_at_cursor
 from learnetcd_tui.stage.grid import Box, Grid

@@ -8,7 +8,7 @@ from itertools import accumulate
 from typing import NamedTuple
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.session.stage.board import Arrow, Board, Row, Text, Tile
+from learnetcd.stage.board import Arrow, Board, Row, Text, Tile
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.grid import Box
 

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd.session.prompt import Prompt, PromptLine
-from learnetcd.session.prompt.shell import PS1
-from learnetcd.session.prompt.tables import fit_tables
-from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
+from learnetcd.prompt import Prompt, PromptLine
+from learnetcd.prompt.shell import PS1
+from learnetcd.prompt.tables import fit_tables
+from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd_tui.canvas import Line, width_of, wrap
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.stage.grid import clip_text

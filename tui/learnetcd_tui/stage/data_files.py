@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from learnetcd.data_files.browser import Browser
+from learnetcd.data_files.report import report_lines
 from learnetcd.errors import UserError
-from learnetcd.session.data_files.browser import Browser
-from learnetcd.session.data_files.report import report_lines
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, split_to_width, visible_lines, width_of, wrap
 from learnetcd_tui.stage.board import draw_board

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from textual import events
 from textual.app import App, ComposeResult
 
-from learnetcd.session.stage import Beat, StageView
-from learnetcd.session.stage.model import Stop
+from learnetcd.stage import Beat, StageView
+from learnetcd.stage.model import Stop
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.layout import Rect
 from learnetcd_tui.main import is_animation_enabled, is_ascii_only

@@ -11,7 +11,7 @@ from functools import lru_cache
 from itertools import combinations
 from math import cos, pi, sin
 
-from learnetcd.session.stage import CLIENT
+from learnetcd.stage import CLIENT
 from learnetcd_tui.stage.grid import Box, Point
 
 SIZES = ((30, 11), (26, 9), (20, 7), (14, 5), (14, 3), (12, 3), (12, 1))

@@ -14,8 +14,8 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import pairwise
 
-from learnetcd.session.stage import Frame, Member, Meter, Tile
-from learnetcd.session.stage.labels import OBJECT_WRITE, abbreviate
+from learnetcd.stage import Frame, Member, Meter, Tile
+from learnetcd.stage.labels import OBJECT_WRITE, abbreviate
 from learnetcd_tui.canvas import Line, Target, fit, width_of, wrap
 from learnetcd_tui.stage.grid import center_text, clip_text
 from learnetcd_tui.stage.state import StageState

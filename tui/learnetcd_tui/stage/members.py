@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from math import ceil
 
-from learnetcd.session.stage import Client, Frame, Member
-from learnetcd.session.stage.labels import abbreviate
+from learnetcd.stage import Client, Frame, Member
+from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import product
 
-from learnetcd.session.stage import CLIENT, Flight, Frame, Link, Message
-from learnetcd.session.stage.labels import abbreviate
+from learnetcd.stage import CLIENT, Flight, Frame, Link, Message
+from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.geometry import interpolate, member_boxes, route
 from learnetcd_tui.stage.grid import Box, Grid, Point, clip_text

@@ -11,12 +11,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from learnetcd.controller.acts import prediction
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.errors import UserError
-from learnetcd.session.controller.acts import prediction
-from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Beat, Member, Stage, StageView
+from learnetcd.stage import Beat, Member, Stage, StageView
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.state import StageState, duration_s

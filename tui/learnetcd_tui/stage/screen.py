@@ -5,7 +5,7 @@ from __future__ import annotations
 from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
-from learnetcd.session.stage import StageView
+from learnetcd.stage import StageView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.goals import GoalStatus
-from learnetcd.session.stage import Beat, Frame, Member, StageView
-from learnetcd.session.stage.board_motion import group_new_arrows
+from learnetcd.stage import Beat, Frame, Member, StageView
+from learnetcd.stage.board_motion import group_new_arrows
 from learnetcd_tui.canvas import Target
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ The tour has no state. Its next step follows from the frame, so keys can be pres
 
 from __future__ import annotations
 
-from learnetcd.session.stage import Frame
+from learnetcd.stage import Frame
 
 FINISHED = "Tour complete. Try $ for etcdctl, C for a partition, or s for lessons."
 

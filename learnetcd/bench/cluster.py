@@ -1,0 +1,272 @@
+"""The cluster benchmark, which compares three learnetcd members with three real etcds.
+
+    PUT, 64 connections: writes per second, etcd = 1      0.3 x   ours 900/s, etcd 3,000/s
+    Failover until the next write, etcd = 1           1.0 x   ours 1.6 s, etcd 1.6 s
+    ...
+
+All six processes run throughout, with the same settings, disk and cores. One cluster is idle while
+the other is measured. Clients write to the leader or, after it is killed, to the other two members.
+"""
+
+from __future__ import annotations
+
+import json
+import signal
+import time
+from argparse import Namespace
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from statistics import median
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from learnetcd.bench.failover import WriteProber
+from learnetcd.bench.figure import Figure, Part, describe_missed_goal, measure
+from learnetcd.bench.http import require_linux_and_etcd
+from learnetcd.bench.load import TIMEOUT_S
+from learnetcd.bench.servers import (
+    PROGRAMS,
+    Server,
+    Throughput,
+    measure_rate,
+    start_process,
+)
+from learnetcd.server.local.local_member import LocalMember, free_addresses, local_members
+
+SIZE = 3
+CONNECTIONS = 64
+ROUNDS = 5
+ROUND_S = 2.0
+MISSED_WRITES = 10_000
+IDLE_S = 10.0
+MIN_PUT_RATIO = 0.3
+MAX_FAILOVER_RATIO = 1.2
+MAX_CATCH_UP_S = 5.0
+MAX_IDLE_CPU = 0.05
+BETWEEN_KILLS_S = 1.0
+"""The pause between kills, which lets the cluster stabilize."""
+
+
+def run(args: Namespace) -> int:
+    """Measure, and print the table."""
+    require_linux_and_etcd("cluster")
+    print("Measuring; this takes a few minutes.\n")
+    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
+        return measure(parts(Path(folder), args.kills))
+
+
+def parts(folder: Path, kills: int) -> Iterator[Part]:
+    """The parts of this benchmark."""
+    with running_cluster("learnetcd", folder) as ours, running_cluster("etcd", folder) as etcd:
+        yield "Idle members", partial(measure_idle_cpu, ours, etcd)
+        yield "Writes", partial(measure_puts, ours, etcd)
+        yield "A lagging member", partial(measure_catch_up, ours, etcd)
+        yield "Failover", partial(measure_failovers, ours, etcd, kills)
+
+
+# -- a cluster -----------------------------------------------------------------------------------
+
+
+class Cluster:
+    """A three-member cluster."""
+
+    def __init__(self, name: str, folder: Path, members: Sequence[LocalMember]) -> None:
+        """Start them."""
+        self.name = name
+        self._folder = folder
+        self._members = members
+        self.servers = [self._start(member) for member in members]
+
+    def _start(self, member: LocalMember) -> Server:
+        process = start_process(member.command, self._folder / f"{member.name}.txt")
+        return Server(self.name, int(member.client_url.rpartition(":")[2]), process, 0.0)
+
+    def leader(self) -> int:
+        """The position of the member that believes it is the leader."""
+        deadline = time.monotonic() + TIMEOUT_S
+        while time.monotonic() < deadline:
+            for position, server in enumerate(self.servers):
+                stats = request_json(server.port, "/v2/stats/self")
+                if stats is not None and stats["state"] == "StateLeader":
+                    return position
+            time.sleep(0.05)
+        raise AssertionError("there is no leader")
+
+    def kill(self, position: int) -> None:
+        """SIGKILL."""
+        self.servers[position].process.kill()
+        self.servers[position].process.wait()
+
+    def restart(self, position: int) -> None:
+        """Start it again."""
+        self.servers[position] = self._start(self._members[position])
+
+    def wait_for(self, position: int, key: str) -> None:
+        """Wait until a member has a key in its own store."""
+        deadline = time.monotonic() + TIMEOUT_S
+        while "node" not in (request_json(self.servers[position].port, f"/v2/keys{key}") or {}):
+            assert time.monotonic() < deadline, "it does not get there"
+            time.sleep(0.01)
+
+    @property
+    def cpu_seconds(self) -> float:
+        """The CPU time of all members so far."""
+        return sum(server.cpu_seconds for server in self.servers)
+
+    def stop(self) -> None:
+        """Stop all members."""
+        for position in range(len(self.servers)):
+            self.kill(position)
+
+
+@contextmanager
+def running_cluster(name: str, folder: Path) -> Iterator[Cluster]:
+    """Run three members of `learnetcd` or of `etcd`, until the block ends."""
+    inner = folder / name
+    inner.mkdir()
+    cluster = Cluster(name, inner, local_members(inner, free_addresses(SIZE), PROGRAMS[name]))
+    try:
+        put(cluster.servers[cluster.leader()].port, "/begun")
+        for position in range(SIZE):
+            cluster.wait_for(position, "/begun")
+        yield cluster
+    finally:
+        cluster.stop()
+
+
+def request_json(
+    port: int, path: str, method: str = "GET", body: str = ""
+) -> dict[str, Any] | None:
+    """Return a response's JSON, or None if there is no response."""
+    connection = HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
+    headers = {"Content-Type": "application/x-www-form-urlencoded"} if body else {}
+    try:
+        connection.request(method, path, body, headers)
+        return dict(json.load(connection.getresponse()))
+    except (OSError, HTTPException, ValueError):
+        return None
+    finally:
+        connection.close()
+
+
+def put(port: int, key: str) -> None:
+    """Write a key."""
+    assert request_json(port, f"/v2/keys{key}", "PUT", "value=1") is not None, (
+        "a write was not answered"
+    )
+
+
+# -- the figures ---------------------------------------------------------------------------------
+
+
+def measure_idle_cpu(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
+    """The CPU time of three members without requests."""
+    clusters = (ours, etcd)
+    before = [cluster.cpu_seconds for cluster in clusters]
+    time.sleep(IDLE_S)
+    after = [cluster.cpu_seconds for cluster in clusters]
+    used = [(now - then) / IDLE_S for now, then in zip(after, before, strict=True)]
+    yield Figure(
+        "Three idle members",
+        f"{100 * used[0]:.1f} %",
+        f"of one core in total; etcd: {100 * used[1]:.1f} %",
+        missed_goal=describe_missed_goal(used[0], MAX_IDLE_CPU, "5 %", at_least=False),
+    )
+
+
+def measure_puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
+    """Measure concurrent writes, alternating between the clusters."""
+    samples: dict[str, list[Throughput]] = {ours.name: [], etcd.name: []}
+    for _ in range(ROUNDS):
+        for cluster in (ours, etcd):
+            samples[cluster.name].append(measure_round(cluster))
+    mine, theirs = samples[ours.name], samples[etcd.name]
+    pairs = list(zip(mine, theirs, strict=True))
+    ratio = median(sample.per_second / other.per_second for sample, other in pairs)
+    cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
+    yield Figure(
+        f"PUT, {CONNECTIONS} connections: writes per second, etcd = 1",
+        f"{ratio:.2f} x",
+        f"at the leader, median of {ROUNDS} rounds; per unit of CPU time {cpu_ratio:.2f} x",
+        True,
+        describe_missed_goal(ratio, MIN_PUT_RATIO, f"{MIN_PUT_RATIO} x"),
+    )
+    for cluster in (ours, etcd):
+        rates = samples[cluster.name]
+        yield Figure(
+            f"PUT, {CONNECTIONS} connections: {cluster.name}",
+            f"{median(sample.per_second for sample in rates):,.0f}/s",
+            f"{median(sample.cpu_us for sample in rates):.0f} µs of CPU time per write, of all "
+            "members",
+        )
+
+
+def measure_round(cluster: Cluster) -> Throughput:
+    """Measure one round against the leader, including the CPU time of all members."""
+    before = cluster.cpu_seconds
+    measured = measure_rate(cluster.servers[cluster.leader()], "PUT", ROUND_S, CONNECTIONS)
+    writes = measured.per_second * ROUND_S
+    return Throughput(measured.per_second, 1e6 * (cluster.cpu_seconds - before) / writes)
+
+
+def measure_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
+    """Measure how long a member takes to catch up after missing many writes."""
+    seconds = {cluster.name: seconds_to_catch_up(cluster) for cluster in (ours, etcd)}
+    mine, theirs = seconds[ours.name], seconds[etcd.name]
+    yield Figure(
+        f"Catching up on {MISSED_WRITES:,} missed writes",
+        f"{mine:.1f} s",
+        f"after a restart; {mine / theirs:.1f} x etcd's {theirs:.1f} s",
+        missed_goal=describe_missed_goal(mine, MAX_CATCH_UP_S, "5 s", at_least=False),
+    )
+
+
+def seconds_to_catch_up(cluster: Cluster) -> float:
+    """The time from process start until the last write is in the member's own store."""
+    leader = cluster.leader()
+    lagging = (leader + 1) % SIZE
+    cluster.servers[lagging].process.send_signal(signal.SIGTERM)
+    cluster.servers[lagging].process.wait()
+    written = 0.0
+    while written < MISSED_WRITES:
+        written += (
+            ROUND_S * measure_rate(cluster.servers[leader], "PUT", ROUND_S, CONNECTIONS).per_second
+        )
+    put(cluster.servers[leader].port, "/last")
+    began = time.monotonic()
+    cluster.restart(lagging)
+    cluster.wait_for(lagging, "/last")
+    return time.monotonic() - began
+
+
+def measure_failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figure]:
+    """Measure how long each cluster is unavailable for writes after its leader is killed."""
+    gaps: dict[str, list[float]] = {ours.name: [], etcd.name: []}
+    for number in range(kills):
+        for cluster in (ours, etcd):
+            gaps[cluster.name].append(measure_failover(cluster, f"/kill{number}"))
+    mine, theirs = median(gaps[ours.name]), median(gaps[etcd.name])
+    yield Figure(
+        "Failover until the next write, etcd = 1",
+        f"{mine / theirs:.2f} x",
+        f"median of {kills} kills each; ours {mine:.2f} s, etcd {theirs:.2f} s",
+        True,
+        describe_missed_goal(
+            mine / theirs, MAX_FAILOVER_RATIO, f"{MAX_FAILOVER_RATIO} x", at_least=False
+        ),
+    )
+
+
+def measure_failover(cluster: Cluster, key: str) -> float:
+    """Measure one failover, then restart the member and let it catch up."""
+    leader = cluster.leader()
+    others = [server.port for position, server in enumerate(cluster.servers) if position != leader]
+    seconds = WriteProber(others).measure_downtime(lambda: cluster.kill(leader))
+    cluster.restart(leader)
+    put(cluster.servers[cluster.leader()].port, key)
+    cluster.wait_for(leader, key)
+    time.sleep(BETWEEN_KILLS_S)
+    return seconds

@@ -1,0 +1,384 @@
+"""The core benchmark: the cost of readable code, excluding sockets and disks.
+
+    An event, in a run ten times as long         1.02 x   50,000 steps against 500,000 ...
+    Every invariant and every trace event        2.1 x    ...
+    Events per second, nothing watches             61,000   three members, one process ...
+
+Ratios are listed first because they are comparable across machines. An *event* is one simulator
+decision, which is almost always a single input to a member: a message, a timer or a completed sync.
+Times are this process's CPU time, so other programs have little effect, and each is the median of
+several rounds.
+"""
+
+from __future__ import annotations
+
+import gc
+import time
+import tracemalloc
+from argparse import Namespace
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from importlib import import_module
+from importlib.util import find_spec
+from statistics import median
+from typing import Any
+
+from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.core.member.request import KeyRequest, Method, Outcome
+from learnetcd.core.raft.seeded_random import draw
+from learnetcd.core.tracing import TraceEvent, Tracer, discard
+from learnetcd.simulator import schedule
+from learnetcd.simulator.decisions import Campaign, Decision, Submit
+from learnetcd.simulator.invariants import InvariantChecker
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.world import World
+from learnetcd.verification.random_runs.swarm import run as run_plan
+from learnetcd.verification.random_runs.swarm_plans import draw_plan
+
+MEMBERS = (1, 2, 3)
+
+WRITE_EVERY = 40
+"""The number of steps between writes in a measured run."""
+
+ROUNDS = 25
+"""Many short rounds, so that changes in machine load affect all candidates equally."""
+
+EXTRA_MODULES = ("learnetcd_tui.measure",)
+"""Optional modules that contribute their own figures through `figures()`."""
+
+
+def run(args: Namespace) -> int:
+    """Measure, and print the table."""
+    seeds = args.seeds
+    print("Measuring; this takes about a minute.\n")
+    figures: list[Figure] = []
+    for measure in (
+        measure_rates,
+        measure_long_run_cost,
+        compare_with_pysyncobj,
+        measure_seek,
+        measure_memory,
+        lambda: measure_determinism(seeds),
+        *extra_benchmarks(),
+    ):
+        figures += measure()
+    print_table(figures)
+    return 0
+
+
+def extra_benchmarks() -> Iterator[Callable[[], Sequence[Figure]]]:
+    """The figures of other packages, such as the terminal UI."""
+    for name in EXTRA_MODULES:
+        package = name.partition(".")[0]
+        if find_spec(package) and find_spec(name):
+            yield partial(timing_measurements, import_module(name).figures)
+
+
+def timing_measurements(
+    measure: Callable[[], Sequence[tuple[str, float, str, int]]],
+) -> list[Figure]:
+    """Make figures of (name, milliseconds, how, at most)."""
+    return [
+        Figure(
+            name,
+            f"{ms:.0f} ms",
+            details,
+            missed_goal=describe_missed_goal(ms, goal, f"{goal} ms", at_least=False),
+        )
+        for name, ms, details, goal in measure()
+    ]
+
+
+# -- a run that is measured ----------------------------------------------------------------------
+
+
+class BusyCluster:
+    """A healthy cluster with a client that writes periodically."""
+
+    def __init__(
+        self, *, checker: InvariantChecker | None = None, tracer: Tracer = discard
+    ) -> None:
+        """Elect S1."""
+        self.world = World(Setup(members=MEMBERS, profile="etcd-3.3"), tracer=tracer, judge=checker)
+        elect(self.world)
+
+    def run_steps(self, steps: int) -> float:
+        """Execute this many steps and return the CPU seconds used."""
+        world = self.world
+        began = time.process_time()
+        for _ in range(steps):
+            world.decide(next_busy_decision(world))
+        return time.process_time() - began
+
+
+def elect(world: World) -> None:
+    """Make S1 the leader."""
+    world.decide(Campaign(1))
+    assert schedule.run(world, until=lambda now: schedule.leader(now) == 1), "S1 was not elected"
+
+
+def next_busy_decision(world: World) -> Decision:
+    """The next decision in a busy cluster."""
+    if world.step % WRITE_EVERY == 0:
+        request_id = world.clients.last_id + 1
+        request = KeyRequest(Method.PUT, f"/k{request_id % 100}", str(request_id))
+        return Submit(1, request_id, request)
+    decision = world.next_decision()
+    assert decision is not None, "a cluster with a leader always has something to do"
+    return decision
+
+
+# -- figures -------------------------------------------------------------------------------------
+
+
+def measure_rates() -> list[Figure]:
+    """Events per second, with and without invariants and trace events."""
+    steps = 5_000
+    events: list[TraceEvent] = []
+
+    def collect(member: int, event: TraceEvent) -> None:
+        events.append(event)
+
+    def traced_cluster() -> BusyCluster:
+        events.clear()
+        return BusyCluster(checker=InvariantChecker(), tracer=collect)
+
+    kinds: list[Callable[[], BusyCluster]] = [
+        BusyCluster,
+        lambda: BusyCluster(checker=InvariantChecker(local=False)),
+        lambda: BusyCluster(checker=InvariantChecker()),
+        traced_cluster,
+    ]
+    rounds = [[steps / make().run_steps(steps) for make in kinds] for _ in range(ROUNDS)]
+    bare, checked, local, full = map(median, zip(*rounds, strict=True))
+    details = f"three members, one process; median of {ROUNDS} rounds of {steps:,} events"
+    return [
+        Figure("Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, True),
+        Figure("Cost of all invariants and trace events", f"{bare / full:.2f} x", details, True),
+        Figure("Events per second, without invariants", f"{bare:,.0f}", details),
+        Figure(
+            "... with the cluster-wide invariants",
+            f"{checked:,.0f}",
+            "G1 to G9",
+            missed_goal=describe_missed_goal(checked, 15_000, "15,000"),
+        ),
+        Figure("... with all invariants", f"{local:,.0f}", "G1 to L11"),
+        Figure(
+            "... and all trace events",
+            f"{full:,.0f}",
+            f"{len(events) / steps:.1f} trace events per event",
+            missed_goal=describe_missed_goal(full, 7_000, "7,000"),
+        ),
+    ]
+
+
+def measure_long_run_cost() -> list[Figure]:
+    """Whether an event costs more in a long run with a long log."""
+    short, block, blocks = 20_000, 500, 20
+    early, late = BusyCluster(checker=InvariantChecker()), BusyCluster(checker=InvariantChecker())
+    early.run_steps(short - block * blocks)
+    late.run_steps(10 * short - block * blocks)
+    # Alternate, so that changes in machine load affect both equally.
+    ratio = median(late.run_steps(block) / early.run_steps(block) for _ in range(blocks))
+    entries = late.world.member(1).raft.log.last_index
+    details = (
+        f"events {short:,} and {10 * short:,}, all invariants; {entries:,} entries in each log"
+    )
+    return [
+        Figure(
+            "Cost of an event in a run ten times as long",
+            f"{ratio:.2f} x",
+            details,
+            True,
+            describe_missed_goal(ratio, 1.1, "1.1 x", at_least=False),
+        )
+    ]
+
+
+def measure_seek() -> list[Figure]:
+    """How long it takes to go to any moment of a long run."""
+    steps, seeks = 100_000, 60
+    timeline = long_timeline(steps)
+    gc.collect()  # a full collection that building the run has made due is not a cost of seeking
+    durations: list[float] = []
+    for seek in range(seeks):
+        began = time.perf_counter()
+        timeline.seek(draw(1, 1, seek, steps))
+        durations.append(1000 * (time.perf_counter() - began))
+    details = f"{seeks} random steps in a run of {steps:,} events, all invariants"
+    return [
+        Figure("Seeking to a step: median", f"{median(durations):.1f} ms", details),
+        Figure(
+            "... maximum",
+            f"{max(durations):.1f} ms",
+            "the same steps",
+            missed_goal=describe_missed_goal(max(durations), 50, "50 ms", at_least=False),
+        ),
+    ]
+
+
+def measure_memory() -> list[Figure]:
+    """The memory used per recorded event."""
+    steps = 20_000
+    tracemalloc.start()
+    try:
+        timeline = long_timeline(steps)
+        held, _ = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    bytes_per_event = held / timeline.length
+    details = f"a timeline of {steps:,} events, with its frames, logs and stores"
+    goal = describe_missed_goal(bytes_per_event, 500, "500 bytes", at_least=False)
+    return [
+        Figure(
+            "Memory per event that can be rewound to",
+            f"{bytes_per_event:.0f} bytes",
+            details,
+            True,
+            goal,
+        )
+    ]
+
+
+def long_timeline(steps: int) -> Timeline:
+    """Build a long run that can be rewound."""
+    timeline = Timeline(Setup(members=MEMBERS, profile="etcd-3.3"), InvariantChecker())
+    timeline.decide(Campaign(1))
+    while timeline.length < steps:
+        timeline.decide(next_busy_decision(timeline.world))
+    return timeline
+
+
+def measure_determinism(seeds: int) -> list[Figure]:
+    """Whether a seed gives the same run twice."""
+    same = 0
+    for seed in range(1, seeds + 1):
+        first, second = (short_run_digest(seed) for _ in range(2))
+        same += first == second
+    details = (
+        "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` sets their number"
+    )
+    goal = describe_missed_goal(same, seeds, "all")
+    return [Figure("Same seed, same digest", f"{same:,} of {seeds:,}", details, True, goal)]
+
+
+def short_run_digest(seed: int) -> str:
+    """The digest of the last state of a random run."""
+    plan = draw_plan(seed)
+    plan.steps = 1_000
+    return run_plan(plan).world.digest()
+
+
+# -- the peer ------------------------------------------------------------------------------------
+
+WRITES = 2_000
+
+
+def compare_with_pysyncobj() -> list[Figure]:
+    """Committed writes per second, compared with PySyncObj, another Python Raft library.
+
+    Single writes measure the protocol, and 500 concurrent writes measure batching. PySyncObj sends
+    all 500 in one message, whereas our member sends one message each, which is easier to follow.
+    """
+    is_installed = find_spec("pysyncobj") is not None
+    if not is_installed:
+        print("To compare with PySyncObj, install it: `pip install pysyncobj`.\n")
+    figures: list[Figure] = []
+    for batch_size, label in ((1, "one at a time"), (500, "500 at a time")):
+        details = f"three members in one process, CPU time of {WRITES:,} writes, {label}"
+        ours = WRITES / median(time_learnetcd_writes(batch_size) for _ in range(3))
+        figures.append(
+            Figure(
+                f"Writes per second, {label}",
+                f"{ours:,.0f}",
+                f"{details}; simulated network and disk",
+            )
+        )
+        if is_installed:
+            theirs = WRITES / median(time_pysyncobj_writes(batch_size) for _ in range(3))
+            value = f"{ours / theirs:.2f} x"
+            figures += [
+                Figure(
+                    "... with PySyncObj", f"{theirs:,.0f}", f"{details}; loopback sockets, no disk"
+                ),
+                Figure(f"Writes per second, {label}, PySyncObj = 1", value, details, True),
+            ]
+    return figures
+
+
+def time_learnetcd_writes(batch_size: int) -> float:
+    """CPU seconds for the writes."""
+    world = World(Setup(members=MEMBERS, profile="etcd-3.3", apply_ms=(0, 0)))
+    elect(world)
+    began = time.process_time()
+    for _ in range(WRITES // batch_size):
+        for _ in range(batch_size):
+            request_id = world.clients.last_id + 1
+            world.decide(Submit(1, request_id, KeyRequest(Method.PUT, "/k", str(request_id))))
+        assert schedule.run(world, until=lambda now: not now.member(1).waiting), "somebody waits"
+    seconds = time.process_time() - began
+    responses = [record.answer for record in world.clients.values()]
+    done = sum(response is not None and response.outcome is Outcome.DONE for response in responses)
+    assert done == WRITES, f"{done} of {WRITES} writes were done"
+    return seconds
+
+
+def time_pysyncobj_writes(batch_size: int) -> float:
+    """The same for PySyncObj, whose members use loopback and store nothing on disk."""
+    pysyncobj: Any = import_module("pysyncobj")
+    counter: Any = import_module("pysyncobj.batteries").ReplCounter
+    # A single write is sent at once; 500 go into one message, as its authors recommend.
+    options = pysyncobj.SyncObjConf(
+        autoTick=False, connectionRetryTime=0.05, appendEntriesUseBatch=batch_size > 1
+    )
+    addresses = [f"127.0.0.1:{port}" for port in free_ports(len(MEMBERS))]
+    counters = [counter() for _ in addresses]
+    members = [
+        pysyncobj.SyncObj(me, [a for a in addresses if a != me], conf=options, consumers=[mine])
+        for me, mine in zip(addresses, counters, strict=True)
+    ]
+    try:
+        tick_until(members, lambda: any(member._isLeader() for member in members))
+        tick_until(members, lambda: all(member.isReady() for member in members))
+        leader_index = next(i for i, member in enumerate(members) if member._isLeader())
+        done = 0
+
+        def on_response(result: object, error: object) -> None:
+            nonlocal done
+            done += 1
+
+        began = time.process_time()
+        for batch in range(WRITES // batch_size):
+            for _ in range(batch_size):
+                counters[leader_index].inc(callback=on_response)
+            target = (batch + 1) * batch_size
+            tick_until(members, lambda target=target: done >= target)  # type: ignore[misc]
+        return time.process_time() - began
+    finally:
+        for member in members:
+            member.destroy()
+        for member in members:
+            member.doTick(0.001)
+
+
+def tick_until(members: Sequence[Any], reached: Callable[[], bool]) -> None:
+    """Run the members until the condition holds, for at most 30 seconds."""
+    deadline = time.monotonic() + 30
+    while not reached():
+        assert time.monotonic() < deadline, "PySyncObj has made no progress for 30 seconds"
+        for member in members:
+            member.doTick(0.001)
+
+
+def free_ports(count: int) -> list[int]:
+    """Free ports."""
+    import socket
+
+    sockets = [socket.socket() for _ in range(count)]
+    for sock in sockets:
+        sock.bind(("127.0.0.1", 0))
+    ports = [sock.getsockname()[1] for sock in sockets]
+    for sock in sockets:
+        sock.close()
+    return ports

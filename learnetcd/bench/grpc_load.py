@@ -1,0 +1,196 @@
+"""The gRPC load generator: a minimal HTTP/2 client, optimized for a single process.
+
+    python -m learnetcd.bench.grpc_load ask PORT METHOD KEY SECONDS CONNECTIONS
+    python -m learnetcd.bench.grpc_load watch PORT KEY WATCHERS
+
+METHOD is `Put` or `Range`, optionally followed by `+deadline`. Each connection has one request in
+flight at a time. The client builds frames directly from prepared bytes, and parses only frame
+headers.
+
+Its output is the same as that of `load`. Each watcher is a separate call, with a hundred per
+connection.
+
+Source: RFC 9113, section 4.1 (frames); gRPC over HTTP2.
+"""
+
+from __future__ import annotations
+
+import json
+import selectors
+import socket
+import sys
+import time
+from collections.abc import Callable, Iterator
+from functools import cache
+from itertools import cycle
+from struct import pack, unpack_from
+
+from hpack import Encoder
+
+from learnetcd.bench.load import TIMEOUT_S, connect
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
+
+CALLS: dict[str, Callable[[bytes], Message]] = {
+    "KV/Put": lambda key: PutRequest(key, b"x" * 64),
+    "KV/Range": RangeRequest,
+    "Watch/Watch": lambda key: WatchRequest(WatchCreateRequest(key)),
+}
+WATCHERS_PER_CONNECTION = 100
+"""The number of watchers per connection."""
+PREPARED_CALLS = 1000
+TABLE_SIZE = 4096
+"""The default size of HPACK's table, in bytes."""
+
+DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
+END_STREAM = ACK = 1
+END_HEADERS = 4
+INITIAL_WINDOW_SIZE = 4
+PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+WINDOW = pack(">I", (1 << 31) - 1 - 65_535)
+"""The flow control window increment, which is large enough for any round."""
+
+
+def frame(kind: int, flags: int, stream: int, content: bytes = b"") -> bytes:
+    """Write a frame."""
+    return pack(">I", len(content))[1:] + pack(">BBI", kind, flags, stream) + content
+
+
+@cache
+def header_blocks(method: str, has_deadline: bool) -> tuple[bytes, ...]:
+    """Encode the headers of consecutive calls. The sequence resets HPACK's table, so it can repeat.
+
+    Like Go's client, it sends the remaining time, which differs for each call.
+    """
+    encoder = Encoder()
+    encoder.header_table_size = 0
+    encoder.header_table_size = TABLE_SIZE
+    headers = [
+        (":method", "POST"),
+        (":scheme", "http"),
+        (":path", f"/etcdserverpb.{method}"),
+        (":authority", "127.0.0.1"),
+        ("content-type", "application/grpc"),
+        ("te", "trailers"),
+    ]
+    timeouts = (("grpc-timeout", f"{59_999_999 - number}u") for number in range(PREPARED_CALLS))
+    return tuple(
+        encoder.encode([*headers, timeout] if has_deadline else headers) for timeout in timeouts
+    )
+
+
+class Client:
+    """One connection."""
+
+    def __init__(self, port: int, method: str, key: str, request: Message | None = None) -> None:
+        """Connect and encode the call, using `request` or the default request for the key."""
+        method, _, deadline = method.partition("+")
+        self.socket: socket.socket = connect(port)
+        settings = frame(SETTINGS, 0, 0, pack(">H", INITIAL_WINDOW_SIZE) + WINDOW)
+        self.socket.sendall(PREFACE + settings + frame(WINDOW_UPDATE, 0, 0, WINDOW))
+        message = (request or CALLS[method](key.encode())).encode()
+        self._message = b"\0" + pack(">I", len(message)) + message
+        self._headers = cycle(header_blocks(method, bool(deadline)))
+        self._stream = -1
+        self._unread = b""
+        assert list(self.frames()), "the server greets, too"
+
+    def call(self, *, end_stream: bool = True) -> None:
+        """Start the next call. `end_stream` means that it consists of a single request."""
+        self._stream += 2
+        self.socket.sendall(
+            frame(HEADERS, END_HEADERS, self._stream, next(self._headers))
+            + frame(DATA, END_STREAM if end_stream else 0, self._stream, self._message)
+        )
+
+    def frames(self) -> Iterator[tuple[int, int]]:
+        """Read the available frames, and return the type and flags of each."""
+        data = self.socket.recv(1 << 18)
+        assert data, "the server has closed the connection"
+        data, at = self._unread + data, 0
+        while len(data) >= at + 9:
+            length = unpack_from(">I", data, at)[0] >> 8
+            if len(data) < at + 9 + length:
+                break
+            kind, flags = data[at + 3], data[at + 4]
+            if kind in (SETTINGS, PING) and not flags & ACK:
+                content = data[at + 9 : at + 9 + length] if kind == PING else b""
+                self.socket.sendall(frame(kind, ACK, 0, content))
+            yield kind, flags
+            at += 9 + length
+        self._unread = data[at:]
+
+
+def send_requests(port: int, method: str, key: str, seconds: float, connections: int) -> None:
+    """On each connection, send the next request as soon as the last one completes."""
+    selector = selectors.DefaultSelector()
+    clients = [Client(port, f"KV/{method}", key) for _ in range(connections)]
+    print("connected", flush=True)
+    for client in clients:
+        selector.register(client.socket, selectors.EVENT_READ, client)
+        client.call()
+    responses = messages = 0
+    began = time.perf_counter()
+    while (now := time.perf_counter()) < began + seconds:
+        for ready, _ in selector.select(TIMEOUT_S):
+            for kind, flags in ready.data.frames():
+                messages += kind == DATA
+                if kind == HEADERS and flags & END_STREAM:
+                    responses += 1
+                    assert messages >= responses, "a request was refused"
+                    ready.data.call()
+    print(json.dumps({"answers": responses, "seconds": now - began}))
+
+
+def watch(port: int, key: str, watchers: int) -> None:
+    """Open many watches on one key, and count the events after a change."""
+    per_client = min(watchers, WATCHERS_PER_CONNECTION)
+    clients = [Client(port, "Watch/Watch", key) for _ in range(watchers // per_client)]
+    for client in clients:
+        for _ in range(per_client):
+            client.call(end_stream=False)
+    assert receive_messages(clients, per_client) == watchers, "not all watchers wait"
+    print("waiting", flush=True)
+    sys.stdin.readline()
+    print(json.dumps({"told": receive_messages(clients, per_client)}))
+
+
+def receive_messages(clients: list[Client], per_client: int) -> int:
+    """Wait until each client has received this many messages."""
+    messages = 0
+    for client in clients:
+        received = 0
+        while received < per_client:
+            received += sum(kind == DATA for kind, _ in client.frames())
+        messages += received
+    return messages
+
+
+def put(port: int, key: str) -> None:
+    """Write a key once."""
+    client = Client(port, "KV/Put", key)
+    client.call()
+    receive_messages([client], 1)
+    client.socket.close()
+
+
+def read_range(port: int, request: RangeRequest) -> None:
+    """Read keys once, however many there are."""
+    client = Client(port, "KV/Range", "", request)
+    client.call()
+    pieces, is_done = 0, False
+    while not is_done:
+        for kind, flags in client.frames():
+            pieces += kind == DATA
+            is_done |= kind == HEADERS and bool(flags & END_STREAM)
+    client.socket.close()
+    assert pieces, "the request was refused"
+
+
+if __name__ == "__main__":
+    _, mode, port, *rest = sys.argv
+    if mode == "ask":
+        send_requests(int(port), rest[0], rest[1], float(rest[2]), int(rest[3]))
+    else:
+        watch(int(port), rest[0], int(rest[1]))

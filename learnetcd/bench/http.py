@@ -1,0 +1,257 @@
+"""The server benchmark, which compares learnetcd and etcd using the same client.
+
+    GET: requests per second, etcd = 1             0.4 x   ours 14,000/s, etcd 34,000/s
+    PUT, synced: requests per second, etcd = 1     0.4 x   ...
+
+The client alternates between the two servers in short rounds, so that changes in machine load
+affect both, and reports the median. CPU time per response is printed next to the rate, because it
+is more informative when the server is CPU-bound.
+"""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from statistics import median
+from tempfile import TemporaryDirectory
+
+from learnetcd.bench.figure import Figure, Part, describe_missed_goal, measure
+from learnetcd.bench.lock import measure_lock
+from learnetcd.bench.proxy import measure_proxy
+from learnetcd.bench.servers import (
+    Server,
+    Throughput,
+    is_etcd_available,
+    measure_rate,
+    require_linux,
+    running_server,
+)
+from learnetcd.bench.v3_keys import measure_many_v3_keys
+from learnetcd.bench.watchers import measure_watchers, write
+from learnetcd.core.member import bootstrap, identity
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.member.command import Command
+from learnetcd.core.member.request import KeyRequest, Method
+from learnetcd.core.raft.entry import Entry, HardState
+from learnetcd.core.wire.etcdserverpb import Metadata
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.storage import create
+from learnetcd.server.secure import certificates
+
+CONNECTIONS = 32
+ROUNDS = 17
+ROUND_S = 0.4
+"""Many short rounds, so that changes in machine load affect both servers equally."""
+TLS_ROUNDS = 11
+TLS_ROUND_S = 0.6
+ENTRIES = 100_000
+WORKLOADS = {
+    "PUT": ("PUT, synced", 0.5),
+    "GET": ("GET", 0.7),
+    "Put": ("Put over gRPC, synced", 0.5),
+    "Put+deadline": ("Put with a deadline", 0.5),
+    "Range": ("Range over gRPC", 0.7),
+    "Range+deadline": ("Range with a deadline", 0.7),
+}
+"""Each method's label, and its goal for plain Python. Writes come first, to create the key."""
+MAX_START_S = 0.5
+MAX_LOG_READ_S = 10.0
+MAX_MEMORY_GROWTH = 1.1
+MAX_TLS_COST = 1.2
+
+
+def run(args: Namespace) -> int:
+    """Measure, and print the table."""
+    require_linux_and_etcd("http")
+    print("Measuring; this takes about four minutes.\n")
+    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
+        return measure(parts(Path(folder), args.writes, args.v3_keys))
+
+
+def require_linux_and_etcd(benchmark: str) -> None:
+    """Fail unless /proc and a real etcd are available."""
+    require_linux(benchmark)
+    if not is_etcd_available():
+        raise UserError(
+            f"`learnetcd bench {benchmark}` compares with the real etcd, but `etcd` was not found."
+            " Install it (on Debian: apt-get install etcd-server) and try again."
+        )
+
+
+def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
+    """The parts of this benchmark."""
+    with (
+        running_server("learnetcd", folder / "ours") as ours,
+        running_server("etcd", folder / "theirs") as etcd,
+    ):
+        yield "Start", partial(measure_startup, ours, etcd)
+        yield "Reads and writes", partial(measure_rates, ours, etcd)
+        yield "Proxy", partial(measure_proxy, ours, etcd, folder)
+    yield "TLS", partial(measure_tls_cost, folder)
+    with (
+        running_server("learnetcd", folder / "ours2") as ours,
+        running_server("etcd", folder / "its2") as etcd,
+    ):
+        yield "Watchers", partial(measure_watchers, ours, etcd)
+        yield "Lock", partial(measure_lock, ours, etcd)
+    yield "Long log", partial(measure_long_log_startup, folder)
+    yield "v3 keys", partial(measure_many_v3_keys, folder, v3_keys)
+    if writes:
+        yield "Memory", partial(measure_memory_growth, folder, writes)
+
+
+def measure_startup(ours: Server, etcd: Server) -> Figure:
+    """The time from launch to the first response."""
+    seconds = ours.startup_seconds
+    return Figure(
+        "Start of a new member, until its first response",
+        f"{1000 * seconds:.0f} ms",
+        f"{ours.startup_cpu_seconds:.2f} s of CPU time, mostly imports; etcd: "
+        f"{1000 * etcd.startup_seconds:.0f} ms",
+        missed_goal=describe_missed_goal(seconds, MAX_START_S, "500 ms", at_least=False),
+    )
+
+
+# -- requests per second -----------------------------------------------------------------------
+
+
+def measure_rates(ours: Server, etcd: Server) -> Iterator[Figure]:
+    """Measure reads and synced writes, alternating between the servers."""
+    samples: dict[tuple[str, str], list[Throughput]] = {}
+    for _ in range(ROUNDS):
+        for method in WORKLOADS:
+            for server in (ours, etcd):
+                measured = measure_rate(server, method, ROUND_S, CONNECTIONS)
+                samples.setdefault((method, server.name), []).append(measured)
+    details = f"one member, {CONNECTIONS} connections, one core; median of {ROUNDS} rounds"
+    for method, (label, goal) in WORKLOADS.items():
+        mine, theirs = samples[method, "learnetcd"], samples[method, "etcd"]
+        pairs = list(zip(mine, theirs, strict=True))
+        ratio = median(sample.per_second / other.per_second for sample, other in pairs)
+        cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
+        yield Figure(
+            f"{label}: requests per second, etcd = 1",
+            f"{ratio:.2f} x",
+            f"{details}; per unit of CPU time {cpu_ratio:.2f} x",
+            True,
+            describe_missed_goal(ratio, goal, f"{goal} x"),
+        )
+        for name, results in (("ours", mine), ("etcd", theirs)):
+            yield Figure(
+                f"{label}: {name}",
+                f"{median(sample.per_second for sample in results):,.0f}/s",
+                f"{median(sample.cpu_us for sample in results):.0f} µs of CPU time per request",
+            )
+
+
+# -- what TLS costs ----------------------------------------------------------------------------
+
+
+def measure_tls_cost(folder: Path) -> Figure:
+    """How much TLS slows down reads, compared with etcd."""
+    name = "Slowdown of GETs under TLS, etcd = 1"
+    pki = folder / "pki"
+    try:
+        certificates.make_certificates(pki)
+    except UserError as missing:
+        return Figure(name, "-", str(missing), True)
+    with (
+        running_server("learnetcd", folder / "ours3", pki=pki) as ours,
+        running_server("etcd", folder / "its3", pki=pki) as etcd,
+    ):
+        write(ours.port)
+        write(etcd.port)
+        rounds = [(measure_tls_round(ours), measure_tls_round(etcd)) for _ in range(TLS_ROUNDS)]
+    cost = median(sample.rate / other.rate for sample, other in rounds)
+    cpu_ratio = median(sample.cpu_ratio / other.cpu_ratio for sample, other in rounds)
+    mine, theirs = (median(pair[number].rate for pair in rounds) for number in (0, 1))
+    return Figure(
+        name,
+        f"{cost:.2f} x",
+        f"ours is {mine:.2f} times as fast without TLS, etcd {theirs:.2f}; by CPU time "
+        f"{cpu_ratio:.2f} x",
+        True,
+        describe_missed_goal(cost, MAX_TLS_COST, f"{MAX_TLS_COST} x", at_least=False),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class TlsCost:
+    """The rate without TLS, divided by the rate with it."""
+
+    rate: float
+    cpu_ratio: float
+    """The CPU time per response with TLS, divided by the time without."""
+
+
+def measure_tls_round(server: Server) -> TlsCost:
+    """Measure a server over plain HTTP, and then over TLS."""
+    plain = measure_rate(server, "GET", TLS_ROUND_S, CONNECTIONS)
+    secured = measure_rate(server, "GET", TLS_ROUND_S, CONNECTIONS, tls=True)
+    return TlsCost(plain.per_second / secured.per_second, secured.cpu_us / plain.cpu_us)
+
+
+# -- a long log --------------------------------------------------------------------------------
+
+
+def measure_long_log_startup(folder: Path) -> Figure:
+    """The startup time with a long WAL and no snapshot."""
+    data = folder / "long"
+    write_long_log(data)
+    with running_server("learnetcd", data) as ours:
+        seconds, cpu_seconds = ours.startup_seconds, ours.startup_cpu_seconds
+    return Figure(
+        f"Start with a log of {ENTRIES:,} writes",
+        f"{seconds:.1f} s",
+        f"read, verified and applied; {cpu_seconds:.1f} s of CPU time",
+        missed_goal=describe_missed_goal(seconds, MAX_LOG_READ_S, "10 s", at_least=False),
+    )
+
+
+def write_long_log(data: Path) -> None:
+    """Write the log of a member that has served this many writes."""
+    member = ClusterMember(identity.member_id(["http://bench"], ""), "default", ("http://bench",))
+    initial = bootstrap.initial_stored_state([member])
+    storage = create(RealFiles(), str(data), Metadata(member.id, identity.cluster_id([member.id])))
+    first = len(initial.entries) + 1
+    entries = [
+        Entry(index, 2, Command(index, put_request(index)).encode())
+        for index in range(first, first + ENTRIES)
+    ]
+    storage.write(initial.entries, initial.hard_state)
+    storage.sync()
+    storage.write(entries, HardState(2, member.id, entries[-1].index))
+    storage.sync()
+    storage.close()
+
+
+def put_request(index: int) -> KeyRequest:
+    """One write in a sequence that cycles through a thousand keys."""
+    return KeyRequest(Method.PUT, f"/k{index % 1000}", "x" * 64)
+
+
+# -- many writes -------------------------------------------------------------------------------
+
+
+def measure_memory_growth(folder: Path, writes: int) -> Figure:
+    """Whether memory grows with the number of writes."""
+    with running_server("learnetcd", folder / "many", "--snapshot-count=10000") as ours:
+        written, sizes = 0, []
+        while written < writes:
+            measured = measure_rate(ours, "PUT", 5.0, CONNECTIONS)
+            written += round(5 * measured.per_second)
+            sizes.append(ours.memory_kib)
+    quarter = max(len(sizes) // 4, 1)
+    early, late = max(sizes[:quarter]), max(sizes[-quarter:])
+    growth = late / early
+    return Figure(
+        f"Memory after {written:,} writes",
+        f"{growth:.2f} x",
+        f"the peak of the last quarter ({late // 1024} MiB), relative to the first",
+        True,
+        describe_missed_goal(growth, MAX_MEMORY_GROWTH, f"{MAX_MEMORY_GROWTH} x", at_least=False),
+    )

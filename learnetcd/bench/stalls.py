@@ -1,0 +1,157 @@
+"""The stall benchmark: how long one large request blocks a member from serving others.
+
+    Range of all keys, gRPC        0.03 s    etcd 0.01 s
+
+The member has 100,000 keys of 1 KB. While it handles the request, a second client asks for
+`/version` repeatedly. The stall is the most CPU time that the server used during one of these
+probes. A leader that stalls for an election timeout loses its leadership.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from argparse import Namespace
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from functools import partial
+from http.client import HTTPConnection, HTTPResponse
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from learnetcd.bench import grpc_load
+from learnetcd.bench.figure import Figure, describe_missed_goal, measure
+from learnetcd.bench.http import require_linux_and_etcd
+from learnetcd.bench.load import connect, encode_request, read_response
+from learnetcd.bench.servers import Server, running_server
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionRequest,
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RequestOp,
+    TxnRequest,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
+from learnetcd.etcd.v3.message_json import to_json
+
+KEYS = 100_000
+VALUE = b"x" * 1024
+PREFIXES = 100
+PUTS_IN_TXN = 20
+NESTED = 64
+LEASE = 7
+ALL = b"/", b"0"
+GOAL_S = 0.2
+PROBE_PAUSE_S = 0.005
+TIMEOUT_S = 300
+
+
+def run(args: Namespace) -> int:
+    """Measure, and print the table."""
+    require_linux_and_etcd("stalls")
+    print(f"Measuring the longest stall with {KEYS:,} keys of 1 KB; this takes minutes.\n")
+    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
+        return measure([("Stalls", partial(figures, Path(folder)))])
+
+
+def figures(folder: Path) -> Iterator[Figure]:
+    """The stall of each request, and the longest of all, next to etcd's."""
+    results = []
+    for name in ("learnetcd", "etcd"):
+        with running_server(name, folder / name) as server:
+            stalls = {
+                case: longest_stall(server, job) for case, job in cases(LoadClient(server.port))
+            }
+        results.append(stalls | {"Longest stall": max(stalls.values())})
+    ours, etcd = results
+    for case, seconds in ours.items():
+        goal = describe_missed_goal(seconds, GOAL_S, f"{GOAL_S} s", at_least=False)
+        yield Figure(case, f"{seconds:.2f} s", f"etcd: {etcd[case]:.2f} s", missed_goal=goal)
+
+
+def cases(load: LoadClient) -> Iterator[tuple[str, Callable[[], object]]]:
+    """The requests. Each leaves the keys that the next one needs."""
+    yield "Writing the keys", load.fill
+    yield "Range of all keys, JSON gateway", partial(load.post, "kv/range", RangeRequest(*ALL))
+    yield "Range of all keys, gRPC", partial(grpc_load.read_range, load.port, RangeRequest(*ALL))
+    yield "Watch from revision 1", partial(load.watch, [ALL])
+    prefixes = [(b"/%02d/" % number, b"/%02d0" % number) for number in range(PREFIXES)]
+    yield f"{PREFIXES} prefix watchers resume", partial(load.watch, prefixes)
+    read = RequestOp(request_range=RangeRequest(b"/00/", b"/010", count_only=True))
+    inner = RequestOp(request_txn=TxnRequest(success=(read,) * NESTED))
+    nested = TxnRequest(success=(inner,) * NESTED)
+    yield f"Nested transaction of {NESTED**2:,} ranges", partial(load.post, "kv/txn", nested)
+    yield "Delete of all keys", partial(load.post, "kv/deleterange", DeleteRangeRequest(*ALL))
+    yield "Compaction after that", load.compact
+    load.fill()
+    revoke = LeaseRevokeRequest(LEASE)
+    yield "Revoking a lease with all keys", partial(load.post, "kv/lease/revoke", revoke)
+
+
+def longest_stall(server: Server, job: Callable[[], object]) -> float:
+    """Run a job, and return the most CPU seconds that passed during one probe."""
+    longest = 0.0
+    with ThreadPoolExecutor(1) as pool, connect(server.port) as probe:
+        running_job = pool.submit(job)
+        while not running_job.done():
+            before = server.cpu_seconds
+            probe.send(encode_request("GET", "/version"))
+            read_response(probe)
+            longest = max(longest, server.cpu_seconds - before)
+            time.sleep(PROBE_PAUSE_S)
+        running_job.result()
+    return longest
+
+
+class LoadClient:
+    """A JSON gateway client that barely parses its responses."""
+
+    def __init__(self, port: int) -> None:
+        """Send to the server at this port."""
+        self.port = port
+        self.post("lease/grant", LeaseGrantRequest(TTL=3600, ID=LEASE))
+
+    def fill(self) -> None:
+        """Write all keys."""
+        for first in range(0, KEYS, PUTS_IN_TXN):
+            keys = (b"/%02d/%d" % (n % PREFIXES, n) for n in range(first, first + PUTS_IN_TXN))
+            puts = tuple(RequestOp(request_put=PutRequest(key, VALUE, LEASE)) for key in keys)
+            self.post("kv/txn", TxnRequest(success=puts))
+
+    def compact(self) -> None:
+        """Compact everything, and wait until the records are gone."""
+        revision = json.loads(self.post("kv/range", RangeRequest(b"/")))["header"]["revision"]
+        self.post("kv/compaction", CompactionRequest(int(revision), physical=True))
+
+    def watch(self, ranges: list[tuple[bytes, bytes]]) -> None:
+        """Watch ranges from the first revision, until there was an event for every key."""
+        requests = [
+            WatchRequest(WatchCreateRequest(*key_range, start_revision=1)) for key_range in ranges
+        ]
+        with closing(HTTPConnection("127.0.0.1", self.port, TIMEOUT_S)) as connection:
+            response, events = send(connection, "watch", *requests), 0
+            while events < KEYS:
+                line = response.readline()
+                assert line, "the watch has ended"
+                events += line.count(b'"kv":')
+
+    def post(self, path: str, message: Message) -> bytes:
+        """Send a request, read the response, and return its beginning."""
+        with closing(HTTPConnection("127.0.0.1", self.port, TIMEOUT_S)) as connection:
+            response = send(connection, path, message)
+            beginning = response.read(1 << 16)
+            while response.read(1 << 16):
+                pass
+            return beginning
+
+
+def send(connection: HTTPConnection, path: str, *messages: Message) -> HTTPResponse:
+    """Begin a call, which must succeed."""
+    connection.request("POST", f"/v3/{path}", "".join(map(to_json, messages)))
+    response = connection.getresponse()
+    assert response.status == 200, f"{path} has failed: {response.read(200)!r}"
+    return response

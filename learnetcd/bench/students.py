@@ -1,0 +1,88 @@
+"""Simulated students: many browsers that follow a lecture, run in a separate process.
+
+    python -m learnetcd.bench.students STUDENTS
+
+The process reads one command per line, and replies with the time at which the last student
+finished, measured on a clock that all processes share:
+
+    come 8000      all browsers open the page at this port
+    news 12        all of them have twelve pieces of news
+    vote 1         all of them vote in question 1
+"""
+
+from __future__ import annotations
+
+import selectors
+import sys
+import time
+import zlib
+
+from learnetcd.bench.load import TIMEOUT_S, connect, read_more
+
+
+class StudentPage:
+    """The page of one student."""
+
+    def __init__(self, port: int) -> None:
+        """Ask for the news. The response to an HTTP/1.0 request has no chunks to be read."""
+        self.socket = connect(port)
+        self.socket.send(b"GET /news HTTP/1.0\r\n\r\n")
+        head = b""
+        while b"\r\n\r\n" not in head:
+            head += read_more(self.socket)
+        self._inflate = zlib.decompressobj(wbits=16 + zlib.MAX_WBITS)
+        self.updates = 0
+        self._count(head.partition(b"\r\n\r\n")[2])
+
+    def read(self) -> None:
+        """Read what has arrived."""
+        self._count(read_more(self.socket))
+
+    def _count(self, data: bytes) -> None:
+        self.updates += self._inflate.decompress(data).count(b"event: message\n")
+
+
+def wait_for_updates(pages: list[StudentPage], number: int) -> None:
+    """Read until every page has received this many updates."""
+    with selectors.DefaultSelector() as selector:
+        for page in pages:
+            if page.updates < number:
+                selector.register(page.socket, selectors.EVENT_READ, page)
+        while selector.get_map():
+            ready = selector.select(TIMEOUT_S)
+            assert ready, "no news arrive"
+            for key, _ in ready:
+                key.data.read()
+                if key.data.updates >= number:
+                    selector.unregister(key.fileobj)
+
+
+def vote(port: int, question: int, students: int) -> None:
+    """Have all students vote at once: every tenth for option B, and the rest for A."""
+    voting = [connect(port) for _ in range(students)]
+    for number, connection in enumerate(voting):
+        lines = [f"PUT /votes/{question} HTTP/1.1", "Host: 127.0.0.1", "Content-Length: 1"]
+        lines += [f"Cookie: learnetcd-room={number:022}", "", str(int(number % 10 == 0))]
+        connection.send("\r\n".join(lines).encode())
+    for connection in voting:
+        response = read_more(connection)
+        assert response.startswith(b"HTTP/1.1 204"), f"this vote did not count: {response!r}"
+        connection.close()
+
+
+def main(students: int) -> None:
+    """Execute the commands."""
+    port, pages = 0, list[StudentPage]()
+    for line in sys.stdin:
+        command, number = line.split()[0], int(line.split()[1])
+        if command == "come":
+            port, pages = number, [StudentPage(number) for _ in range(students)]
+        elif command == "news":
+            wait_for_updates(pages, number)
+        else:
+            vote(port, number, students)
+        print(time.monotonic(), flush=True)
+
+
+if __name__ == "__main__":
+    main(int(sys.argv[1]))

@@ -1,0 +1,59 @@
+"""The memory use and startup time of a member with many v3 keys.
+
+Each key is 22 bytes long, has a 100-byte value and is at its first version. The storage layer
+writes the data directory just as a member would, in commits of a few thousand keys.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from learnetcd.bench.figure import Figure
+from learnetcd.bench.servers import running_server
+from learnetcd.core.member import bootstrap, identity
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.mvcc import Mvcc
+from learnetcd.core.raft.entry import Snapshot
+from learnetcd.core.wire.etcdserverpb import Metadata
+from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.storage import create
+
+BATCH_SIZE = 10_000
+
+
+def measure_many_v3_keys(folder: Path, count: int) -> Iterator[Figure]:
+    """Start a member with no keys, and one with many."""
+    for name, keys in (("none", 0), ("many", count)):
+        write_keys(folder / name, keys)
+    with running_server("learnetcd", folder / "none") as ours:
+        baseline = ours.memory_kib
+    with running_server("learnetcd", folder / "many") as ours:
+        seconds, memory = ours.startup_seconds, ours.memory_kib
+        cpu_seconds = ours.startup_cpu_seconds
+    yield Figure(
+        f"Start with {count:,} v3 keys",
+        f"{seconds:.1f} s",
+        f"{cpu_seconds:.1f} s of CPU time",
+    )
+    yield Figure(
+        "Memory per v3 key with a 100-byte value",
+        f"{1024 * (memory - baseline) / count:.0f} bytes",
+        f"{memory // 1024} MiB in total; {baseline // 1024} MiB without keys",
+    )
+
+
+def write_keys(data: Path, count: int) -> None:
+    """Write the data directory of a member that has this many keys."""
+    member = ClusterMember(identity.member_id(["http://bench"], ""), "default", ("http://bench",))
+    initial = bootstrap.initial_stored_state([member])
+    metadata = Metadata(member.id, identity.cluster_id([member.id]))
+    storage = create(RealFiles(), str(data), metadata, stored=initial)
+    store = Mvcc()
+    store.advance_index(initial.hard_state.commit_index)
+    for first in range(0, count, BATCH_SIZE):
+        for number in range(first, min(first + BATCH_SIZE, count)):
+            store.put(PutRequest(b"/registry/pods/%07d" % number, b"x" * 100))
+        storage.save_v3(Snapshot(0, 0, initial.snapshot.configuration, v3=store.fork()))
+    storage.close()

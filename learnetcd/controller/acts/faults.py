@@ -1,0 +1,152 @@
+"""Actions that inject and repair faults in members, links and messages."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.controller.arguments import (
+    is_scene_command,
+    parse_extra_action,
+    parse_number,
+)
+
+if TYPE_CHECKING:
+    from learnetcd.controller.controller import Controller
+
+
+def time_out(controller: Controller, text: str) -> None:
+    """Fire the selected member's timer now."""
+    controller.session.full().time_out(controller.member)
+
+
+def crash(controller: Controller, text: str) -> None:
+    """Kill the selected member."""
+    controller.session.full().crash(controller.member)
+
+
+def restart(controller: Controller, text: str) -> None:
+    """Restart the selected member."""
+    controller.session.full().restart(controller.member)
+
+
+def cut(controller: Controller, text: str) -> None:
+    """Partition the network."""
+    controller.session.full().cut(text.strip())
+
+
+def heal(controller: Controller, text: str) -> None:
+    """Heal all partitions."""
+    controller.session.full().heal()
+
+
+def drop(controller: Controller, text: str) -> None:
+    """Drop the selected message."""
+    packet = controller.select_packet()
+    controller.session.full().drop(packet)
+
+
+def hold(controller: Controller, text: str) -> None:
+    """Hold or release the selected message."""
+    packet = controller.select_packet()
+    if packet.held:
+        controller.session.full().release(packet)
+    else:
+        controller.session.full().hold(packet)
+
+
+def duplicate(controller: Controller, text: str) -> None:
+    """Duplicate the selected message."""
+    packet = controller.select_packet()
+    controller.session.full().duplicate(packet)
+
+
+def lose_next(controller: Controller, text: str) -> None:
+    """Drop the next messages of a kind or on a link: `3 votes`, `2 appends S1>S3`."""
+    controller.session.full().act(f"lose next {text.strip()}")
+
+
+def fail_disk(controller: Controller, text: str) -> None:
+    """Make the selected member's disk fail or recover."""
+    controller.notice = controller.session.full().fail_disk(controller.member, text.strip())
+
+
+def align_timers(controller: Controller, text: str) -> None:
+    """Make all election timers fire at once."""
+    controller.notice = controller.session.full().align_timers()
+
+
+def spread_timers(controller: Controller, text: str) -> None:
+    """Make the election timers fire far apart."""
+    controller.notice = controller.session.full().spread_timers()
+
+
+CLOCK_RATES = range(500, 1501, 100)
+"""The slider's positions, in thousandths of the true clock rate."""
+
+
+def slow_clock(controller: Controller, text: str) -> None:
+    """Slow the selected member's clock by one slider position."""
+    adjust_clock_rate(controller, -1)
+
+
+def fast_clock(controller: Controller, text: str) -> None:
+    """Speed up the selected member's clock by one slider position."""
+    adjust_clock_rate(controller, +1)
+
+
+def adjust_clock_rate(controller: Controller, by: int) -> None:
+    """Move the selected member's clock slider and display it: `slow ──●──┼───── fast`."""
+    session = controller.session.full()
+    member = next(
+        candidate for candidate in session.view().members if candidate.id == controller.member
+    )
+    now = min(CLOCK_RATES, key=lambda rate: abs(rate - member.clock_rate))
+    position = max(0, min(len(CLOCK_RATES) - 1, CLOCK_RATES.index(now) + by))
+    rate = CLOCK_RATES[position]
+    session.skew(member.id, rate)
+    symbols = ["┼" if rate == 1000 else "─" for rate in CLOCK_RATES]
+    symbols[position] = "●"
+    controller.notice = f"{member.name}'s clock: slow {''.join(symbols)} fast, ×{rate / 1000:g}"
+
+
+def more(controller: Controller, text: str) -> None:
+    """Perform an action that has no dedicated key, or any scene line."""
+    if is_scene_command(text):
+        controller.session.full().act(text)
+        return
+    action, rest = parse_extra_action(text)
+    session, member = controller.session, controller.member
+    match action:
+        case "pause":
+            session.full().pause(member)
+        case "resume":
+            session.full().resume(member)
+        case "hold":
+            session.hold_gate(member, rest)
+        case "open":
+            session.open_gate(member, rest)
+        case "skew":
+            session.full().skew(member, parse_number(rest, "The clock rate (1000 is normal)"))
+        case "timer":
+            session.full().set_timer(member, parse_number(rest, "The number of ticks"))
+        case "transfer":
+            session.full().transfer(member, parse_number(rest, "The new leader"))
+        case "delete":
+            session.full().delete(member, rest, api=session.full().user_api)
+        case "ctl":
+            controller.notice = session.full().other_store_note(session.full().ctl(member, rest))
+        case "add":
+            session.full().add_member(parse_number(rest, "The member to add"))
+        case "learner":
+            session.full().add_learner(parse_number(rest, "The member to add"))
+        case _:
+            session.full().remove_member(parse_number(rest, "The member to remove"))
+
+
+ACTIONS = {
+    action.__name__: action
+    for action in (
+        *(time_out, crash, restart, cut, heal, drop, hold, duplicate),
+        *(lose_next, fail_disk, align_timers, spread_timers, slow_clock, fast_clock, more),
+    )
+}

@@ -1,0 +1,117 @@
+"""Exports a figure, screencast, log or share code to a file in the current directory.
+
+x, space-time.svg   ->   first-leader-25-space-time.svg: recent steps, up to the current one
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError, unknown_name_error
+
+if TYPE_CHECKING:
+    from learnetcd.controller.controller import Controller
+
+RECENT_STEPS = 60
+"""How many recent steps a figure includes."""
+
+SCREENCAST, SHARE_CODE = "run.cast", "share.code"
+
+EXPORT_FORMATS = {
+    "space-time.svg": ("svg", "space-time"),
+    "space-time.txt": ("text", "space-time"),
+    "now.svg": ("svg", "now"),
+    "now.txt": ("text", "now"),
+    "causes.svg": ("svg", "causes"),
+    "causes.txt": ("text", "causes"),
+    "causes.dot": ("dot", "causes"),
+    "path.svg": ("svg", "path"),
+    "path.txt": ("text", "path"),
+    "operations.svg": ("svg", "operations"),
+    "operations.txt": ("text", "operations"),
+    "roles.svg": ("svg", "roles"),
+    "quorums.svg": ("svg", "quorums"),
+    "run.shiviz": ("shiviz", ""),
+}
+"""The format and figure for each name, except the screencast and the share code."""
+
+DESCRIPTIONS = {
+    "space-time.svg": f"a space-time diagram of the last {RECENT_STEPS} steps",
+    "space-time.txt": "the same as text, with a preview",
+    "now.svg": "the members, messages and logs at this step",
+    "now.txt": "the same as text, with a preview",
+    "causes.svg": "the causes of the selected event, or of the last mark on the timeline",
+    "causes.txt": "the same as text, with a preview",
+    "causes.dot": "the same for Graphviz",
+    "path.svg": "the components that handled the last request, in order",
+    "path.txt": "the same as text, with a preview",
+    "operations.svg": "the clients' operations on a key, and whether they are linearizable",
+    "operations.txt": "the same as text, with a preview",
+    "roles.svg": "the roles, their transitions, and each member's current role",
+    "quorums.svg": "the members that any two majorities share",
+    "run.shiviz": "all steps with vector clocks, for ShiViz",
+    SCREENCAST: "an asciinema screencast of the last 200 steps",
+    SHARE_CODE: "the whole run as a one-line share code",
+}
+"""A short description of each export."""
+
+
+def export(controller: Controller, text: str) -> None:
+    """Write an export to a file and report its name."""
+    name, view = text.strip(), controller.session.view()
+    if name not in available_exports(controller):
+        raise unknown_name_error("export", name, available_exports(controller))
+    content = render_export(controller, name, view.step)
+    title = re.sub(r"[^\w.]+", "-", view.scene).strip("-") or "run"
+    path = unused_path(controller, f"{title}-{view.step}-{name}")
+    try:
+        Path(path).write_text(content, encoding="utf-8")
+    except OSError as error:
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
+    controller.overwritable_files.add(path)
+    controller.notice = f"Wrote {path}"
+    if name == SHARE_CODE and (warning := controller.session.full().sharing_warning()):
+        controller.notice += f". {warning}"
+
+
+def available_exports(controller: Controller) -> list[str]:
+    """List the available exports; a screencast requires the TUI."""
+    return [
+        name
+        for name in DESCRIPTIONS
+        if name != SCREENCAST or controller.render_screencast is not None
+    ]
+
+
+def render_export(controller: Controller, name: str, step: int) -> str:
+    """Return the contents of the exported file."""
+    from learnetcd.figures import exports  # lazy: not needed to start
+
+    session = controller.session
+    if name == SHARE_CODE:
+        return session.full().share_code() + "\n"
+    if step == 0:
+        raise UserError("There is nothing to draw yet. Take a step first.")
+    if name == SCREENCAST:
+        assert controller.render_screencast is not None, "only offered in the TUI"
+        return controller.render_screencast(session.full(), step)
+    form, picture = EXPORT_FORMATS[name]
+    first, of = max(1, step - RECENT_STEPS + 1) if picture else 1, ""
+    selected = controller.selected
+    if picture == "causes" and selected is not None and selected.kind == "event":
+        first, step, of = selected.index, selected.index, str(selected.index)
+    return exports.export(session, exports.ExportRequest(form, picture, first, step, of))
+
+
+def unused_path(controller: Controller, path: str) -> str:
+    """Return `path`, or a numbered variant if that would overwrite a file that isn't ours."""
+    number, free = 1, path
+    while free not in controller.overwritable_files and Path(free).exists():
+        number += 1
+        free = f"{number}-{path}"
+    return free
+
+
+ACTIONS = {export.__name__: export}

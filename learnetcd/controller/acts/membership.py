@@ -1,0 +1,60 @@
+"""Membership changes: the safe ones, and a demonstration of what concurrent changes break.
+
+two at once    plays a scene, with a branch that makes the same changes one at a time
+add 4          changes the user's own cluster
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.controller.acts.faults import more
+from learnetcd.session.session import SCENE_API, Session
+
+if TYPE_CHECKING:
+    from learnetcd.controller.controller import Controller
+
+TWO_AT_ONCE = "two at once"
+SCENE, RULE_OFF = "two-membership-changes", "rule one-change off"
+
+
+def change_members(controller: Controller, text: str) -> None:
+    """Add or remove a member, or show what two changes at once would break."""
+    if text.strip() != TWO_AT_ONCE:
+        more(controller, text)
+        return
+    controller.switch_run(build_unsafe_and_safe_branches())
+    unsafe, safe = branch_names(controller)
+    verdicts = controller.session.full().compare(unsafe, safe).verdicts
+    controller.notice = f"{unsafe}: {verdicts[0]}. {safe}: {verdicts[1]}."
+
+
+def build_unsafe_and_safe_branches() -> Session:
+    """Prepare the scene's run, plus a branch with the same commands but the rule left enabled."""
+    session = Session.open(SCENE, api=SCENE_API)
+    beginning, script = session.view(), session.script()
+    index = script.index(RULE_OFF)
+    for line in script[:index]:
+        session.act(line)
+    fork_step = session.view().step
+    for line in script[index:]:
+        session.act(line)
+    session.seek(fork_step)
+    for line in script[index + 1 :]:
+        session.act(line)
+    session.rename_branch(session.view().branch, "one at a time")
+    session.rename_branch(beginning.branch, SCENE)
+    session.switch(SCENE)
+    session.seek(beginning.step)
+    return session
+
+
+def branch_names(controller: Controller) -> tuple[str, str]:
+    """Return the names of the unsafe branch (the current one) and the safe one."""
+    here = controller.session.view().branch
+    return here, next(
+        branch.name for branch in controller.session.branches() if branch.parent == here
+    )
+
+
+ACTIONS = {change_members.__name__: change_members}

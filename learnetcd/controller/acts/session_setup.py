@@ -1,0 +1,119 @@
+"""Actions for scenes and their scripts, rules, profiles, branches and files."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.controller.differences import DIFFERENCES
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session.session import SCENE_API, Session
+from learnetcd.text import user_path
+
+if TYPE_CHECKING:
+    from learnetcd.controller.controller import Controller
+
+
+def scene(controller: Controller, text: str) -> None:
+    """Open another scene at its start, keeping the current run as a branch."""
+    controller.switch_run(Session.open(text, api=SCENE_API))
+
+
+def play(controller: Controller, text: str) -> None:
+    """Play a scene's script, then rewind to its start so that the user can step through it.
+
+    If `text` is empty, the open scene is used. The user's own run is kept as a branch.
+    """
+    session = Session.open(text, api=SCENE_API) if text else controller.session
+    script = session.script()
+    if not script:
+        raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")
+    session = Session.open(session.view().scene, api=SCENE_API)
+    beginning = session.view().step
+    for line in script:
+        session.act(line)
+    session.seek(beginning)
+    controller.switch_run(session)
+    controller.notice += " Press n, . or space to step through it."
+
+
+def rule(controller: Controller, text: str) -> None:
+    """Toggle a safety rule."""
+    rules = {rule.name: rule for rule in controller.session.rules()}
+    if text not in rules:
+        raise unknown_name_error("rule", text, rules)
+    controller.session.full().set_rule(text, not rules[text].on)
+    controller.notice = f"{text} is {'disabled' if rules[text].on else 'enabled'}."
+
+
+def profile(controller: Controller, text: str) -> None:
+    """Switch profile, or open the scene for a difference; the current run is kept as a branch."""
+    if text in DIFFERENCES:
+        play(controller, DIFFERENCES[text].scene)
+        return
+    controller.pause()
+    controller.session.full().set_profile(text)
+
+
+def branch(controller: Controller, text: str) -> None:
+    """Switch to another branch."""
+    controller.pause()
+    controller.session.full().switch(text)
+
+
+def save(controller: Controller, text: str) -> None:
+    """Save this branch as a recording; overwrite another file only if the name ends with `!`."""
+    text = text.strip() or "run.recording"
+    path = text.removesuffix("!")
+    try:
+        if path == text and path not in controller.overwritable_files and user_path(path).is_file():
+            raise UserError(
+                f"{path} already exists. Type another name, or {path}! to overwrite it."
+            )
+        controller.session.full().save(path)
+    except OSError as error:
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
+    controller.overwritable_files.add(path)
+    controller.notice = f"Saved: {path}"
+    if warning := controller.session.full().sharing_warning():
+        controller.notice += f". {warning}"
+
+
+def load(controller: Controller, text: str) -> None:
+    """Open a recording at its last step, keeping the current run as a branch."""
+    path = text.strip() or "run.recording"
+    try:
+        controller.switch_run(Session.load(path, replay_all=not controller.is_interactive))
+    except OSError as error:
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from error
+    if not (controller.is_loading or controller.session.missing):  # the file may hold more
+        controller.overwritable_files.add(path)
+
+
+def past(controller: Controller, text: str) -> None:
+    """Toggle between real members and their simulated past.
+
+    Branches created in the past are preserved for the next visit.
+    """
+    if controller.session.is_live or controller.live_session is None:
+        past, previous = controller.session.past(), controller.past_session
+        if isinstance(past, Session) and previous is not None:
+            previous.switch_to_session(past)
+            past = previous
+        controller.set_session(past)
+        if not controller.notice:
+            controller.notice = (
+                "This is a simulation of the past: rewind, experiment, ask why. v returns to the "
+                "real members."
+            )
+    else:
+        if isinstance(controller.session, Session):
+            controller.past_session = controller.session
+        controller.set_session(controller.live_session)
+        controller.notice = "You are back at the real members."
+        if controller.past_session is not None and controller.past_session.unsaved:
+            controller.notice += " Your branches are kept; press v to return to them."
+
+
+ACTIONS = {
+    action.__name__: action for action in (scene, play, rule, profile, branch, save, load, past)
+}

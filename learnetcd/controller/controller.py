@@ -1,0 +1,441 @@
+"""The controller: a session, the user's selections, and every action by name.
+
+    controller.do("step")      controller.do("cut", "1|23")      controller.do("choose_member", "2")
+
+The TUI maps keys to actions, `--narrate` maps input lines, and a notebook maps clicks. User input
+never raises an exception: an action that can't be performed leaves an explanation in `notice`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import nullcontext, suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from learnetcd.controller import explanations, speed
+from learnetcd.controller.acts import (
+    faults,
+    file_export,
+    membership,
+    prediction,
+    requests,
+    session_setup,
+    stepping,
+)
+from learnetcd.controller.arguments import is_delivery_of, member_name_replacer
+from learnetcd.controller.score import Score
+from learnetcd.controller.target import Target
+from learnetcd.controller.view_state import (
+    ClusterMode,
+    ExplanationView,
+    PredictionCard,
+    Source,
+    ViewState,
+)
+from learnetcd.errors import UserError
+from learnetcd.session.predictions import Prediction
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.session import Session
+from learnetcd.session.views import ClusterView, Narration, PacketView
+from learnetcd.stage import Stage
+from learnetcd.stage.typist import YOU
+from learnetcd.text import count
+
+if TYPE_CHECKING:
+    from learnetcd.prompt import Prompt
+
+ACTIONS = (
+    stepping.ACTIONS
+    | faults.ACTIONS
+    | membership.ACTIONS
+    | requests.ACTIONS
+    | prediction.ACTIONS
+    | session_setup.ACTIONS
+    | file_export.ACTIONS
+)
+"""The function for each action, by name."""
+
+CLUSTER_ACTIONS = {*faults.ACTIONS, *membership.ACTIONS, "put", "get", "ask_v3", "rule"}
+"""The actions that would affect real members."""
+
+NEW_BRANCH = "Started a new branch: z undoes, B compares."
+
+MAX_SPEED_FRAME_MS = 10_000
+"""The cluster time that passes per frame at the highest speed."""
+
+GOAL_FRAME_MS = 500
+"""The cluster time that passes per frame while real members run until a condition holds."""
+
+NARRATION_STEPS = 60
+"""How many steps the story covers before the current step or the selected sentence."""
+
+SPACE_TIME_STEPS = 60
+"""The maximum number of steps in the space-time diagram."""
+
+
+class Controller:
+    """A session together with the user's selections."""
+
+    def __init__(self, session: ReadableSession, score: Score | None = None) -> None:
+        """Take control of a session, carrying over the score from earlier predictions."""
+        self.session = session
+        self.member: int
+        """The selected member, which is the target of all member actions."""
+        self.selected: Target | None
+        self.cursor: int
+        """The cursor's position in the list of possible next steps."""
+        self.running: bool
+        self.goal: str
+        """The condition that real members are running toward."""
+        self.pending_seek: int | None
+        """The step to seek to once the recording has loaded that far."""
+        self.goal_left_ms = 0
+        """The cluster time left for `goal` to become true."""
+        self.is_interactive = False
+        """Whether a user interface advances time frame by frame and displays each frame."""
+        self.since: int
+        """The step before the last action."""
+        self.explanation: ExplanationView | None
+        self.explained_target: Target | None
+        """The subject of `explanation`, which is explained again after each action."""
+        self._source: Source | None
+        self.notice: str
+        self.was_rejected = False
+        """Whether the last action was rejected; `notice` gives the reason."""
+        self.pace = speed.PlaybackSpeed()
+        self.last_key = "x"
+        self.was_warned = False
+        self.live_session: ReadableSession | None = None
+        """The live session, kept while the user views another one."""
+        self.past_session: Session | None = None
+        """The simulated past of the real members as the user left it, with all its branches."""
+        self.predictions_enabled = False
+        """Whether prediction questions are enabled."""
+        self.question: Prediction | None = None
+        self.card: PredictionCard | None = None
+        self.asked_questions: set[str] = set()
+        """The questions that have already been asked."""
+        self.score = score or Score()
+        self.expression = ""
+        """The expression that the user is watching."""
+        self.overwritable_files: set[str] = set()
+        """Files written or opened by this controller, which are therefore safe to overwrite."""
+        self.render_screencast: Callable[[Session, int], str] | None = None
+        """Renders a run up to a step as a screencast, if the user interface supports it."""
+        self._stage = Stage(session)
+        self._prompt: Prompt | None = None
+        self.set_session(session)
+
+    @property
+    def stage(self) -> Stage:
+        """The stage of the current session."""
+        if self._stage.session is not self.session:
+            self._stage = Stage(self.session)
+        return self._stage
+
+    @stage.setter
+    def stage(self, stage: Stage) -> None:
+        self._stage = stage
+
+    @property
+    def prompt(self) -> Prompt:
+        """The etcdctl prompt of the current session."""
+        from learnetcd.prompt import Prompt  # lazy: few runs need `ctl`
+
+        if self._prompt is None:
+            self._prompt = Prompt(self.session)
+        self._prompt.session = self.session
+        return self._prompt
+
+    def set_session(self, session: ReadableSession) -> None:
+        """Switch to another session."""
+        if self.session.is_live:
+            self.live_session, self.was_warned = self.session, False
+        self.session = session
+        self.member, self.selected, self.cursor = session.view().members[0].id, None, 0
+        self.explanation, self.explained_target, self._source = None, None, None
+        self.running, self.goal, self.since = False, "", session.view().step
+        if isinstance(session, Session) and session.watch_expression:
+            self.expression = session.watch_expression
+        scene = session.view().scene
+        claim = dict(Session.scenes()).get(scene) if scene else None  # loading the scenes is slow
+        self.notice = session.missing or claim or session.greeting
+        self.pending_seek = None
+        if self.is_loading:
+            stepping.seek_when_loaded(self, session.view().length)
+
+    def switch_run(self, other: Session) -> None:
+        """Switch to another run; a simulated run is kept as a branch, and undo returns to it."""
+        current = self.session
+        if isinstance(current, Session) and not current.is_live:
+            current.switch_to_session(other)
+            other = current
+        self.set_session(other)
+
+    def do(self, action: str, text: str = "") -> None:
+        """Perform an action, or explain in `notice` why it can't be performed."""
+        self.notice, self.pending_seek, self.was_rejected = "", None, False
+        if self.warn_if_simulated_past(action):
+            return
+        session, before = self.session, self.session.view()
+        branches = len(session.branches())
+        try:
+            with session.acting_as(YOU) if isinstance(session, Session) else nullcontext():
+                ACTIONS[action](self, text)
+        except UserError as error:
+            first, *others = str(error).splitlines()
+            more = f" ({count(len(others), 'more line')} not shown.)" if others else ""
+            self.notice, self.was_rejected = first + more, True
+            return
+        except OSError as error:
+            self.notice = f"Cannot open {error.filename or text}: {error.strerror}."
+            self.was_rejected = True
+            return
+        if self.session is session:
+            self.highlight_new_sentences(before)
+            self._report_new_branch(branches)
+        if self.predictions_enabled and self.session.view() != before and action != "predict":
+            prediction.show_next_question(self)
+        if all(member.id != self.member for member in self.session.view().members):
+            self.member = self.session.view().members[0].id  # this branch has different members
+        self.refresh_explanation()
+
+    def _report_new_branch(self, count_before: int) -> None:
+        """Say so if the action started a branch, since the old future seems to have vanished."""
+        branches = self.session.branches()
+        has_forked = any(branch.current and branch.parent for branch in branches)
+        if has_forked and len(branches) > count_before and not self.notice:
+            self.notice = NEW_BRANCH
+
+    def explain(self, target: Target) -> None:
+        """Explain why `target` is in its current state."""
+        self.explanation = explanations.explain_target(self.session, target)
+        self.explained_target = target
+
+    def refresh_explanation(self) -> None:
+        """Refresh the explanation to match the current step."""
+        if self.explained_target is not None:
+            with suppress(UserError):  # keep the old explanation if its subject is gone
+                self.explain(self.explained_target)
+
+    def pause(self) -> None:
+        """Pause the run and move the cursor back to the first choice."""
+        self.running, self.goal = False, ""
+        self.cursor = 0
+
+    def highlight_new_sentences(self, before: ClusterView) -> None:
+        """Mark as new the sentences produced by the last action that changed the step."""
+        view = self.session.view()
+        if view.branch != before.branch or view.step < before.step:
+            self.since = view.step
+        elif view.step > before.step:
+            self.since = before.step
+        else:
+            return
+        if self.selected is not None and self.selected.kind == "event":
+            self.selected = None  # deselect the sentence, so that the story scrolls again
+
+    def view_state(self) -> ViewState:
+        """Return the cluster and the user's selections, ready for any user interface to draw."""
+        session, view = self.session, self.session.view()
+        first = view.step
+        if self.selected is not None and self.selected.kind == "event":
+            first = min(first, self.selected.index)
+        narration = self.narration(max(1, first - NARRATION_STEPS), view.step)
+        choices = session.choices()
+        self.cursor = max(0, min(self.cursor, len(choices) - 1))
+        if narration:
+            self.show_source(narration[-1])
+        return ViewState(
+            view=view,
+            choices=choices,
+            narration=narration,
+            since=self.since,
+            landmarks=session.landmarks(),
+            invariants=session.invariants(),
+            branches=session.branches(),
+            explanation=self.explanation,
+            source=self._source,
+            card=self.card,
+            watched=self.format_watch_expression(),
+            cluster_mode=self.cluster_mode,
+            member=self.member,
+            selected=self.selected,
+            cursor=self.cursor,
+            running=self.running,
+            space_time=self.space_time,
+            speed=str(self.pace),
+            loading_progress=self.loading_progress,
+            example_commands=session.invitation,
+            notice=self.notice,
+        )
+
+    def format_watch_expression(self) -> str:
+        """Format the watched expression and its value: `S1.term > 3 = False`."""
+        if not self.expression:
+            return ""
+        try:
+            value = self.session.full().evaluate(self.expression)
+        except UserError:
+            value = "undefined"
+        return f"{self.expression} = {value}"
+
+    def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
+        """Return the story for a range of steps, using the members' configured names."""
+        renamed = member_name_replacer(self.session.view().members)
+        sentences = self.session.narration(first_step, last_step)
+        return tuple(
+            replace(sentence, text=text)
+            if (text := renamed(sentence.text)) != sentence.text
+            else sentence
+            for sentence in sentences
+        )
+
+    @property
+    def cluster_mode(self) -> ClusterMode:
+        """Whether the members are real, simulated, or the simulated past of real ones."""
+        if self.session.is_live:
+            return ClusterMode.REAL
+        return ClusterMode.SIMULATED if self.live_session is None else ClusterMode.PAST
+
+    def warn_if_simulated_past(self, action: str) -> bool:
+        """Warn once that an action in the simulated past won't affect the real members."""
+        if (
+            self.cluster_mode is not ClusterMode.PAST
+            or self.was_warned
+            or action not in CLUSTER_ACTIONS
+        ):
+            return False
+        self.was_warned = True
+        self.notice = (
+            "This is a simulation of the past, so the real members won't be affected. Press the "
+            "key again to continue, or v to return to them."
+        )
+        return True
+
+    def show_source(self, event: Narration) -> None:
+        """Show the code that produced an event in the source pane, along with its citation."""
+        current = (self._source.symbol, self._source.citation) if self._source else ()
+        if event.source and (event.source, event.citation) != current:
+            path, first_line, lines = Session.source(event.source)
+            self._source = Source(path, first_line, lines, event.source, event.citation)
+
+    def space_time(self) -> tuple[str, ...]:
+        """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
+        from learnetcd.figures.exports import ExportRequest, export  # lazy: not needed to start
+
+        step = self.session.view().step
+        if step == 0 or not isinstance(self.session, Session):
+            return ()
+        first = max(1, step - SPACE_TIME_STEPS)
+        _, *rows = export(
+            self.session, ExportRequest("text", "space-time", first, step)
+        ).splitlines()
+        return tuple(row for row in rows if row.strip())
+
+    def pass_time(self, seconds: float) -> None:
+        """Run the cluster for `seconds` of wall-clock time."""
+        if self.goal:
+            self.run_toward_goal()
+            return
+        before = self.session.view()
+        due = (
+            MAX_SPEED_FRAME_MS
+            if self.pace.is_unlimited
+            else self.pace.cluster_ms_for(seconds, self.idle_ms(before))
+        )
+        if due > 0:
+            try:
+                self.session.advance(due)
+            except UserError as error:  # a real member may fail
+                self.pause()
+                self.notice = str(error)
+                return
+            self.highlight_new_sentences(before)
+        if self.predictions_enabled:
+            prediction.show_next_question(self)
+        if not self.session.choices():
+            self.pause()
+            self.notice = "Nothing can happen, because all members are down."
+
+    @property
+    def is_loading(self) -> bool:
+        """Whether a long recording is still loading."""
+        return isinstance(self.session, Session) and not self.session.is_replayed
+
+    @property
+    def loading_progress(self) -> str:
+        """How much of a long recording has loaded: `12% loaded`."""
+        if not self.is_loading:
+            return ""
+        session = self.session.full()
+        return f"{100 * session.replayed_to // max(1, session.view().length)}% loaded"
+
+    def continue_loading(self) -> None:
+        """Load more of a long recording, and seek to the requested step once it is available."""
+        session = self.session.full()
+        session.continue_replay()
+        if session.is_replayed:
+            self.notice = session.missing
+        if self.pending_seek is not None and (
+            session.is_replayed or session.replayed_to > self.pending_seek
+        ):
+            session.seek(min(self.pending_seek, session.view().length))
+            self.pending_seek, self.since = None, session.view().step
+            self.notice = session.missing
+
+    def idle_ms(self, view: ClusterView) -> int:
+        """Return the time until the next event, or 0 while a message is in flight."""
+        choices = () if view.packets else self.session.choices()
+        return choices[0].in_ms if choices else 0
+
+    def run_toward_goal(self) -> None:
+        """Run for one frame toward the `goal` condition."""
+        before = self.session.view()
+        try:
+            reached = self.session.full().run_until(
+                self.goal, min(GOAL_FRAME_MS, self.goal_left_ms)
+            )
+        except UserError as error:  # a real member may fail
+            self.pause()
+            self.notice = str(error)
+            return
+        self.highlight_new_sentences(before)
+        self.goal_left_ms -= GOAL_FRAME_MS
+        if reached.came_true or self.goal_left_ms <= 0 or not self.session.choices():
+            self.pause()
+            self.notice = reached.sentence
+
+    def poll_updates(self) -> bool:
+        """Whether there are external updates; any error is reported in `notice`."""
+        try:
+            return self.session.take_news()
+        except UserError as error:
+            self.notice = str(error)
+            return True
+
+    def select(self, target: Target) -> None:
+        """Select the target that `?` explains."""
+        self.selected = target
+        if target.member:
+            self.member = target.member
+
+    def select_packet(self) -> PacketView:
+        """Return the selected message, or the one under the cursor, or the first in flight."""
+        packet = self._find_packet()
+        self.select(Target("message", link=packet.link, index=packet.number))
+        return packet
+
+    def _find_packet(self) -> PacketView:
+        packets = self.session.view().packets
+        for packet in packets:
+            if self.selected == Target("message", link=packet.link, index=packet.number):
+                return packet
+        decision = self.session.choices()[self.cursor].decision if packets else None
+        for packet in packets:
+            if is_delivery_of(decision, packet):
+                return packet
+        if not packets:
+            raise UserError("No message is in flight.")
+        return packets[0]

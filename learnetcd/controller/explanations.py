@@ -1,0 +1,95 @@
+"""The explanation shown when the user presses `?` on the selected target.
+
+the proxy                           which member does it forward to, and which does it avoid?
+an uncommitted entry                why isn't it committed?
+a candidate                         why hasn't it won?
+anything else                       why is it so?
+"""
+
+from __future__ import annotations
+
+from learnetcd.controller.target import Target
+from learnetcd.controller.view_state import ExplanationView
+from learnetcd.errors import UserError
+from learnetcd.session.explain.subjects import Subject
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.views import ClusterView, PacketView, ProxyView
+
+DIRECTOR = "etcd proxy/httpproxy/director.go"
+
+
+def explain_target(session: ReadableSession, target: Target) -> ExplanationView:
+    """Ask the session to explain a target."""
+    view = session.view()
+    if target.kind == "proxy":
+        return explain_proxy(view.proxy)
+    subject = target_to_subject(target)
+    full_session = session.full()
+    explain = full_session.why_not if is_why_not_question(view, target) else full_session.why
+    explanation = explain(subject)
+    lines = tuple(explanation.lines)
+    if target.kind == "message" and (packet := find_selected_packet(view, target)):
+        fields = "   ".join(f"{name}: {value}" for name, value in packet.fields)
+        lines = ((" ", fields, ""), *lines)
+    return ExplanationView(explanation.title, lines)
+
+
+def explain_proxy(proxy: ProxyView | None) -> ExplanationView:
+    """Explain which member the proxy forwards to, and why it avoids others."""
+    if proxy is None:
+        raise UserError("There is no proxy in this run.")
+    if proxy.endpoints:
+        title = f"Why the proxy forwards to {proxy.endpoints[0]}"
+        order = "It got the member list from one of the members, and tries them in random order."
+        lines = [("+", f"{order} Current order: {', '.join(proxy.endpoints)}.", DIRECTOR)]
+    else:
+        title = "Why the proxy has no endpoint"
+        lines = [("-", "No member has given it the cluster's client URLs.", DIRECTOR)]
+    lines += [
+        ("-", f"{name} failed ({reason}), so the proxy skips it for a few seconds.", DIRECTOR)
+        for name, reason in proxy.avoided
+    ]
+    lines += [(" ", f"{request} is waiting for {name}.", "") for request, name in proxy.under_way]
+    return ExplanationView(title, tuple(lines))
+
+
+def target_to_subject(target: Target) -> Subject:
+    """Convert a target to the session's `Subject`."""
+    match target.kind:
+        case "entry":
+            return Subject.entry(target.member, target.index)
+        case "vote":
+            return Subject.vote(target.member)
+        case "timer":
+            return Subject.timer(target.member)
+        case "term":
+            return Subject.term(target.index)
+        case "message":
+            return Subject.message(*target.link, target.index)
+        case "client":
+            return Subject.client(target.index)
+        case "revision":
+            return Subject.revision(target.member, target.index)
+        case "lease":
+            return Subject.lease(target.member, target.index)
+        case "event":
+            return Subject.event(target.event)
+        case _:
+            return Subject.role(target.member)
+
+
+def is_why_not_question(view: ClusterView, target: Target) -> bool:
+    """Whether the question is why something has *not* happened."""
+    member = next((candidate for candidate in view.members if candidate.id == target.member), None)
+    if member is None:
+        return False
+    if target.kind == "entry":
+        return target.index > member.commit_index
+    return target.kind == "member" and "candidate" in member.role
+
+
+def find_selected_packet(view: ClusterView, target: Target) -> PacketView | None:
+    """Return the selected message if it is still in flight."""
+    return next(
+        (p for p in view.packets if (p.link, p.number) == (target.link, target.index)), None
+    )

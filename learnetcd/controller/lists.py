@@ -1,0 +1,189 @@
+"""Selection lists: scenes, profiles, rules, conditions, exports and branches.
+
+    S -> scenes -> a name -> controller.do("scene", name)
+
+The TUI shows a list as filterable rows, `--narrate` prints it line by line, and a notebook sends it
+to the browser.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from learnetcd.controller import arguments
+from learnetcd.controller.acts import file_export, membership
+from learnetcd.controller.controller import Controller
+from learnetcd.controller.differences import DIFFERENCES
+from learnetcd.controller.glossary import ENTRIES
+from learnetcd.controller.start_here import START_HERE
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.session import Session
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, describe_fault
+from learnetcd.simulator.language import library
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Row:
+    """One line of a list."""
+
+    name: str
+    """The value that this row selects."""
+    status: str
+    """A short status shown before the name: `on`, `OFF` or `current_marker`."""
+    text: str
+    """A one-sentence description."""
+    group: str = ""
+    """The heading under which this row is grouped."""
+    keywords: tuple[str, ...] = ()
+    """Additional search terms, which are not displayed."""
+
+    def __str__(self) -> str:
+        """Format the row for `--narrate`."""
+        status = f" ({self.status})" if self.status else ""
+        return f"{self.name}{status}: {self.text}"
+
+
+@fast_dataclass(frozen=True, slots=True)
+class SelectionList:
+    """A list, and the action to perform with the selected name."""
+
+    title: str
+    action: str
+    rows: Callable[[Controller], list[Row]]
+    allows_free_text: bool = False
+    """Whether the rows are only examples, so that the user may type other text."""
+
+
+def scene_rows(controller: Controller) -> list[Row]:
+    """The scenes and their claims, by topic."""
+    return [
+        Row(scene.name, "", scene.claim, scene.topic, scene.keywords) for scene in library.scenes()
+    ]
+
+
+def start_rows(controller: Controller) -> list[Row]:
+    """The introductory scenes."""
+    return [Row(name, "", sentence) for name, sentence in START_HERE.items()]
+
+
+def glossary_rows(controller: Controller) -> list[Row]:
+    """The glossary terms."""
+    return [Row(entry.name, "", entry.meaning, "", entry.keywords) for entry in ENTRIES]
+
+
+def profile_rows(controller: Controller) -> list[Row]:
+    """The profiles, with the current one marked, and their differences, each with a scene."""
+    current = controller.session.view().profile
+    profiles = {
+        "paper": "exactly as in the extended Raft paper",
+        "etcd-3.3": "as in etcd 3.3 and 3.4",
+        "etcd-3.5": "the same with PreVote, as in etcd 3.5 and later",
+    }
+    return [
+        *(
+            Row(name, current_marker(name == current), text, "profiles")
+            for name, text in profiles.items()
+        ),
+        *(
+            Row(name, "", difference.sentence, "differences")
+            for name, difference in DIFFERENCES.items()
+        ),
+    ]
+
+
+def rule_rows(controller: Controller) -> list[Row]:
+    """The safety rules, on or off, and what breaks without each."""
+    return [
+        Row(
+            rule.name,
+            "on" if rule.on else "OFF",
+            f"when off: {rule.sentence} Violates: {rule.breaks_title}",
+        )
+        for rule in controller.session.rules()
+    ]
+
+
+def condition_rows(controller: Controller) -> list[Row]:
+    """The conditions that a run can wait for."""
+    expression = controller.expression
+    rows = [Row(expression, "", "the watched expression is true")] if expression else []
+    return rows + [Row(example, "", meaning) for example, meaning in Session.conditions()]
+
+
+def branch_rows(controller: Controller) -> list[Row]:
+    """The branches, with the current one last because the user compares it with the others."""
+    rows = []
+    for branch in sorted(controller.session.branches(), key=lambda branch: branch.current):
+        origin = f", forked from {branch.parent} after step {branch.parts_at}"
+        text = "1 step" if branch.length == 1 else f"{branch.length} steps"
+        text += origin if branch.parent else ""
+        rows.append(Row(branch.name, current_marker(branch.current), text))
+    return rows
+
+
+def export_rows(controller: Controller) -> list[Row]:
+    """The available exports, each with a short description."""
+    return [
+        Row(name, "", file_export.DESCRIPTIONS[name])
+        for name in file_export.available_exports(controller)
+    ]
+
+
+def extra_action_rows(controller: Controller) -> list[Row]:
+    """Examples of the actions that have no dedicated key."""
+    return [
+        Row(example, "", meaning, group)
+        for example, meaning, group in arguments.EXTRA_ACTION_EXAMPLES
+    ]
+
+
+def member_rows(controller: Controller) -> list[Row]:
+    """The membership changes, preceded by a demonstration of the unsafe one."""
+    unsafe = "see how two simultaneous changes break safety, next to the safe way"
+    return [Row(membership.TWO_AT_ONCE, "", unsafe), *action_group_rows(arguments.MEMBERS)]
+
+
+def action_group_rows(group: str) -> list[Row]:
+    """The rows for one group of the actions that have no dedicated key."""
+    return [
+        Row(example, "", meaning)
+        for example, meaning, row_group in arguments.EXTRA_ACTION_EXAMPLES
+        if row_group == group
+    ]
+
+
+def disk_rows(controller: Controller) -> list[Row]:
+    """The disk faults and their effects."""
+    return [Row(fault, "", describe_fault(controller.member, fault)) for fault in DISK_FAULTS]
+
+
+def message_loss_rows(controller: Controller) -> list[Row]:
+    """Examples of messages to drop."""
+    return [Row(example, "", meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES]
+
+
+def current_marker(is_current: bool) -> str:
+    """Return the marker for the current item."""
+    return "here" if is_current else ""
+
+
+LISTS = {
+    "start": SelectionList("Start here: five scenes to step through", "play", start_rows),
+    "glossary": SelectionList("Glossary", "glossary", glossary_rows),
+    "scenes": SelectionList("Scenes", "scene", scene_rows),
+    "profiles": SelectionList("Raft profiles", "profile", profile_rows),
+    "rules": SelectionList("Safety rules: Enter disables or enables one", "rule", rule_rows),
+    "conditions": SelectionList("Run until", "until", condition_rows, allows_free_text=True),
+    "more": SelectionList(
+        "More actions on the selected member", "more", extra_action_rows, allows_free_text=True
+    ),
+    "next_lost": SelectionList(
+        "Drop the next messages", "lose_next", message_loss_rows, allows_free_text=True
+    ),
+    "disk_faults": SelectionList("Disk faults for the selected member", "fail_disk", disk_rows),
+    "members": SelectionList(
+        "Membership changes", "change_members", member_rows, allows_free_text=True
+    ),
+    "exports": SelectionList("Export to a file", "export", export_rows),
+    "branches": SelectionList("Compare or switch branches", "branch", branch_rows),
+}

@@ -1,0 +1,118 @@
+"""The view state: the cluster and the user's selections, as drawn by every user interface.
+
+View states are immutable, and each action produces a new one, so a pane can be a pure function of
+the view state.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import field
+from enum import Enum
+from string import ascii_uppercase
+
+from learnetcd.controller.target import Target
+from learnetcd.core.tracing import member_name
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.views import (
+    BranchView,
+    Choice,
+    ClusterView,
+    InvariantView,
+    LandmarkView,
+    MemberView,
+    Narration,
+)
+
+
+@fast_dataclass(frozen=True, slots=True)
+class ExplanationView:
+    """An explanation: a title, followed by conditions met (+), conditions unmet (-) and remarks."""
+
+    title: str
+    lines: tuple[tuple[str, str, str], ...]
+    """(sign, sentence, citation)."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class PredictionCard:
+    """A prediction question and, once it has been answered, the run's verdict."""
+
+    question: str
+    options: tuple[str, ...]
+    answer: int
+    """The index of the selected option, or -1 while the question is unanswered."""
+    verdict: str
+    score: str
+
+    @property
+    def answer_keys(self) -> tuple[str, ...]:
+        """The keys that answer the question while it is open: A, B, ..."""
+        return () if self.verdict else tuple(ascii_uppercase[: len(self.options)])
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Source:
+    """The source code that produced the most recent event."""
+
+    path: str
+    first_line: int
+    lines: tuple[str, ...]
+    symbol: str
+    citation: str = ""
+    """The part of the paper, or of etcd, that this event is based on."""
+
+
+class ClusterMode(Enum):
+    """Whether the displayed members are real or simulated."""
+
+    SIMULATED = ""
+    REAL = "● real members"
+    PAST = "◌ simulated past"
+    """A simulation of real members' history; actions here don't affect the members."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class ViewState:
+    """Everything that the TUI or a notebook displays."""
+
+    view: ClusterView
+    choices: tuple[Choice, ...] = ()
+    narration: tuple[Narration, ...] = ()
+    since: int = 0
+    """The step before the last action; sentences after it are shown as new."""
+    landmarks: tuple[LandmarkView, ...] = ()
+    invariants: tuple[InvariantView, ...] = ()
+    branches: tuple[BranchView, ...] = ()
+    explanation: ExplanationView | None = None
+    source: Source | None = None
+    card: PredictionCard | None = None
+    watched: str = ""
+    """The watched expression and its current value."""
+    cluster_mode: ClusterMode = ClusterMode.SIMULATED
+    member: int = 1
+    """The selected member, which is the target of all member actions."""
+    selected: Target | None = None
+    """The selected target, which `?` explains."""
+    cursor: int = 0
+    """The selected row in the list of possible next steps."""
+    running: bool = False
+    space_time: Callable[[], Sequence[str]] = field(default=tuple, compare=False)
+    """Returns the rows of a space-time diagram of recent steps, headed by the member names."""
+    speed: str = ""
+    loading_progress: str = ""
+    """How much of a long recording is available while the rest is loading."""
+    example_commands: tuple[str, ...] = ()
+    """Example commands that send requests to real members from another terminal."""
+    notice: str = ""
+    """The result of the last action, or the reason it failed."""
+
+    def name_of(self, member: int) -> str:
+        """Return a member's display name; real members have configured names."""
+        names = (view.name for view in self.view.members if view.id == member)
+        return next(names, member_name(member))
+
+    @property
+    def selected_member(self) -> MemberView | None:
+        """The selected member, if it still exists."""
+        return next((view for view in self.view.members if view.id == self.member), None)

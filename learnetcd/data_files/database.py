@@ -1,0 +1,212 @@
+"""Reading a `db` file or a saved snapshot without a lock.
+
+A running etcd reuses the pages of a commit once the next commit is complete. We therefore read in
+short batches, and repeat a batch if a commit completed during it. A stored version never changes,
+so the batches fit together, except that a compaction may remove versions in between.
+"""
+
+from __future__ import annotations
+
+import json
+import struct
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from hashlib import sha256
+from pathlib import Path
+from typing import BinaryIO, TypeVar
+
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.mvcc import buckets
+from learnetcd.core.mvcc.revision import Revision, read_revision
+from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
+from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.data_files.findings import Damage, Progress
+from learnetcd.data_files.key_index import KeyIndex
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk import backend
+from learnetcd.etcd.disk.bolt.meta import newest_meta
+from learnetcd.etcd.disk.bolt.page import Child
+from learnetcd.etcd.disk.bolt.read_transaction import MAX_DEPTH, ReadTransaction
+from learnetcd.etcd.disk.errors import CorruptDataError
+
+Result = TypeVar("Result")
+
+BATCH_BYTES = 128 * 1024
+MAX_ATTEMPTS = 1000
+CHECKSUM_BYTES = 32
+"""`etcdctl snapshot save` appends a SHA-256 checksum to the pages."""
+
+INVALID_CONTENT = (ValueError, struct.error)
+
+
+class ReadOnlyFile:
+    """An open file, as bolt's reader expects it."""
+
+    def __init__(self, path: Path, file: BinaryIO) -> None:
+        """The file must be unbuffered, so that each read sees its current contents."""
+        self.path, self._file = str(path), file
+
+    def size(self) -> int:
+        """The size in bytes."""
+        return self._file.seek(0, 2)
+
+    def read(self, offset: int, size: int) -> bytes:
+        """Read `size` bytes at `offset`, or fewer if the file ends first."""
+        self._file.seek(offset)
+        return self._file.read(size)
+
+
+class DatabaseIndex:
+    """What a database contains, apart from the values."""
+
+    def __init__(self, path: Path) -> None:
+        """Start empty; `read` fills it."""
+        self.path = path
+        self.keys = KeyIndex("revision", self._load)
+        self.size = self.revision = self.applied_index = self.leases = self.users = 0
+        self.is_auth_enabled = False
+        self.cluster_version = ""
+        self.alarms: list[AlarmMember] = []
+        self.members: list[ClusterMember] = []
+        self.damage: list[Damage] = []
+        self.has_header = False
+        """Whether the file is intact enough for the figures above."""
+        self.has_checksum = False
+        self.has_changed = False
+        """Whether a running member committed while the file was read."""
+
+    def read(self, progress: Progress) -> None:
+        """Read the file, as far as it is intact."""
+        with self.path.open("rb", buffering=0) as stream:
+            file = ReadOnlyFile(self.path, stream)
+            try:
+                first_meta = newest_meta(file)
+                self._verify_checksum(file, progress)
+                last_key = _read_consistently(file, self._read_header)
+                self.has_header = True
+                self._read_versions(file, last_key, progress)
+                self.has_changed = newest_meta(file) != first_meta
+            except CorruptDataError as error:
+                self.damage.append(Damage("corruption", self.path, error.offset, error.reason))
+            except INVALID_CONTENT as error:
+                self.damage.append(
+                    Damage("corruption", self.path, None, f"invalid record: {error}")
+                )
+
+    def _verify_checksum(self, file: ReadOnlyFile, progress: Progress) -> None:
+        self.size = file.size()
+        self.has_checksum = self.size % 512 == CHECKSUM_BYTES
+        end, checksum, step = self.size - CHECKSUM_BYTES, sha256(), 1 << 20
+        if self.has_checksum:
+            progress.task = "Verifying the checksum"
+            for offset in range(0, end, step):
+                checksum.update(file.read(offset, min(step, end - offset)))
+                progress.fraction = offset / end
+            if checksum.digest() != file.read(end, CHECKSUM_BYTES):
+                reason = "its SHA-256 checksum does not match its contents"
+                self.damage.append(Damage("corruption", self.path, None, reason))
+        elif self.size % 512:
+            reason = "the file ends in the middle of a page or of its checksum"
+            self.damage.append(Damage("corruption", self.path, self.size, reason))
+
+    def _read_header(self, tx: ReadTransaction) -> bytes:
+        """Read everything except the versions, and return the last version's database key."""
+        names = {name for name, _ in tx.root.buckets()}
+        if names and not names & {buckets.KEY, buckets.META, backend.MEMBERS}:
+            raise UserError(f"{self.path} is a bbolt database, but it has none of etcd's buckets.")
+        meta = dict(tx.bucket(buckets.META).items())
+        self.applied_index = int.from_bytes(meta.get(buckets.CONSISTENT_INDEX, b"")[:8], "big")
+        compactions = (
+            meta.get(buckets.SCHEDULED_COMPACTION),
+            meta.get(buckets.FINISHED_COMPACTION),
+        )
+        self.keys.compacted = max((_main_revision(key) for key in compactions if key), default=0)
+        self.leases = sum(1 for _ in tx.bucket(buckets.LEASE).items())
+        self.users = sum(1 for _ in tx.bucket(buckets.USERS).items())
+        self.is_auth_enabled = tx.bucket(buckets.AUTH).get(buckets.AUTH_ENABLED) == b"\1"
+        self.alarms = [AlarmMember.decode(key) for key, _ in tx.bucket(buckets.ALARM).items()]
+        version = tx.bucket(backend.CLUSTER).get(b"clusterVersion") or b""
+        self.cluster_version = version.decode(errors="replace")
+        self.members = [
+            parse_member(int(key, 16), value) for key, value in tx.bucket(backend.MEMBERS).items()
+        ]
+        last_key = _last_key(tx)
+        self.revision = max(1, self.keys.compacted, _main_revision(last_key) if last_key else 0)
+        return last_key
+
+    def _read_versions(self, file: ReadOnlyFile, last_key: bytes, progress: Progress) -> None:
+        progress.task, previous, done = "Reading the database", b"", 0
+        while batch := _read_consistently(file, partial(_read_batch, previous, last_key)):
+            for key, value in batch:
+                if key <= previous:
+                    raise CorruptDataError(file.path, None, "its revisions are out of order")
+                (main, sub), is_tombstone = read_revision(key)
+                kv = KeyValue.decode(value)
+                if kv.key:  # `etcdutl snapshot restore --bump-revision` adds an empty record
+                    self.keys.add(main, sub, kv.key, None if is_tombstone else len(kv.value))
+                previous, done = key, done + len(key) + len(value)
+            by_revision = (main - self.keys.compacted) / max(1, self.revision - self.keys.compacted)
+            progress.fraction = max(done / self.size, by_revision)
+
+    def _load(self, main: int, sub: int) -> KeyValue | None:
+        key = Revision(main, sub).encode()
+
+        def find(tx: ReadTransaction) -> KeyValue | None:
+            found = next(tx.bucket(buckets.KEY).items(key, key + b"\xff"), None)
+            return KeyValue.decode(found[1]) if found else None
+
+        with suppress(OSError, UserError, *INVALID_CONTENT), self.path.open("rb", 0) as stream:
+            return _read_consistently(ReadOnlyFile(self.path, stream), find)
+        return None
+
+
+def parse_member(member_id: int, text: bytes) -> ClusterMember:
+    """Read a member's JSON, as it is in the database and in a membership change."""
+    try:
+        found = json.loads(text)
+        name, urls = str(found.get("name", "")), tuple(map(str, found.get("peerURLs") or ()))
+    except (ValueError, AttributeError, TypeError, RecursionError):
+        return ClusterMember(member_id)
+    return ClusterMember(member_id, name, urls, is_learner=found.get("isLearner") is True)
+
+
+def _read_consistently(file: ReadOnlyFile, read: Callable[[ReadTransaction], Result]) -> Result:
+    for _ in range(MAX_ATTEMPTS):
+        meta = newest_meta(file)
+        try:
+            result = read(ReadTransaction(file, file.path, meta))
+        except (CorruptDataError, *INVALID_CONTENT):
+            if newest_meta(file) == meta:
+                raise
+        else:
+            if newest_meta(file) == meta:
+                return result
+    raise UserError(
+        f"{file.path} changes too quickly to be read. Use a copy from `etcdctl snapshot save`."
+    )
+
+
+def _read_batch(after: bytes, last: bytes, tx: ReadTransaction) -> list[tuple[bytes, bytes]]:
+    batch, size = [], 0
+    for key, value in tx.bucket(buckets.KEY).items(after + b"\0"):
+        if size >= BATCH_BYTES or (key > last and after >= last):
+            break
+        batch.append((key, value))
+        after, size = key, size + len(key) + len(value)
+    return batch
+
+
+def _last_key(tx: ReadTransaction) -> bytes:
+    """The last key in the bucket of versions, so that reading ends even while etcd writes."""
+    page = tx.root.find(buckets.KEY)[1]
+    for _ in range(MAX_DEPTH):
+        last = next(page.elements(page.count - 1), None) if page.count else None
+        if not isinstance(last, Child):
+            return last.key if last else b""
+        page = tx.page(last.page)
+    raise page.error("the branch pages above this page form a cycle")
+
+
+def _main_revision(key: bytes) -> int:
+    return read_revision(key)[0].main

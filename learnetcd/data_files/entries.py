@@ -1,0 +1,173 @@
+"""What a log entry requests. The log has no outcomes, such as the branch of a transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple, TypeVar
+
+from learnetcd.core.kubernetes.values import iter_fields
+from learnetcd.core.member.api_v3.v3_descriptions import describe_request
+from learnetcd.core.member.api_v3.v3_request import V3Command
+from learnetcd.core.member.command import Command, Expiry, decode_uncached
+from learnetcd.core.member.request import AuthRequest, ClusterRequest, KeyRequest, Method
+from learnetcd.core.mvcc.rules import format_bytes
+from learnetcd.core.wire import raftpb
+from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RequestOp, TxnRequest
+from learnetcd.data_files.database import parse_member
+from learnetcd.etcd.disk.mapping import from_entry
+from learnetcd.stage.labels import abbreviate
+from learnetcd.stage.pictures.keys.versions import value_text
+from learnetcd.text import text_to_bytes
+
+Redact = Callable[[bytes, bytes], bytes]
+"""Given a key and its value, returns the value to show."""
+
+Request = TypeVar("Request")
+
+
+class Description(NamedTuple):
+    """An entry in words."""
+
+    label: str
+    """For its tile."""
+    text: str
+
+
+NEWER_REQUESTS = {
+    1013: Description("auth", "show the authentication status"),
+    1300: Description("version", "set the cluster version"),
+    1301: Description("member", "publish a member's name and client URLs"),
+    1302: Description("downgrade", "change the downgrade status"),
+}
+"""The requests that etcd 3.5 added, by their field number in `InternalRaftRequest`."""
+
+UNKNOWN = Description("?", "a request that this version cannot decode")
+
+
+def decode_request(entry: raftpb.Entry) -> object:
+    """The v2 request or v3 message in an entry, or None if it has neither."""
+    if entry.type != raftpb.EntryType.NORMAL or not entry.data:
+        return None
+    try:
+        command = decode_uncached(entry.data)
+    except (MalformedMessageError, KeyError):
+        return None
+    if isinstance(command, V3Command):
+        return command.request.message
+    return command.request if isinstance(command, Command) else command
+
+
+def requested_writes(request: object) -> Iterator[tuple[bytes, bytes | None]]:
+    """Yield each key that a request puts or deletes. A transaction counts as if it succeeded."""
+    match request:
+        case PutRequest():
+            yield request.key, request.value
+        case DeleteRangeRequest():
+            yield request.key, None
+        case TxnRequest():
+            for op in request.success:
+                yield from requested_writes(
+                    op.request_put or op.request_delete_range or op.request_txn
+                )
+        case KeyRequest() if request.method is not Method.GET:
+            value = None if request.method is Method.DELETE else text_to_bytes(request.value)
+            yield text_to_bytes(request.path), value
+
+
+def describe_entry(
+    entry: raftpb.Entry | None, name_of: Callable[[int], str], redact: Redact
+) -> Description:
+    """Describe an entry. Requests about users never show a password or a token."""
+    if entry is None:
+        return Description("gone", "its WAL file has been deleted since it was read")
+    if entry.type != raftpb.EntryType.NORMAL:
+        return describe_membership_change(entry, name_of)
+    if not entry.data:
+        return Description("no-op", "an empty entry, which a leader appends when it is elected")
+    request = decode_request(entry)
+    match request:
+        case KeyRequest():
+            text = f"{request.method.value.lower()} {format_bytes(text_to_bytes(request.path))}"
+            for key, value in requested_writes(request):
+                text += f"={format_bytes(redact(key, value))}" if value else ""
+            return Description(_label(request, text, redact), f"{text} (v2)")
+        case AuthRequest():
+            return Description("auth", "a request about v2 users or roles")
+        case ClusterRequest() if request.path.endswith("/version"):
+            return Description("version", f"set the cluster version to {request.value}")
+        case ClusterRequest():
+            name = parse_member(0, text_to_bytes(request.value)).name or "a member"
+            return Description("member", f"publish the name and client URLs of {name}")
+        case Expiry():
+            return Description("TTL check", "delete the v2 keys that have expired")
+    command = decode_uncached(entry.data) if request is not None else None
+    if isinstance(command, V3Command):
+        text = describe_request(_redact_request(command.request.message, redact))
+        return Description(_label(request, text, redact), text)
+    with suppress(ValueError):
+        fields = dict(iter_fields(entry.data))
+        if fields.get(2) == b"QGET":
+            return Description("health", "a health check, which reads through the log")
+        return next((NEWER_REQUESTS[key] for key in fields if key in NEWER_REQUESTS), UNKNOWN)
+    return UNKNOWN
+
+
+def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str]) -> Description:
+    """Describe a configuration change: `add the learner c (http://10.0.0.3:2380)`."""
+    try:
+        if entry.type == raftpb.EntryType.CONF_CHANGE_V2:
+            return Description(
+                "members", f"change the configuration: {from_entry(entry).payload!s}"
+            )
+        change = raftpb.ConfChange.decode(entry.data or b"")
+    except MalformedMessageError:
+        return UNKNOWN
+    name, context = name_of(change.node_id), change.context or b""
+    if b'"isPromote":true' in context:
+        return Description("promote", f"promote the learner {name}")
+    symbol, verb = {
+        raftpb.ConfChangeType.ADD_NODE: ("+", "add the member"),
+        raftpb.ConfChangeType.ADD_LEARNER_NODE: ("+", "add the learner"),
+        raftpb.ConfChangeType.REMOVE_NODE: ("-", "remove the member"),
+        raftpb.ConfChangeType.UPDATE_NODE: ("~", "update the peer URLs of"),
+    }[change.type]
+    urls = ", ".join(parse_member(change.node_id, context).peer_urls)
+    return Description(f"{symbol}{name}", f"{verb} {name}" + (f" ({urls})" if urls else ""))
+
+
+def _label(request: object, text: str, redact: Redact) -> str:
+    """`+Pod web`, `counter=4`, or else the request's verb."""
+    if (short := abbreviate(text)) != text:
+        return short
+    verb = text.split(maxsplit=1)[0]
+    if verb == "put":
+        for key, value in requested_writes(request):
+            name = format_bytes(key.rstrip(b"/").rpartition(b"/")[2])
+            return f"{name}={value_text(redact(key, value or b''))}"
+    return "txn" if verb in ("if", "atomically") else verb
+
+
+def _redact_request(request: Request, redact: Redact) -> Request:
+    def redact_all(operations: tuple[RequestOp, ...]) -> tuple[RequestOp, ...]:
+        return tuple(
+            replace(
+                op,
+                request_put=_redact_request(op.request_put, redact),
+                request_txn=_redact_request(op.request_txn, redact),
+            )
+            for op in operations
+        )
+
+    if isinstance(request, PutRequest):
+        return replace(request, value=redact(request.key, request.value))
+    if isinstance(request, TxnRequest):
+        compares = tuple(
+            replace(compare, value=compare.value and redact(compare.key, compare.value))
+            for compare in request.compare
+        )
+        success, failure = redact_all(request.success), redact_all(request.failure)
+        return replace(request, compare=compares, success=success, failure=failure)
+    return request

@@ -1,0 +1,233 @@
+"""An index of a WAL: the term and the location of each entry, and the events among the records.
+
+Unlike recovery (`learnetcd.etcd.disk.scan`), this keeps what it has read when it finds damage, and
+continues with the next file. It holds one file in memory at a time, and reads an entry again when
+it is shown. The log may have holes, where a snapshot from the leader or damage interrupts it.
+"""
+
+from __future__ import annotations
+
+from array import array
+from bisect import bisect_left
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import NamedTuple
+
+from learnetcd.core.wire import etcdserverpb, raftpb, walpb
+from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.data_files.findings import DISCARD_TORN_WRITE, Damage, Progress
+from learnetcd.data_files.paths import numbers_in_name
+from learnetcd.etcd.disk import tail
+from learnetcd.etcd.disk.record import (
+    LENGTH_BYTES,
+    MAX_BYTES,
+    CorruptRecordError,
+    DecodedRecord,
+    RecordType,
+    unpack_record,
+    verify_checksum,
+)
+from learnetcd.etcd.disk.scan import SEGMENT_BYTES
+
+
+class Term(NamedTuple):
+    """What one member's WAL says about a term."""
+
+    number: int
+    vote: int
+    """The member that this one voted for; 0 if no vote is recorded."""
+    positions: range
+    """Where its entries are in the index."""
+
+
+class Overwrite(NamedTuple):
+    """Uncommitted entries that a later leader replaced."""
+
+    first: int
+    last: int
+    by_term: int
+
+
+class WalIndex:
+    """The log that a WAL's records amount to. A *position* counts its entries from 0."""
+
+    def __init__(self, paths: Sequence[Path]) -> None:
+        """Start empty; `read` fills it."""
+        self.paths = paths
+        self.metadata: etcdserverpb.Metadata | None = None
+        self.state = raftpb.HardState()
+        """The last term, vote and commit index."""
+        self.indexes, self.terms = array("Q"), array("Q")
+        self._files, self._offsets = array("I"), array("Q")
+        self.votes: dict[int, int] = {}
+        self.membership_changes: list[raftpb.Entry] = []
+        self.markers: list[walpb.Snapshot] = []
+        self.overwrites: list[Overwrite] = []
+        self.damage: list[tuple[int, Damage]] = []
+        """Each with the position of the entry that follows it."""
+        self._checksum = 0
+
+    # --- queries --------------------------------------------------------------------------------
+
+    def __len__(self) -> int:
+        """The number of entries."""
+        return len(self.indexes)
+
+    @property
+    def last_index(self) -> int:
+        """The last index that an entry or a snapshot marker covers."""
+        return max([*self.indexes[-1:], *(marker.index for marker in self.markers)], default=0)
+
+    def position_of(self, index: int) -> int:
+        """The position of the first entry at or after an index."""
+        return bisect_left(self.indexes, index)
+
+    def list_terms(self) -> list[Term]:
+        """The terms that appear in an entry or a hard state, oldest first."""
+        starts = {
+            term: bisect_left(self.terms, term) for term in sorted({*self.votes, *self.terms})
+        }
+        return [
+            Term(term, self.votes.get(term, 0), range(start, bisect_left(self.terms, term + 1)))
+            for term, start in starts.items()
+        ]
+
+    def location(self, position: int) -> tuple[Path, int]:
+        """The file and the offset of an entry."""
+        return self.paths[self._files[position]], self._offsets[position]
+
+    def entry(self, position: int) -> raftpb.Entry | None:
+        """Read an entry again. Return None if a running etcd has since deleted its file."""
+        path, offset = self.location(position)
+        with suppress(OSError, CorruptRecordError, MalformedMessageError), path.open("rb") as file:
+            file.seek(offset)
+            length = file.read(LENGTH_BYTES)
+            size = min(int.from_bytes(length[:7], "little"), MAX_BYTES)
+            if found := unpack_record(length + file.read(size + -size % 8), 0):
+                return raftpb.Entry.decode(found.record.data or b"")
+        return None
+
+    # --- reading --------------------------------------------------------------------------------
+
+    def read(self, progress: Progress, on_entry: Callable[[raftpb.Entry], None]) -> None:
+        """Read all files, and pass each entry to `on_entry`."""
+        progress.task = "Reading the WAL"
+        for number, path in enumerate(self.paths):
+            if (
+                number
+                and numbers_in_name(path)[0] != numbers_in_name(self.paths[number - 1])[0] + 1
+            ):
+                self._checksum = 0
+                self._add(Damage("missing data", path, None, "the WAL file before it is missing"))
+            try:
+                data = path.read_bytes()
+            except FileNotFoundError:  # a running etcd deletes its oldest files
+                self._checksum = 0
+                continue
+            try:
+                self._read_file(number, data, progress, on_entry)
+            except CorruptRecordError as error:
+                self._checksum = 0
+                self._diagnose(path, data, error)
+
+    def _read_file(
+        self, number: int, data: bytes, progress: Progress, on_entry: Callable[[raftpb.Entry], None]
+    ) -> None:
+        end = 0
+        while (found := unpack_record(data, end)) is not None:
+            self._checksum = verify_checksum(found, self._checksum)
+            try:
+                self._read_record(number, found, on_entry)
+            except MalformedMessageError as error:
+                raise CorruptRecordError(end, f"invalid record: {error}") from None
+            end = found.end
+            progress.fraction = (number + end / len(data)) / len(self.paths)
+        if data.count(0, end) < len(data) - end:
+            raise CorruptRecordError(end, "a record is missing here, but more data follows")
+        if end == 0:
+            raise CorruptRecordError(0, "the file has no records")
+
+    def _read_record(
+        self, number: int, found: DecodedRecord, on_entry: Callable[[raftpb.Entry], None]
+    ) -> None:
+        data = found.record.data or b""
+        match found.type:
+            case RecordType.ENTRY:
+                entry = raftpb.Entry.decode(data)
+                self._append(entry, number, found.offset)
+                on_entry(entry)
+            case RecordType.STATE:
+                self.state = raftpb.HardState.decode(data)
+                self.votes[self.state.term] = self.state.vote
+            case RecordType.SNAPSHOT:
+                self._add_marker(walpb.Snapshot.decode(data))
+            case RecordType.METADATA:
+                metadata = etcdserverpb.Metadata.decode(data)
+                if self.metadata not in (None, metadata):
+                    raise CorruptRecordError(found.offset, "this file belongs to another member")
+                self.metadata = metadata
+            case RecordType.CRC:
+                pass
+
+    def _append(self, entry: raftpb.Entry, number: int, offset: int) -> None:
+        if self.indexes and entry.index <= self.indexes[-1]:
+            self._discard_from(entry.index, entry.term)
+        if self.terms and entry.term < self.terms[-1]:
+            raise CorruptRecordError(offset, f"the term decreases at entry {entry.index}")
+        self.indexes.append(entry.index)
+        self.terms.append(entry.term)
+        self._files.append(number)
+        self._offsets.append(offset)
+        if entry.type != raftpb.EntryType.NORMAL:
+            self.membership_changes.append(entry)
+
+    def _add_marker(self, marker: walpb.Snapshot) -> None:
+        if not marker.index:  # every WAL starts with this one
+            return
+        self.markers.append(marker)
+        position = self.position_of(marker.index)
+        is_in_log = position < len(self) and self.terms[position] == marker.term
+        if marker.index > self.state.commit and not is_in_log:
+            # It came from the leader. Our uncommitted entries may differ from those that it covers.
+            self._discard_from(self.state.commit + 1, marker.term)
+
+    def _discard_from(self, index: int, by_term: int) -> None:
+        position = self.position_of(index)
+        if position < len(self):
+            self.overwrites.append(Overwrite(self.indexes[position], self.indexes[-1], by_term))
+        for column in (self.indexes, self.terms, self._files, self._offsets):
+            del column[position:]
+        while self.membership_changes and self.membership_changes[-1].index >= index:
+            self.membership_changes.pop()
+
+    def _diagnose(self, path: Path, data: bytes, error: CorruptRecordError) -> None:
+        """Tell a write in progress, a torn write and corruption apart."""
+        damage = Damage("corruption", path, error.offset, error.reason)
+        if path == self.paths[-1] and error.offset:
+            end = error.end or error.offset + LENGTH_BYTES
+            with path.open("rb") as file:
+                file.seek(error.offset)
+                if file.read(end - error.offset) != data[error.offset : end]:
+                    return  # a running etcd has written the record in the meantime
+            if tail.is_torn(data, error):
+                reason = "the last record is incomplete"
+                damage = replace(
+                    damage, kind="torn write", reason=reason, advice=DISCARD_TORN_WRITE
+                )
+        self._add(damage)
+
+    def check_last_file(self) -> None:
+        """Report if the last file of a folder is full, because etcd then starts another."""
+        path = self.paths[-1]
+        size = path.stat().st_size
+        with path.open("rb") as file:
+            file.seek(max(0, size - LENGTH_BYTES))
+            is_full = size >= SEGMENT_BYTES and any(file.read(LENGTH_BYTES))
+        following = f"{numbers_in_name(path)[0] + 1:016x}-*.wal"
+        if is_full and not any(path.parent.glob(following)):
+            self._add(Damage("missing data", path, None, "it is full, but no WAL file follows it"))
+
+    def _add(self, damage: Damage) -> None:
+        self.damage.append((len(self), damage))

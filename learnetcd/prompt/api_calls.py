@@ -1,0 +1,122 @@
+"""Calls to the simulated apiserver, from a task of the prompt's shell.
+
+The apiserver's code blocks, so it is run as `etcdctl` is: abandoned at each new request, and run
+again with the responses so far.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TYPE_CHECKING, TypeVar, cast
+
+from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import RpcError
+from learnetcd.ctl.failures import RequestError
+from learnetcd.errors import UserError
+from learnetcd.prompt import gateway
+from learnetcd.prompt.scheduler import Interrupted, Steps, Wait
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Note
+from learnetcd.simulator.kubernetes import errors
+from learnetcd.simulator.kubernetes.apiserver import ApiServer
+from learnetcd.simulator.kubernetes.connection import Connection, Response
+from learnetcd.simulator.kubernetes.narration import OK, failure_note
+from learnetcd.simulator.kubernetes.objects import ApiObject
+from learnetcd.simulator.kubernetes.watch_cache import stored_objects
+from learnetcd.simulator.world import World
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+Result = TypeVar("Result")
+
+TIMEOUT_MS = 8_000
+
+
+class CommandError(Exception):
+    """A command ends with this message."""
+
+
+class _Abandoned(BaseException):
+    """The apiserver has sent a request whose response is not known yet."""
+
+
+class _ReplayedConnection(Connection):
+    """Repeats known responses, and abandons its caller at the first new request."""
+
+    def __init__(self, world: World, responses: list[Message | errors.ApiError]) -> None:
+        super().__init__(world)
+        self._responses = iter(responses)
+
+    def call(self, request: LoggedRequest | UnloggedRequest, kind: type[Response]) -> Response:
+        response = next(self._responses, None)
+        if response is None:
+            raise _Abandoned(request)
+        if isinstance(response, errors.ApiError):
+            raise response.with_traceback(None)
+        return cast("Response", response)
+
+
+class Caller:
+    """A program that calls the apiserver, in a task of the shell."""
+
+    def __init__(self, context: Context, name: str, member: int = 0) -> None:
+        """The apiserver uses `member`, or else the leader."""
+        self.context, self._name, self._member = context, name, member
+        self._connection = gateway.Connection(context.scheduler, name, context.hint)
+
+    @property
+    def member(self) -> int:
+        """The member that serves the next request."""
+        world = self.context.scheduler.world
+        leader = world_queries.leader_of_latest_term(world)
+        return self._member or leader or min(world.alive_ids, default=1)
+
+    def cached(self, kind: str) -> list[ApiObject]:
+        """The objects that an informer would have. This takes no request."""
+        world, member = self.context.scheduler.world, self.member
+        return stored_objects(world, member, kind) if world.alive(member) else []
+
+    def call(
+        self, verb: str, kind: str, operation: Callable[[ApiServer], Result], version: int = 0
+    ) -> Steps[Result]:
+        """Run an operation between the two notes that describe it to the pictures."""
+        yield from self._note(Note(f"API call: {verb} {kind}.", self._name, verb, kind, version))
+        responses: list[Message | errors.ApiError] = []
+        end = Note("The API call has ended.", self._name, outcome=OK)
+        while True:
+            try:
+                result = operation(
+                    ApiServer(_ReplayedConnection(self.context.scheduler.world, responses))
+                )
+            except _Abandoned as abandoned:
+                responses.append((yield from self._send(abandoned.args[0])))
+            except (errors.ApiError, UserError, CommandError) as error:
+                is_known = isinstance(error, errors.ApiError)
+                outcome = failure_note("", error).outcome if is_known else "failed"
+                yield from self._note(replace(end, outcome=outcome))
+                raise
+            else:
+                yield from self._note(end)
+                return result
+
+    def _note(self, note: Note) -> Steps[None]:
+        """Record a note. Replays compare its sentence, which therefore must not be reworded."""
+        scheduler, now = self.context.scheduler, self.context.scheduler.world.now
+        if not (
+            yield Wait(lambda: scheduler.world.now > now, decision=replace(note, is_quiet=True))
+        ):
+            raise Interrupted  # the line is from a recording that was made without kubectl
+
+    def _send(self, request: Message) -> Steps[Message | errors.ApiError]:
+        member, deadline = self.member, self.context.scheduler.world.now + TIMEOUT_MS
+        try:
+            yield from self._connection.find_leader(member, deadline)
+            return (yield from self._connection.call(member, request, deadline))
+        except RequestError:
+            return errors.Timeout("etcdserver: request timed out")
+        except RpcError as error:
+            is_timeout = "timed out" in error.status.message
+            return (errors.Timeout if is_timeout else errors.InternalError)(error.status.message)

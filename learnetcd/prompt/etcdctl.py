@@ -1,0 +1,422 @@
+"""`learnetcd etcdctl` as a task: the real command code, on a simulated host.
+
+That code blocks, but a web page has no threads to block in. So when it first asks its host for
+something that takes time, it is abandoned. Once the result is known, it runs again from its start,
+and receives the results so far from a journal.
+
+    run 1    put x 1 ... send the request                 abandoned; the cluster runs
+    run 2    put x 1 ... send the request, print OK       the journal has the response
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING, Any, TypeVar, cast
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import RpcError
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseGrantResponse,
+    LeaseKeepAliveRequest,
+    LeaseKeepAliveResponse,
+)
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.client import EndpointClient
+from learnetcd.ctl.endpoints import Endpoint
+from learnetcd.ctl.exchange import Request, StreamedResponse
+from learnetcd.ctl.failures import CommandEnded, RequestError
+from learnetcd.ctl.host import CURRENT_HOST, Host, MessageT
+from learnetcd.ctl.settings import Settings
+from learnetcd.ctl.v3 import line
+from learnetcd.ctl.v3.lookup import split_verb
+from learnetcd.ctl.v3.programs import ETCDCTL, Program
+from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
+from learnetcd.ctl.v3.supervision import GRACE
+from learnetcd.prompt import endpoints, hints, pasted
+from learnetcd.prompt.gateway import Connection
+from learnetcd.prompt.scheduler import Interrupted, Steps, Wait
+from learnetcd.prompt.streams import Terminal, Writer
+from learnetcd.prompt.syntax import UnsupportedError
+from learnetcd.simulator import world_queries
+from learnetcd.stage.typist import YOU
+from learnetcd.text import bytes_to_text, text_to_bytes
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+Result = TypeVar("Result")
+
+ACTORS = ("watch", "lock", "elect", "lease keep-alive")
+"""The verbs that keep running. Each such command is a client of its own in the pictures."""
+TRANSACTION_PARTS = ("compares> ", "success> ", "failure> ")
+VARIABLES = (
+    *("ENDPOINTS", "WRITE_OUT", "HEX", "DEBUG", "COMMAND_TIMEOUT", "DIAL_TIMEOUT"),
+    *("WATCH_KEY", "WATCH_RANGE_END"),
+)
+"""The `ETCDCTL_` variables that have an effect here. The others name files or users."""
+TLS_VARIABLES = ("CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY")
+KEY_NOT_FOUND = 4
+
+
+class _ProgramByShortName(Program):
+    def __str__(self) -> str:
+        return self.name
+
+
+PROGRAM = _ProgramByShortName(ETCDCTL.name, ETCDCTL.summary, ETCDCTL.verbs, ETCDCTL.flags)
+
+
+_RESTART = object()
+"""The result of an action after which the command starts anew, with an empty journal."""
+
+
+class _Abandoned(BaseException):
+    """The command has asked for a result that is not in the journal yet."""
+
+
+def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
+    """Run the words after `etcdctl`, and return the exit code."""
+    if context.variables.get("ETCDCTL_API") == "2":
+        return _get_from_v2(context, arguments)
+    typed, arguments = list(arguments), pasted.without_tls(arguments)
+    _check_variables(context)
+    if reason := hints.reason_for_real_machine(arguments):
+        context.stderr.write(f"Error: {reason}, so it cannot run on a simulated cluster\n")
+        context.hint(hints.REAL_MACHINE)
+        return 1
+    context.hint_once(hints.NO_TLS if typed != arguments else "")
+    host = SimulatedHost(context, arguments)
+    while (ended := host.run_from_start()) is None:
+        yield from host.await_result()
+    if ended.exit_code:
+        context.stderr.write(ended.text)
+    if host.was_interrupted:
+        raise Interrupted
+    if ended.exit_code and isinstance(context.stderr, Terminal):
+        world, member = context.scheduler.world, host.connection.member
+        is_misaddressed = host.address_hint and (not member or "unhealthy" in ended.text)
+        hint = hints.error_hint(world, arguments, ended.text, member)
+        context.hint(host.address_hint if is_misaddressed else hint)
+    elif split_verb(PROGRAM, arguments)[0] == "get":
+        context.hint(host.connection.miss_hint)
+    return ended.exit_code
+
+
+def _check_variables(context: Context) -> None:
+    """Refuse or point out the `ETCDCTL_` variables that do not work as in a real shell."""
+    for variable, value in context.variables.items():
+        name = variable.removeprefix("ETCDCTL_")
+        if name == variable or not value or (name, value) == ("API", "3"):
+            continue
+        if name in TLS_VARIABLES:
+            context.hint_once(hints.NO_TLS)
+        elif name not in VARIABLES:
+            raise UnsupportedError(f"{variable}={value}", f"Type `unset {variable}`.")
+        elif variable not in context.exported:
+            context.hint_once(f"In a real shell, etcdctl sees {variable} only after `export`.")
+
+
+def _get_from_v2(context: Context, arguments: Sequence[str]) -> int:
+    """Read a member's own copy of a v2 key, which involves no other member."""
+    if len(arguments) != 2 or arguments[0] != "get" or arguments[1].startswith("-"):
+        raise UnsupportedError("this command with ETCDCTL_API=2", "It has only `get KEY` for v2.")
+    members = world_queries.running_members(context.scheduler.world)
+    if not members:
+        context.stderr.write("Error:  client: etcd cluster is unavailable or misconfigured\n")
+        return KEY_NOT_FOUND
+    member, key = max(members, key=lambda one: one.applied_index), "/" + arguments[1].lstrip("/")
+    if (node := member.node_at(key)) is None:
+        context.stderr.write(f"Error:  100: Key not found ({key}) [{member.store.etcd_index}]\n")
+        return KEY_NOT_FOUND
+    if node.is_dir:
+        context.stderr.write(f"{key}: is a directory\n")
+        return 1
+    context.stdout.write(f"{node.value}\n")
+    return 0
+
+
+class SimulatedHost(Host):
+    """The host of one command, with the journal of what it has asked for."""
+
+    def __init__(self, context: Context, arguments: Sequence[str]) -> None:
+        """Prepare to run a command in the scheduler's current task."""
+        self._context, self._arguments = context, arguments
+        self._scheduler = scheduler = context.scheduler
+        self._verb, _ = split_verb(PROGRAM, arguments)
+        is_actor = self._verb in ACTORS and "--once" not in arguments
+        job = scheduler.current.job
+        name = job.terminal or (f"Job {job.number}" if is_actor else YOU)
+        self.connection = Connection(scheduler, name, context.hint)
+        self.was_interrupted = False
+        self.address_hint = ""
+        """Advice if an endpoint belongs to no member."""
+        self._environment = {
+            f"ETCDCTL_{name}": context.variables.get(f"ETCDCTL_{name}", "") for name in VARIABLES
+        }
+        self._has_default_endpoints = not (
+            self._environment["ETCDCTL_ENDPOINTS"]
+            or any(word.startswith("--endpoints") for word in arguments)
+        )
+        if self._has_default_endpoints:
+            urls = map(endpoints.client_url, endpoints.current_voters(scheduler.world))
+            self._environment["ETCDCTL_ENDPOINTS"] = ",".join(urls)
+        self._journal: list[Any] = []  # Any: each result has the type that its caller expects
+        self._position = 0
+        self._pending: Steps[object] | None = None
+        self._empty_lines = 0
+
+    # -- the journal ----------------------------------------------------------------------------
+
+    def run_from_start(self) -> CommandEnded | None:
+        """Run the command until it ends, or return None if it needs another result."""
+        self._position, token = 0, CURRENT_HOST.set(self)
+        try:
+            line.execute(self._arguments, program=PROGRAM)
+        except _Abandoned:
+            return None
+        except CommandEnded as ended:
+            return ended
+        except KeyboardInterrupt:
+            if not self.was_interrupted:
+                raise
+        finally:
+            CURRENT_HOST.reset(token)
+        return CommandEnded(0)
+
+    def await_result(self) -> Steps[None]:
+        """Do what the command has asked for, and add the result to the journal."""
+        assert self._pending is not None, "the command waits for nothing"
+        try:
+            result = yield from self._pending
+            self._journal = [] if result is _RESTART else [*self._journal, result]
+        except (RequestError, OSError) as error:
+            self._journal.append(error)
+        except Interrupted:
+            self.was_interrupted = True
+            self._journal.append(KeyboardInterrupt())
+        self._pending = None
+
+    def perform(self, action: Callable[[], Steps[Result]]) -> Result:
+        """Return the result of an action that takes time, or abandon this run to perform it."""
+        if self._pending is None and self._position == len(self._journal):
+            self._pending = action()
+        return cast("Result", self._replay())
+
+    def once(self, action: Callable[[], Result]) -> Result:
+        """Perform an instant action in the first run that reaches it, and repeat its result."""
+        if self._pending is None and self._position == len(self._journal):
+            self._journal.append(action())
+        return cast("Result", self._replay())
+
+    def _replay(self) -> object:
+        if self._pending is not None:  # this also stops the `finally` blocks of an abandoned run
+            raise _Abandoned
+        result = self._journal[self._position]
+        self._position += 1
+        if isinstance(result, BaseException):
+            raise result.with_traceback(None)
+        return result
+
+    # -- time and streams -----------------------------------------------------------------------
+
+    @property
+    def environment(self) -> Mapping[str, str]:
+        """The shell's variables. Without endpoints among them, all voters are endpoints."""
+        return self._environment
+
+    def now(self) -> float:
+        """The cluster's clock."""
+        return self.once(lambda: self._scheduler.world.now / 1000)
+
+    def sleep(self, seconds: float) -> None:
+        """Let simulated time pass."""
+        if self._verb == "lease keep-alive":
+            self.perform(lambda: self._sleep_and_restart(seconds))
+        else:
+            self.perform(lambda: self._scheduler.sleep(seconds))
+
+    def _sleep_and_restart(self, seconds: float) -> Steps[object]:
+        """Each round of `keep-alive` is like its first, so its journal need not grow."""
+        yield from self._scheduler.sleep(seconds, is_idle=True)
+        return _RESTART
+
+    def read_line(self) -> bytes:
+        """Read a line of a transaction."""
+
+        def read() -> Steps[str]:
+            stdin = self._context.stdin
+            if stdin.is_terminal and not stdin.label:
+                self._context.hint(hints.READS_TRANSACTION)
+            stdin.label = TRANSACTION_PARTS[self._empty_lines]
+            text = yield from stdin.read_line()
+            self._empty_lines += not text.strip()
+            return text
+
+        return text_to_bytes(self.perform(read))
+
+    def read_all(self) -> bytes:
+        """Read a value from a pipe. A value that is missing at the terminal is a mistake."""
+        stdin = self._context.stdin
+        return b"" if stdin.is_terminal else text_to_bytes(self.perform(stdin.read_all))
+
+    def write(self, text: str) -> None:
+        """Write to stdout."""
+        self._write_once(self._context.stdout, text)
+
+    def write_bytes(self, data: bytes) -> None:
+        """Write binary data to stdout."""
+        self.write(bytes_to_text(data))
+
+    def write_error(self, text: str) -> None:
+        """Write to stderr."""
+        self._write_once(self._context.stderr, text)
+
+    def _write_once(self, writer: Writer, text: str) -> None:
+        self.once(lambda: writer.write(text))
+
+    # -- the cluster ----------------------------------------------------------------------------
+
+    def connect(self, settings: Settings) -> EndpointClient:
+        """Return a client for simulated members."""
+        world = self._scheduler.world
+        for endpoint in settings.endpoints:
+            if endpoints.member_at(endpoint) not in world.member_ids:
+                self.address_hint = hints.address_hint(world, endpoint.text)
+            elif endpoint.scheme == "https":
+                self._context.hint_once(hints.NO_TLS)
+        return _SimulatedClient(settings, self)
+
+    def preferred_member(self) -> int:
+        """The member to try first: the leader, unless the user has chosen the endpoints."""
+        leader = world_queries.leader_of_latest_term(self._scheduler.world)
+        return leader if self._has_default_endpoints else 0
+
+    def call_grpc(
+        self, client: EndpointClient, name: str, request: Message, response: type[MessageT]
+    ) -> MessageT:
+        """Call a method of the first endpoint."""
+        member = endpoints.member_at(client.endpoints[0])
+        deadline = self.now() + client.settings.total_timeout
+
+        def call() -> Steps[Message]:
+            try:
+                return (yield from self.connection.call(member, request, round(deadline * 1000)))
+            except RpcError as error:
+                raise RequestError(error.status.message) from None
+
+        return cast("MessageT", self.perform(call))
+
+    # -- sessions and commands ------------------------------------------------------------------
+
+    @contextmanager
+    def keep_alive(self, lease_session: Session, call: Call) -> Iterator[Session]:
+        """Renew a session in a task of its own."""
+        members = [endpoints.member_at(endpoint) for endpoint in call.client.endpoints]
+
+        def start() -> Session:
+            renewed = _RenewedSession(lease_session, self)
+            task = self._scheduler.start_subtask(self._renew(renewed, members))
+            task.is_daemon, self._scheduler.current.renewals = True, task
+            return renewed
+
+        try:
+            yield self.once(start)
+        finally:
+            self.once(self._stop_renewals)
+
+    def _stop_renewals(self) -> None:
+        """End the task that renews the command's session, if it has one."""
+        if task := self._scheduler.current.renewals:
+            self._scheduler.end(task, 0)
+
+    def _renew(self, session: Session, members: list[int]) -> Steps[int]:
+        scheduler = self._scheduler
+        connection = Connection(scheduler, self.connection.client_name, self._context.hint)
+        limit_ms = round(1000 * min(FIRST_LIMIT_S, session.ttl_s / 5))
+        while not session.has_ended:
+            yield from scheduler.sleep(session.seconds_until_renewal(scheduler.world.now / 1000))
+            member, sent_at = self.preferred_member() or members[0], scheduler.world.now
+            members = [*members[1:], members[0]]
+            with suppress(RequestError, RpcError):
+                request = LeaseKeepAliveRequest(session.lease)
+                response = yield from connection.call(member, request, sent_at + limit_ms)
+                ttl = cast("LeaseKeepAliveResponse", response).TTL
+                session.valid_until, session.has_ended = sent_at / 1000 + ttl, ttl <= 0
+        return 0
+
+    def seconds_left(self, session: Session) -> float:
+        """How much longer a lease is certain to exist, at this moment of the simulation."""
+        return session.valid_until - self._scheduler.world.now / 1000
+
+    def run_command(
+        self, command: Sequence[str], variables: Mapping[str, str], lease_session: Session | None
+    ) -> int | None:
+        """Run a command of the prompt's shell."""
+
+        def is_expiring() -> bool:
+            session = lease_session
+            return session is not None and self.seconds_left(session) <= GRACE * session.ttl_s
+
+        def supervise() -> Steps[int | None]:
+            context = self._context.with_variables(variables)
+            child = self._scheduler.start_subtask(context.run(command))
+            child.is_child = True
+            yield Wait(lambda: child.exit_code is not None or is_expiring(), is_idle=True)
+            child.is_interrupted = True
+            return child.exit_code
+
+        return self.perform(supervise)
+
+
+class _RenewedSession(Session):
+    """A session that another task renews, so what the command reads of it goes in the journal."""
+
+    def __init__(self, session: Session, host: SimulatedHost) -> None:
+        super().__init__(LeaseGrantResponse(ID=session.lease, TTL=session.ttl_s), 0)
+        self.valid_until, self._host = session.valid_until, host
+
+    @property
+    def seconds_left(self) -> float:
+        return self._host.once(lambda: self._host.seconds_left(self))
+
+    def wait_until_invalid(self) -> None:
+        def wait() -> Steps[None]:
+            yield Wait(lambda: self._host.seconds_left(self) <= 0, is_idle=True)
+
+        self._host.perform(wait)
+
+
+class _SimulatedClient(EndpointClient):
+    """A client whose connections lead to simulated members."""
+
+    def __init__(self, settings: Settings, host: SimulatedHost) -> None:
+        super().__init__(settings)
+        self._host = host
+
+    def _deadline(self, request: Request) -> float | None:
+        if request.waits and not request.limit_s:
+            return None
+        return self._host.now() + (request.limit_s or self.settings.total_timeout)
+
+    def _endpoint_order(self) -> list[int]:
+        preferred = self._host.once(self._host.preferred_member)
+        return sorted(
+            super()._endpoint_order(),
+            key=lambda number: endpoints.member_at(self.endpoints[number]) != preferred,
+        )
+
+    @contextmanager
+    def _open_exchange(
+        self, endpoint: Endpoint, request: Request, deadline: float | None
+    ) -> Iterator[StreamedResponse]:
+        host, connection = self._host, self._host.connection
+        deadline_ms = None if deadline is None else round(deadline * 1000)
+        status, body = host.perform(lambda: connection.post(endpoint, request, deadline_ms))
+
+        def chunks() -> Iterator[bytes]:
+            yield body
+            while request.waits and (more := host.perform(lambda: connection.read(deadline_ms))):
+                yield more
+
+        yield StreamedResponse(status, {}, chunks(), endpoint)

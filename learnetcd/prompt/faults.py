@@ -1,0 +1,78 @@
+"""The plain fault commands, and how the prompt tells other scene commands from etcdctl's.
+
+    crash S1    restart S1    pause S1    resume S1    time out S1
+    partition 1|23    cut 1>3    heal
+
+The prompt never suggests any other scene command, but it accepts them on a line of their own.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError
+from learnetcd.prompt.scheduler import Steps, Wait
+from learnetcd.prompt.syntax import ShellError
+from learnetcd.simulator.language import scene_commands
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+MEMBER_VERBS = ("crash", "restart", "pause", "resume")
+VERBS = (*MEMBER_VERBS, "partition", "heal")
+FAULT = re.compile(rf"(?:{'|'.join(VERBS)}|time out|cut [0-9Ss]\S*)(?: .*)?")
+EXAMPLES = "`crash S1`, `restart S1`, `pause S1`, `resume S1`, `partition 1|23` or `heal`"
+SCENE_ONLY_VERBS = {form.example.split()[0] for form in scene_commands.FORMS} - {
+    *("put", "get", "watch", "elect", "snapshot", "defrag", "kubectl", "time", "cut", *VERBS)
+}
+
+
+def is_fault(words: Sequence[str]) -> bool:
+    """Whether a command is a fault command, or a mistake in one."""
+    return FAULT.fullmatch(" ".join(words)) is not None
+
+
+def run(context: Context, words: Sequence[str]) -> Steps[int]:
+    """Cause a fault as one command of a line, as in `crash S1; sleep 3`."""
+    line = " ".join(words)
+    if not _is_valid(line):
+        raise ShellError(f"expected a fault such as {EXAMPLES}, found `{line}`")
+    try:
+        decisions = scene_commands.parse(line).plan(context.scheduler.world)
+    except UserError as error:
+        context.stderr.write(f"{words[0]}: {error}\n")
+        return 1
+    for decision in decisions:
+        yield Wait(decision=decision)
+    return 0
+
+
+def is_scene_command(line: str) -> bool:
+    """Whether a line is a scene command, or a mistake in one that cannot be anything else."""
+    words = line.split()
+    if re.fullmatch(r"put S\d [^ =]+", " ".join(words)) or re.search(r";|&&|\|\|", line):
+        return False
+    if re.fullmatch(r"kubectl S\d (get|delete) [^:#]*", " ".join(words)):
+        return False  # the shell's kubectl does the same, and prints the result
+    if _is_valid(line):
+        return True
+    return bool(words) and words[0] in SCENE_ONLY_VERBS and re.search(r"\bS\d", line) is not None
+
+
+def ambiguity_note(line: str) -> str:
+    """How a scene command was read, if etcdctl would have read it differently."""
+    found = re.match(r"\s*(put|get|watch) +(S\d) ", line)
+    if found is None:
+        return ""
+    verb, member = found.groups()
+    return f"Sent to member {member}. If {member} is a key, type `etcdctl {verb} {member} ...`."
+
+
+def _is_valid(line: str) -> bool:
+    try:
+        scene_commands.parse(line)
+    except UserError:
+        return False
+    return True

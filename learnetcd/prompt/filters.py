@@ -1,0 +1,198 @@
+"""The prompt's text filters. They print what GNU's do in the C locale, or refuse."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Callable
+from decimal import Decimal
+from itertools import groupby
+from typing import TYPE_CHECKING
+
+from learnetcd.prompt import hints
+from learnetcd.prompt.scheduler import Steps
+from learnetcd.prompt.streams import Reader
+from learnetcd.prompt.syntax import UnsupportedError
+from learnetcd.prompt.utilities import UsageError, open_input, parse_number, parse_options
+from learnetcd.text import bytes_to_text, text_to_bytes
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+REGEX_TOKEN = re.compile(r"\[\^?\]?[^\]]*\]|\\.|.", re.DOTALL)
+
+
+def _cat(context: Context, arguments: list[str]) -> Steps[int]:
+    exit_code = 0
+    for files in [[name] for name in parse_options("cat", arguments, "")[1]] or [[]]:
+        try:
+            reader = open_input(context, "cat", [] if files == ["-"] else files)
+        except UsageError as error:
+            context.stderr.write(f"cat: {error}\n")
+            exit_code = error.exit_code
+            continue
+        while line := (yield from reader.read_line()):
+            context.stdout.write(line)
+    return exit_code
+
+
+def _grep(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("grep", arguments, "e:EFcioqv")
+    if not (rest or "e" in options) or ("E" in options and "F" in options):
+        raise UsageError("expected a pattern, and at most one of -E and -F")
+    patterns = "\n".join(options.get("e") or [rest.pop(0)]).split("\n")
+    patterns = [
+        re.escape(one) if "F" in options else _translate(one, is_extended="E" in options)
+        for one in patterns
+    ]
+    try:
+        regex = re.compile("|".join(patterns), re.IGNORECASE if "i" in options else 0)
+    except (re.error, OverflowError, RecursionError) as error:
+        raise UnsupportedError(f"this pattern for `grep`: {error}") from None
+    if "o" in options and "|" in REGEX_TOKEN.findall(regex.pattern):  # grep takes the longest
+        raise UnsupportedError("`grep -o` with alternatives")
+    reader, count = open_input(context, "grep", rest), 0
+    while line := (yield from reader.read_line()):
+        line = line.removesuffix("\n")
+        if bool(regex.search(line)) == ("v" in options):
+            continue
+        count += 1
+        if "q" in options:
+            return 0
+        if "c" not in options:
+            matches = [match[0] for match in regex.finditer(line) if match[0]]
+            context.stdout.write(_join(matches if "o" in options else [line]))
+    context.stdout.write(f"{count}\n" if "c" in options and "q" not in options else "")
+    return 0 if count else 1
+
+
+def _translate(pattern: str, *, is_extended: bool) -> str:
+    """Turn a POSIX regular expression into Python's, if both give it the same meaning."""
+    tokens = REGEX_TOKEN.findall(pattern)
+    if not is_extended:  # these characters are special only after a backslash
+        swapped = {f"\\{one}": one for one in "(){}|+?"} | {one: f"\\{one}" for one in "(){}|+?"}
+        tokens = [swapped.get(token, token) for token in tokens]
+    for before, token, after in zip(["(", *tokens], tokens, [*tokens[1:], ")"], strict=False):
+        is_misplaced_anchor = (token == "^" and before not in ("(", "|")) or (
+            token == "$" and after not in (")", "|")
+        )
+        if (
+            re.fullmatch(r"\\[^\W_wWsSb]|\\[<>`']|\[.*([\[\\]|--|&&|~~|\|\|).*\]", token)
+            or (token in ("*", "+", "?", "{") and before in ("(", "*", "+", "?", "}"))
+            or (is_misplaced_anchor and not is_extended)
+        ):
+            advice = "Use plain text with -F, or classes such as [0-9]."
+            raise UnsupportedError(f"{token} in the pattern {pattern}", advice)
+    return "".join(tokens)
+
+
+def _join(lines: list[str]) -> str:
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _read_lines(reader: Reader) -> Steps[list[str]]:
+    text = yield from reader.read_all()
+    return text.removesuffix("\n").split("\n") if text else []
+
+
+def _count_and_input(context: Context, name: str, arguments: list[str]) -> tuple[int, Reader]:
+    first = [re.sub(r"^-(?=\d)", "-n", word) for word in arguments[:1]]
+    options, rest = parse_options(name, first + arguments[1:], "n:")
+    count = parse_number(name, options.get("n", ["10"])[-1], "[0-9]{1,18}")
+    return count, open_input(context, name, rest)
+
+
+def _head(context: Context, arguments: list[str]) -> Steps[int]:
+    count, reader = _count_and_input(context, "head", arguments)
+    while count and (line := (yield from reader.read_line())):
+        context.stdout.write(line)
+        count -= 1
+    return 0
+
+
+def _tail(context: Context, arguments: list[str]) -> Steps[int]:
+    count, reader = _count_and_input(context, "tail", arguments)
+    lines = re.findall(r".*\n|.+", (yield from reader.read_all()))
+    context.stdout.write("".join(lines[max(0, len(lines) - count) :]))
+    return 0
+
+
+def _cut(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("cut", arguments, "d:f:")
+    if "f" not in options:
+        context.hint(hints.FAULTS)
+        raise UsageError("expected fields, as in `cut -d, -f1`", 1)
+    delimiter = options.get("d", ["\t"])[-1]
+    if len(text_to_bytes(delimiter)) != 1 or len(options["f"]) > 1:
+        raise UnsupportedError("this form of `cut`", "Use one -f, and one character after -d.")
+    wanted = {parse_number("cut", text, "[1-9][0-9]{0,8}") for text in options["f"][0].split(",")}
+    reader = open_input(context, "cut", rest)
+    while line := (yield from reader.read_line()):
+        fields = line.removesuffix("\n").split(delimiter)
+        if len(fields) > 1:
+            fields = [text for number, text in enumerate(fields, 1) if number in wanted]
+        context.stdout.write(f"{delimiter.join(fields)}\n")
+    return 0
+
+
+def _sort(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("sort", arguments, "nru")
+
+    def key(line: str) -> tuple[Decimal, bytes]:
+        number = re.match(r"[ \t]*(-?[0-9]*\.?[0-9]+)", line) if "n" in options else None
+        only_number = "n" in options and "u" in options
+        return Decimal(number[1] if number else 0), b"" if only_number else text_to_bytes(line)
+
+    lines = yield from _read_lines(open_input(context, "sort", rest))
+    lines.sort(key=key, reverse="r" in options)
+    if "u" in options:
+        lines = [next(equal) for _, equal in groupby(lines, key)]
+    context.stdout.write(_join(lines))
+    return 0
+
+
+def _uniq(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("uniq", arguments, "c")
+    for line, equal in groupby((yield from _read_lines(open_input(context, "uniq", rest)))):
+        context.stdout.write(f"{len([*equal]):7} {line}\n" if options else f"{line}\n")
+    return 0
+
+
+def _wc(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("wc", arguments, "lwc")
+    data = text_to_bytes((yield from open_input(context, "wc", rest).read_all()))
+    counts = {"l": data.count(b"\n"), "w": len(data.split()), "c": len(data)}
+    width = 1 if len(options) == 1 else len(str(len(data))) if rest else 7
+    columns = [f"{counts[letter]:{width}}" for letter in counts if letter in (options or counts)]
+    context.stdout.write(f"{' '.join([*columns, *rest])}\n")
+    return 0
+
+
+def _base64(context: Context, arguments: list[str]) -> Steps[int]:
+    arguments = ["-d" if word == "--decode" else word for word in arguments]
+    options, rest = parse_options("base64", arguments, "d")
+    data = text_to_bytes((yield from open_input(context, "base64", rest).read_all()))
+    if not options:
+        context.stdout.write(base64.encodebytes(data).decode())
+        return 0
+    try:  # each padded value ends an encoding
+        values = re.split(rb"(?<==)(?!=)", data.replace(b"\n", b""))
+        data = b"".join(base64.b64decode(value, validate=True) for value in values)
+    except ValueError:
+        raise UsageError("invalid input", 1) from None
+    context.stdout.write(bytes_to_text(data))
+    return 0
+
+
+COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+    "base64": _base64,
+    "cat": _cat,
+    "cut": _cut,
+    "egrep": lambda context, arguments: _grep(context, ["-E", *arguments]),
+    "grep": _grep,
+    "head": _head,
+    "sort": _sort,
+    "tail": _tail,
+    "uniq": _uniq,
+    "wc": _wc,
+}

@@ -1,0 +1,245 @@
+"""A client's connection to a simulated member, in place of a server's socket and gateway."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import cast
+
+from learnetcd.core.member.api_v3.v3_clients import header, is_serializable
+from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.core.member.request import MemberResponse, Outcome, V3MemberResponse
+from learnetcd.core.member.request import Request as MemberRequest
+from learnetcd.core.mvcc.hash_kv import hash_kv
+from learnetcd.core.mvcc.transaction import is_read_only
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
+from learnetcd.core.wire.rpcpb.maintenance import (
+    AlarmRequest,
+    DefragmentRequest,
+    DefragmentResponse,
+    HashKVRequest,
+    StatusRequest,
+)
+from learnetcd.core.wire.rpcpb.watch import WatchRequest
+from learnetcd.ctl.endpoints import Endpoint
+from learnetcd.ctl.exchange import Request
+from learnetcd.ctl.failures import ConnectionFailedError, DeadlineExceededError
+from learnetcd.etcd.v3 import gateway, state
+from learnetcd.etcd.v3.message_json import from_json, to_json
+from learnetcd.prompt import endpoints, hints, membership
+from learnetcd.prompt.scheduler import Scheduler, Steps, Wait, is_up
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Decision, Submit
+from learnetcd.simulator.language import maintenance_commands
+from learnetcd.simulator.world import World
+
+CLUSTER_ID = 0xCDF818194E3A8C32
+"""That of an etcd with the default settings."""
+FIRST_HEARTBEAT_MS = 100
+
+
+class Connection:
+    """The requests of one client, one at a time. Deadlines are times on the cluster's clock."""
+
+    def __init__(self, scheduler: Scheduler, client_name: str, hint: Callable[[str], None]) -> None:
+        """`client_name` is what the pictures call this client."""
+        self.scheduler, self.client_name = scheduler, client_name
+        self._hint = hint
+        self.member = 0
+        """The member that was contacted last."""
+        self.miss_hint = ""
+        """Why the latest read may have found nothing."""
+        self._request: Submit | None = None
+        self._events_read = 0
+
+    @property
+    def world(self) -> World:
+        """The cluster at this moment."""
+        return self.scheduler.world
+
+    # -- HTTP -----------------------------------------------------------------------------------
+
+    def post(
+        self, endpoint: Endpoint, request: Request, deadline: int | None
+    ) -> Steps[tuple[int, bytes]]:
+        """Send a gateway request, and return the status and the body, or a stream's first line."""
+        method = gateway.method_for_path(request.path)
+        assert method is not None, f"the gateway has no {request.path}"
+        message = from_json(method.request, (request.body or "").encode())
+        if isinstance(message, WatchRequest):
+            message = cast("Message", message.create_request)
+        member = endpoints.member_at(endpoint)
+        if not self.world.alive(member):
+            self.member = member if member in self.world.member_ids else self.member
+            host, port = endpoint.address
+            raise ConnectionFailedError(f"dial tcp {host}:{port}: connect: connection refused")
+        try:
+            response = yield from self.call(member, message, deadline)
+        except RpcError as error:
+            return gateway.http_status(error.status), gateway.error_body(error.status).encode()
+        return 200, _stream_line(response) if method.streaming else _encode(response).encode()
+
+    def read(self, deadline: int | None) -> Steps[bytes]:
+        """Wait for more of a watch's stream. Return nothing if it has ended.
+
+        The deadline guards against a member that has lost contact, so it applies only to one.
+        """
+        request = self._request
+        assert request is not None, "no watch is open"
+
+        def has_news() -> bool:
+            record = self.world.clients[request.request_id]
+            if len(record.notices) > self._events_read or not record.watches:
+                return True
+            is_late = deadline is not None and self.world.now >= deadline
+            return is_late and not (
+                is_up(self.world, request.member)
+                and world_queries.reaches_a_quorum(self.world, request.member)
+            )
+
+        yield Wait(has_news, is_idle=True)
+        events = self.world.clients[request.request_id].notices[self._events_read :]
+        self._events_read += len(events)
+        return b"".join(_stream_line(cast("Message", event)) for event in events)
+
+    # -- v3 calls -------------------------------------------------------------------------------
+
+    def call(self, member: int, message: Message, deadline: int | None) -> Steps[Message]:
+        """Return a member's response, or raise `RpcError` or `RequestError`."""
+        if self._request is not None:
+            yield from self.scheduler.cancel(self._request)
+        if isinstance(message, StatusRequest):
+            yield from self._wait_for_first_heartbeat(member)
+        yield from self.reach(member, deadline)
+        server = self.world.member(member)
+        match message:
+            case StatusRequest():
+                status = state.status(server)
+                if status.dbSize:
+                    return status
+                size = maintenance_commands.estimate_bytes_in_use(server)  # no file is tracked
+                return replace(status, dbSize=size, dbSizeInUse=size)
+            case HashKVRequest():
+                keys = server.v3.store.keys
+                return replace(hash_kv(keys, message.revision), header=header(server))
+            case DefragmentRequest():
+                if server.v3.database_bytes:  # otherwise, this run does not track sizes
+                    for decision in maintenance_commands.plan_defragmentation(self.world, member):
+                        yield from self.decide(member, decision)
+                return DefragmentResponse()
+            case LeaseKeepAliveRequest() | LeaseTimeToLiveRequest():
+                member = yield from self.find_leader(member, deadline)
+            case RangeRequest() | TxnRequest() if _is_linearizable_read(message):
+                yield from self._wait_until_readable(member, deadline)
+            case _ if isinstance(message, membership.REQUESTS):
+                return (yield from membership.handle(self, member, message, deadline))
+        request = V3Request(cast("LoggedRequest | UnloggedRequest", message))
+        response = yield from self.submit(member, request, deadline)
+        if not isinstance(response, V3MemberResponse):
+            cause = response.error.cause if response.error else ""
+            raise RpcError(Status(Code.UNAVAILABLE, cause))
+        if response.refused is not None:
+            raise RpcError(response.refused.status)
+        if isinstance(message, RangeRequest) and not cast("RangeResponse", response.response).count:
+            self.miss_hint = hints.miss_hint(self.world, member, message)
+        if not isinstance(message, UnloggedRequest):
+            for decision in maintenance_commands.plan_size_updates(self.world, []):
+                yield from self.decide(getattr(decision, "member", member), decision)
+        return cast("Message", response.response)
+
+    def _wait_for_first_heartbeat(self, member: int) -> Steps[None]:
+        """A new cluster's first command starts at the election, before the followers know of it."""
+
+        def is_informed() -> bool:
+            return not self.world.alive(member) or bool(self.world.member(member).raft.leader)
+
+        is_new = not self.world.clients.last_id and world_queries.has_leader(self.world)
+        if is_new and not is_informed():
+            yield Wait(is_informed, self.world.now + FIRST_HEARTBEAT_MS)
+
+    def _wait_until_readable(self, member: int, deadline: int | None) -> Steps[None]:
+        """Wait for a leader, as etcd's client does by retrying, and for an entry of its term.
+
+        A leader serves reads only after committing such an entry. In the paper's Raft, it appends
+        none by itself, so the first read after an election would time out.
+        """
+        raft = self.world.member((yield from self.find_leader(member, deadline))).raft
+        if self.world.setup.api == "v3" and "own-entry-before-read" in raft.config.rules.broken:
+            return  # the entry would hide what the missing rule does; v2 recordings contain it
+        if raft.log.term_at(raft.log.last_index) != raft.term:
+            self._hint(hints.FIRST_ENTRY)
+            yield from self.submit(member, V3Request(AlarmRequest()), deadline)
+
+    def reach(self, member: int, deadline: int | None) -> Steps[None]:
+        """Wait until a member accepts requests. A paused one leaves the client waiting."""
+        self.member = member if member in self.world.member_ids else 0
+        yield from self.wait_for(lambda: not self.world.paused(member), deadline)
+        if not self.world.alive(member):
+            raise ConnectionFailedError("connection refused")
+
+    def find_leader(self, member: int, deadline: int | None) -> Steps[int]:
+        """Wait until a member can forward a request to its leader, and return that leader."""
+
+        def leader() -> int:
+            world = self.world
+            known = world.member(member).raft.leader if world.alive(member) else 0
+            is_cut = bool({(member, known), (known, member)} & world.cuts)
+            leads = is_up(world, known) and world_queries.role_name(world, known) == "leader"
+            return known if leads and not is_cut else 0
+
+        yield from self.wait_for(lambda: bool(leader()), deadline)
+        return leader()
+
+    def wait_for(self, condition: Callable[[], bool], deadline: int | None) -> Steps[None]:
+        """Wait until a condition holds, or raise `DeadlineExceededError`."""
+        if not condition():
+            yield Wait(condition, deadline, is_idle=deadline is None)
+        if not condition():
+            raise DeadlineExceededError
+
+    def decide(self, member: int, decision: Decision) -> Steps[Decision]:
+        """Have a decision executed that needs a running member."""
+        executed = yield Wait(lambda: not is_up(self.world, member), decision=decision)
+        if executed is None:
+            raise ConnectionFailedError("connection refused")
+        return executed
+
+    def submit(
+        self, member: int, request: MemberRequest, deadline: int | None
+    ) -> Steps[MemberResponse]:
+        """Send a request to a member, and wait for the response."""
+        sent = cast(
+            "Submit", (yield from self.decide(member, Submit(member, 0, request, self.client_name)))
+        )
+        self._request = self.scheduler.current.request = sent
+        self._events_read = 0
+        self.scheduler.client_names[sent.request_id] = self.client_name
+        yield Wait(lambda: sent.request_id not in self.world.clients.pending, deadline)
+        response = self.world.clients[sent.request_id].answer
+        if response is None or (deadline is not None and self.world.now >= deadline):
+            yield from self.scheduler.cancel(sent)
+            raise DeadlineExceededError
+        if response.outcome is Outcome.UNKNOWN and response.error is None:
+            broken = ConnectionFailedError("EOF")
+            broken.may_have_been_received = True
+            raise broken
+        return response
+
+
+def _is_linearizable_read(message: RangeRequest | TxnRequest) -> bool:
+    is_read = isinstance(message, RangeRequest) or is_read_only(message)
+    return is_read and not is_serializable(message)
+
+
+def _encode(message: Message) -> str:
+    """Encode a response, adding a cluster ID, which simulated members lack."""
+    if (head := getattr(message, "header", None)) and not head.cluster_id:
+        message = replace(message, header=replace(head, cluster_id=CLUSTER_ID))  # type: ignore[type-var]
+    return to_json(message)
+
+
+def _stream_line(message: Message) -> bytes:
+    return f'{{"result":{_encode(message)}}}\n'.encode()

@@ -1,0 +1,227 @@
+"""What the prompt says in addition to etcdctl: what it cannot run, and what to try next."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Sequence
+
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.ctl.flags import UsageError
+from learnetcd.ctl.v3 import hints as etcdctl_hints
+from learnetcd.ctl.v3.flags import parse
+from learnetcd.ctl.v3.lookup import split_verb
+from learnetcd.ctl.v3.programs import ETCDCTL
+from learnetcd.ctl.verbs import HELP as HELP_FLAG
+from learnetcd.errors import did_you_mean
+from learnetcd.prompt import endpoints, faults, pasted
+from learnetcd.prompt.scheduler import Job
+from learnetcd.prompt.syntax import Script, ShellError, commands_in, literal
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.world import World
+from learnetcd.text import bytes_to_text, text_to_bytes
+
+HELP = """\
+Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
+  put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
+  lease grant 5    lock shop    elect main me    member list    endpoint status
+`sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
+Kubernetes: kubectl get pods    kubectl help
+Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
+"""
+READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
+READS_TRANSACTION = (
+    'Type conditions such as value("x") = "1", then the requests for success, then those for '
+    "failure. An empty line ends each part."
+)
+FIRST_ENTRY = (
+    "A new leader must commit an entry before it serves reads, so `alarm list` runs first."
+)
+FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
+FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc and base64."
+NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
+NO_CONTAINERS = "There are no containers here, so the command runs directly."
+GOING_BACK = "To try again, go back to an earlier step and type a different command there."
+REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
+
+FILES, ACCOUNTS = "works on files", "needs a server that checks passwords and certificates"
+REAL_VERBS = {
+    **dict.fromkeys(("user", "role", "auth"), ACCOUNTS),
+    "snapshot": FILES,
+    "make-mirror": "needs a second cluster",
+    "check": "measures real hardware",
+    **dict.fromkeys(("shell", "completion"), "is for a real shell"),
+}
+REAL_FLAGS = {
+    **dict.fromkeys(("user", "password", "cacert", "cert", "key"), ACCOUNTS),
+    **dict.fromkeys(("snapshot", "data-dir"), FILES),
+    "explain": "asks a real server for its trace",
+}
+SHELL_BUILTINS = re.compile(
+    r"\.|(un)?alias|break|builtin|cd|command|continue|declare|eval|exec|exit|getopts|let|local"
+    r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
+)
+ADVICE = {
+    "jq|yq": f"Try `-w fields` with grep and cut. {FILTERS}",
+    "awk|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "curl|wget|nc": "HTTP needs a real machine. Here, try `endpoint health` or `endpoint status`.",
+    "systemctl|service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate|stop": FAULTS,
+    "etcd|ps|journalctl": "The members are simulated. `endpoint status` shows their state.",
+    "etcdutl": f"`etcdutl` works on a member's files, so it needs a real machine. {REAL_MACHINE}",
+    "learnetcd|python3?|kubeadm|ssh|openssl|apt(-get)?|brew": "It needs a real machine.",
+    "undo|reset|back|rewind": GOING_BACK,
+    "run|settle|next|step": "To let time pass, type `sleep 3`.",
+    "delete|remove": "To delete a key, type `del KEY`.",
+    "alias": "The word `etcdctl` is optional here, and so are certificates.",
+    "exit|quit|logout": "Press Esc to leave the prompt.",
+}
+"""What to do instead of a command that the prompt lacks, by a pattern for its name."""
+TYPOGRAPHY = {
+    r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
+    "Flags start with two hyphens: --prefix.",
+    r"[“”„]|(?:^|[\s=(])[‘’]": "This line has curly quotes, which are ordinary characters. "
+    "Only \" and ' quote.",
+    r"\xa0": "This line has a no-break space. A real shell would not split words there.",
+    r"\\ +$": "A backslash continues a line only if no space follows it.",
+    r"^# *(sudo |ETCDCTL_\S+ )*etcdctl ": "A line that starts with # is a comment.",
+}
+"""What web pages and word processors do to commands."""
+
+
+def etcdctl_arguments(words: Sequence[str]) -> list[str] | None:
+    """The words after `etcdctl`, which may be omitted; None for any other command."""
+    try:
+        words = pasted.unwrap(words).words
+    except ShellError:
+        return None
+    for program in (["etcdctl"], ["learnetcd", "etcdctl"]):
+        if list(words[: len(program)]) == program:
+            return list(words[len(program) :])
+    is_verb = words[0] in (*ETCDCTL.subcommands(""), "compact")
+    return list(words) if is_verb or words[0][:1] == "-" else None
+
+
+def mentions_etcdctl(script: Script) -> bool:
+    """Whether a script may send a request."""
+    lines = ([*map(literal, command.words)] for command in commands_in(script) if command.words)
+    commands = (words[1:] if words[0] == "time" and words[1:] else words for words in lines)
+    return any(etcdctl_arguments(words) is not None for words in commands)
+
+
+def reason_for_real_machine(arguments: Sequence[str]) -> str:
+    """Why an etcdctl command cannot run on a simulated cluster, or "" if it can."""
+    name, rest = split_verb(ETCDCTL, arguments)
+    if (first := name.partition(" ")[0]) in REAL_VERBS:
+        return f"`{name}` {REAL_VERBS[first]}"
+    verb = ETCDCTL.find(name)
+    if name == "watch":
+        rest = rest[: (*rest, "--").index("--")]
+    try:
+        flags, _ = parse((*ETCDCTL.flags, HELP_FLAG, *(verb.flags if verb else ())), rest)
+    except UsageError:
+        return ""  # etcdctl reports it
+    if name == "watch" and "interactive" in flags:
+        return "`watch --interactive` needs a terminal of its own"
+    return next((f"`--{flag}` {REAL_FLAGS[flag]}" for flag in flags if flag in REAL_FLAGS), "")
+
+
+def is_shell_builtin(words: Sequence[str]) -> bool:
+    """Whether a command would change the shell itself, so that later commands depend on it."""
+    return any(SHELL_BUILTINS.fullmatch(text) for text in (words[0], " ".join(words)))
+
+
+def unknown_command_hint(name: str) -> str:
+    """Advice about a command that the prompt lacks."""
+    for pattern, advice in ADVICE.items():
+        if re.fullmatch(pattern, name):
+            return advice
+    if SHELL_BUILTINS.fullmatch(name):
+        return ""
+    known = etcdctl_hints.hint(name, ETCDCTL.name).strip()
+    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS]
+    return known or did_you_mean(name, names) or "Type `help`."
+
+
+def typography_notes(line: str) -> list[str]:
+    """Notes on the characters of a typed line that are not what they look like."""
+    unquoted = re.sub(r"'[^']*'|\"[^\"]*\"", "x", line)
+    return [note for pattern, note in TYPOGRAPHY.items() if re.search(pattern, unquoted)]
+
+
+def unfinished_hint(wanted: str) -> str:
+    """Say what an unfinished command waits for."""
+    return f"Waiting for {wanted}. Ctrl+C cancels the command."
+
+
+def miss_hint(world: World, member: int, request: RangeRequest) -> str:
+    """Advice after a read that has found no key."""
+    key = bytes_to_text(request.key)
+    if "*" in key:
+        return "Keys have no wildcards. `get PREFIX --prefix` reads the keys with a prefix."
+    start, end = request.key.lstrip(b"/\0"), request.range_end.lstrip(b"/\0")
+    for node in world.member(member).store.nodes() if world.alive(member) else ():
+        space, _, name = node.key[1:].partition("/")
+        is_in_range = start <= text_to_bytes(name) and (text_to_bytes(name) < end or not end)
+        is_match = is_in_range if request.range_end else text_to_bytes(name) == start
+        if is_match and space == "1" and not node.is_dir:
+            return (
+                f"{name} is in the v2 store, which v3 cannot see. "
+                f"Read it with `ETCDCTL_API=2 etcdctl get {shlex.quote(name)}`."
+            )
+    return ""
+
+
+def address_hint(world: World, address: str) -> str:
+    """Advice about an endpoint that belongs to no member."""
+    example = endpoints.client_url(min(world.member_ids)).removeprefix("http://")
+    return f"No member is at {address!r}. Leave out the endpoints, or use one such as {example}."
+
+
+def job_hint(job: Job) -> str:
+    """Announce a background job."""
+    return f"Job {job.number} keeps running. `kill %{job.number}` or Ctrl+C stops it."
+
+
+def error_hint(world: World, arguments: Sequence[str], error: str, member: int) -> str:
+    """Advice after etcdctl's error. `member` was the last to be contacted, or 0."""
+    name, _ = split_verb(ETCDCTL, arguments)
+    verb = ETCDCTL.find(name)
+    if verb is None:
+        group, _, word = name.rpartition(" ")
+        return did_you_mean(word, ETCDCTL.subcommands(group)) or "Type `help`."
+    if name == "watch" and "etcdctl" in arguments[: (*arguments, "--").index("--")]:
+        return "Here, `watch` is etcdctl's. To repeat a command, press ↑ and Enter."
+    if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
+        return _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
+    store = endpoints.latest_store(world)
+    if "lease not found" in error or "bad lease ID" in error:
+        return "`lease list` shows this cluster's leases, and Tab completes their IDs."
+    if "has been compacted" in error or "canceled by the server" in error:
+        return f"The oldest revision left is {store.keys.compact_revision}." if store else ""
+    if "future revision" in error:
+        return f"The latest revision is {store.revision}." if store else ""
+    if "member not found" in error or "bad member ID" in error:
+        return "The first column of `member list` has the IDs. S1's is 1."
+    if "malformed comparison" in error or "invalid txn" in error or error.startswith("Error: EOF"):
+        return READS_TRANSACTION
+    if "etcdserver" in error or "exit status" in error or "expired" in error or not error:
+        return ""
+    return f"Usage: etcdctl {name} {verb.arguments.strip()}".strip()
+
+
+def _timeout_hint(world: World, member: int, *, is_write: bool) -> str:
+    if not world.alive_ids:
+        return "All members are down."
+    if not member:
+        return "No running member has that address. `member list` shows the addresses."
+    name = member_name(member)
+    if not world.alive(member):
+        has_majority = 2 * len(world.alive_ids) > len(endpoints.current_voters(world))
+        return f"{name} is down." if has_majority else "No majority is running."
+    if world.paused(member):
+        return f"{name} is paused."
+    cause = "got no answer from a leader in time"
+    if not world_queries.reaches_a_quorum(world, member):
+        cause = "cannot reach a majority"
+    return f"{name} {cause}." + " The write may still take effect later." * is_write

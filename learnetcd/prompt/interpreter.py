@@ -1,0 +1,394 @@
+"""The interpreter of the prompt's shell: it runs parsed commands as tasks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
+
+from learnetcd.prompt import (
+    arithmetic,
+    etcdctl,
+    faults,
+    filters,
+    hints,
+    job_control,
+    kubectl,
+    pasted,
+    utilities,
+)
+from learnetcd.prompt.scheduler import Job, Scheduler, Steps, Task, Wait
+from learnetcd.prompt.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
+from learnetcd.prompt.syntax import (
+    AS_TEXT,
+    MAX_DEPTH,
+    NAME,
+    Command,
+    IncompleteInputError,
+    Part,
+    Script,
+    ShellError,
+    Statement,
+    UnsupportedError,
+    Word,
+    commands_in,
+    literal,
+    parse,
+)
+
+NOT_FOUND = 127
+SPECIAL_VARIABLES = re.compile(
+    r"0|_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|HOME|HOSTNAME|LINENO|(OLD)?PWD|PATH|PIPESTATUS|PPID"
+    r"|S?RANDOM|SECONDS|SHELL|SHLVL|USER"
+)
+"""A real shell starts with values for these."""
+
+
+@dataclass(slots=True)
+class Context:
+    """What a command can reach. Copies share everything that is mutable."""
+
+    scheduler: Scheduler
+    transcript: Transcript
+    stdin: Reader
+    stdout: Writer
+    stderr: Writer
+    variables: dict[str, str] = field(default_factory=lambda: {"?": "0"})
+    exported: set[str] = field(default_factory=set)
+    """The names of variables, and those of functions with `()`."""
+    functions: dict[str, Script] = field(default_factory=dict)
+    files: dict[str, Pipe] = field(default_factory=dict)
+    arguments: Sequence[str] = ()
+    depth: int = 0
+
+    def with_variables(self, variables: Mapping[str, str]) -> Context:
+        """The context of another process, whose assignments do not affect this one."""
+        return replace(
+            self,
+            variables={**self.variables, **variables},
+            exported={*self.exported, *variables},
+            functions={**self.functions},
+        )
+
+    def assign(self, name: str, value: str) -> None:
+        """Set a variable."""
+        if name in ("IFS", "RANDOM", "SECONDS"):
+            raise UnsupportedError(f"setting {name}")
+        self.variables[name] = value
+
+    def value_of(self, name: str) -> str:
+        """The value of a variable or an argument, which is empty if it is not set."""
+        if name.isdigit() and int(name) < len(self.arguments):
+            return self.arguments[int(name)]
+        if name not in self.variables and SPECIAL_VARIABLES.fullmatch(name):
+            raise UnsupportedError(f"the variable ${name}")
+        return self.variables.get(name, "")
+
+    def hint(self, text: str) -> None:
+        """Add advice to the transcript. It is never part of a command's output."""
+        if text and self.transcript.lines[-1].text != text:
+            self.transcript.add("hint", text)
+
+    def hint_once(self, text: str) -> None:
+        """Add advice, unless the transcript already has it."""
+        if all(line.text != text for line in self.transcript.lines):
+            self.hint(text)
+
+    def report(self, error: ShellError) -> None:
+        """Print the error that has ended a task."""
+        self.variables["?"] = "2"
+        self.transcript.add("error", f"sh: {error}")
+
+    def run(self, words: Sequence[str]) -> Steps[int]:
+        """Run a function, a built-in command or etcdctl."""
+        if self.depth > MAX_DEPTH:
+            raise ShellError("the commands are nested too deeply")
+        inner = replace(self, depth=self.depth + 1)
+        if words[0] in self.functions:
+            inner.arguments = words
+            return (yield from run_script(self.functions[words[0]], inner))
+        words, variables, is_in_container = pasted.unwrap(words)
+        inner = inner.with_variables(variables) if variables else inner
+        self.hint_once(hints.NO_CONTAINERS if is_in_container else "")
+        name, *arguments = words
+        if faults.is_fault(words):
+            return (yield from faults.run(inner, words))
+        if name in BUILTINS:
+            try:
+                result = BUILTINS[name](inner, arguments)
+                return result if isinstance(result, int) else (yield from result)
+            except utilities.UsageError as error:
+                self.stderr.write(f"{name}: {error}\n")
+                return error.exit_code
+        if (etcdctl_arguments := hints.etcdctl_arguments(words)) is not None:
+            return (yield from etcdctl.run(inner, etcdctl_arguments))
+        advice = hints.unknown_command_hint(name)
+        if hints.is_shell_builtin(words) or not isinstance(self.stdout, Terminal):
+            raise UnsupportedError(f"`{name}`", advice)  # or what follows would go wrong
+        self.stderr.write(f"{name}: command not found\n")
+        self.hint(advice)
+        return NOT_FOUND
+
+
+def can_run(line: str) -> bool:
+    """Whether the prompt has all commands of a line. The line may be the first of several."""
+    try:
+        script = parse(f"{line}\n")
+    except IncompleteInputError:
+        first = re.split(r"<<|\\$|\n", line)[0]
+        return first != line and can_run(first)
+    except ShellError:
+        return False
+    commands = commands_in(script)
+    functions = {command.name for command in commands if command.keyword == "function"}
+    for command in commands:
+        words = [] if command.keyword else [literal(word) for word in command.words]
+        if words and words[0] not in (*BUILTINS, *functions) and not faults.is_fault(words):
+            arguments = hints.etcdctl_arguments(words)
+            if arguments is None or hints.reason_for_real_machine(arguments):
+                return False
+    return True
+
+
+# --- commands -----------------------------------------------------------------------------------
+
+
+def run_script(script: Script, context: Context) -> Steps[int]:
+    """Run statements in order, and return the last one's exit code."""
+    exit_code = 0
+    for statement in script:
+        if statement.is_background:
+            context.scheduler.count_command()
+            job, exit_code = _start_job(statement, context), 0
+            context.variables["!"] = str(job.pid)
+            context.hint(hints.job_hint(job))
+            yield from job_control.wait_until_started(context.scheduler, job)
+        else:
+            exit_code = yield from _run_statement(statement, context)
+    return exit_code
+
+
+def _start_job(statement: Statement, context: Context) -> Job:
+    job = job_control.new_job(context.scheduler, statement.text, replaces_current=True)
+    inner = replace(context.with_variables({}), stdin=Reader(Pipe(is_closed=True)))
+    context.scheduler.start(_run_statement(statement, inner), job, context.report)
+    return job
+
+
+def _run_statement(statement: Statement, context: Context) -> Steps[int]:
+    exit_code = 0
+    for pipeline in statement.pipelines:
+        if pipeline.operator != ("&&" if exit_code else "||"):
+            exit_code = yield from _run_pipeline(pipeline.commands, context)
+            exit_code = int(not exit_code) if pipeline.is_negated else exit_code
+            context.variables["?"] = str(exit_code)
+    return exit_code
+
+
+def _run_pipeline(commands: Sequence[Command], context: Context) -> Steps[int]:
+    if len(commands) == 1:
+        return (yield from _run_command(commands[0], context))
+
+    def run_stage(command: Command, stdin: Reader, output: Pipe) -> Steps[int]:
+        stdout = context.stdout if command is commands[-1] else output
+        try:
+            inner = replace(context.with_variables({}), stdin=stdin, stdout=stdout)
+            return (yield from _run_command(command, inner))
+        except ShellError as error:
+            errors.append(error)
+            for task in tasks:  # they must not mistake this for the end of their input
+                task.is_interrupted = True
+            return 2
+        finally:
+            output.is_closed = True
+
+    stdin, tasks, errors = context.stdin, list[Task](), list[ShellError]()
+    for command in commands:
+        output = Pipe()
+        tasks.append(context.scheduler.start_subtask(run_stage(command, stdin, output)))
+        stdin = Reader(output)
+    yield Wait(lambda: tasks[-1].exit_code is not None, is_idle=True)
+    yield Wait(lambda: all(task.exit_code is not None or task.wait.is_idle for task in tasks))
+    for task in tasks:
+        task.is_interrupted = True  # nobody reads its output any more
+    if errors:
+        raise errors[0]
+    return tasks[-1].exit_code or 0
+
+
+def _run_command(command: Command, context: Context) -> Steps[int]:
+    context.scheduler.count_command()
+    words: list[str] = []
+    for word in command.words:
+        if words[:1] == ["export"] and re.match(f"{NAME}=", word[0].text):
+            words.append((yield from _expand_unsplit(word, context)))
+        else:
+            words += yield from _expand(word, context)
+    for redirection in command.redirections:
+        if redirection.operator.startswith("<<"):
+            targets = [(yield from _expand_unsplit(redirection.target, context))]
+        elif len(targets := (yield from _expand(redirection.target, context))) != 1:
+            raise ShellError(f"expected one file name after `{redirection.operator}'")
+        if redirection.operator == "<" and targets[0] not in (*context.files, "/dev/null"):
+            context.stderr.write(f"sh: {targets[0]}: No such file or directory\n")
+            return 1
+        context = _redirect(context, redirection.operator, targets[0])
+    if command.keyword:
+        return (yield from _run_compound_command(command, words, context))
+    if words and command.assignments:
+        return (yield from _run_with_assignments(command, words, context))
+    if words:
+        return (yield from context.run(words))
+    for name, value in command.assignments:
+        context.assign(name, (yield from _expand_unsplit(value, context)))
+    all_words = (*command.words, *(value for _, value in command.assignments))
+    has_substitution = any(part.kind == "command" for word in all_words for part in word)
+    return int(context.variables["?"]) if has_substitution else 0
+
+
+def _run_with_assignments(command: Command, words: list[str], context: Context) -> Steps[int]:
+    """Run a command such as `x=1 f`, after which `x` has its earlier value."""
+    inner, names = context.with_variables({}), {name for name, _ in command.assignments}
+    inner.exported |= names
+    for name, value in command.assignments:
+        inner.assign(name, (yield from _expand_unsplit(value, inner)))
+    exit_code = yield from inner.run(words)
+    context.variables.update((name, inner.variables[name]) for name in {*inner.variables} - names)
+    context.exported |= inner.exported - names
+    return exit_code
+
+
+def _redirect(context: Context, operator: str, target: str) -> Context:
+    if operator.startswith("<"):
+        text = context.files.get(target, Pipe()).text if operator == "<" else target
+        text += "\n" if operator == "<<<" else ""
+        return replace(context, stdin=Reader(Pipe(text, is_closed=True)))
+    writer: Writer
+    if operator.endswith("&") or target in ("/dev/stdout", "/dev/stderr"):
+        writer = context.stderr if target in ("2", "/dev/stderr") else context.stdout
+    elif target == "/dev/null":
+        writer = Pipe()
+    elif target.startswith("/dev/") or not target:
+        raise UnsupportedError(f"writing to {target!r}")
+    else:
+        writer = file = context.files.setdefault(target, Pipe(is_closed=True))
+        file.text = file.text if operator.endswith(">>") else ""
+    if operator == "&>":
+        return replace(context, stdout=writer, stderr=writer)
+    return replace(context, stderr=writer) if "2" in operator else replace(context, stdout=writer)
+
+
+def _run_compound_command(command: Command, words: list[str], context: Context) -> Steps[int]:
+    scripts, exit_code = command.scripts, 0
+    match command.keyword:
+        case "function":
+            context.functions[command.name] = scripts[0]
+        case "for":
+            for word in words:
+                context.assign(command.name, word)
+                exit_code = yield from run_script(scripts[0], context)
+        case "while" | "until":
+            while bool((yield from run_script(scripts[0], context))) == (
+                command.keyword == "until"
+            ):
+                context.scheduler.count_command()
+                exit_code = yield from run_script(scripts[1], context)
+        case _:  # a group is like an `if` that has only an `else`
+            for condition, body in zip(scripts[::2], scripts[1::2], strict=False):
+                if not (yield from run_script(condition, context)):
+                    return (yield from run_script(body, context))
+            if len(scripts) % 2:
+                exit_code = yield from run_script(scripts[-1], context)
+    return exit_code
+
+
+def _run_sh(context: Context, arguments: list[str]) -> Steps[int]:
+    if len(arguments) < 2 or arguments[0] != "-c":
+        raise UnsupportedError("this form of `sh`", "Use `sh -c 'COMMANDS'`.")
+    exported = context.exported
+    inner = replace(
+        context,
+        variables={name: text for name, text in context.variables.items() if name in exported},
+        exported={*exported},
+        functions={name: one for name, one in context.functions.items() if f"{name}()" in exported},
+        arguments=arguments[2:],
+    )
+    inner.variables["?"] = "0"
+    try:
+        script = parse(f"{arguments[1]}\n")
+    except IncompleteInputError as error:
+        raise ShellError(f"the commands after `sh -c` lack {error}") from None
+    return (yield from run_script(script, inner))
+
+
+def _time(context: Context, arguments: list[str]) -> Steps[int]:
+    if not arguments or arguments[0].startswith("-"):
+        raise UnsupportedError("this form of `time`", "Use `time COMMAND`.")
+    started_at = context.scheduler.world.now
+    words = ["env", *arguments] if "=" in arguments[0] else arguments
+    exit_code = yield from context.run(words)
+    elapsed_ms = context.scheduler.world.now - started_at
+    context.hint(f"That took {elapsed_ms:,} ms of simulated time.")
+    return exit_code
+
+
+BUILTINS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+    **utilities.COMMANDS,
+    **filters.COMMANDS,
+    **job_control.COMMANDS,
+    "time": _time,
+    "kubectl": kubectl.run,
+    "reconcile": kubectl.reconcile,
+    "sh": _run_sh,
+    "bash": _run_sh,
+}
+
+
+# --- words --------------------------------------------------------------------------------------
+
+
+def _expand(word: Word, context: Context) -> Steps[list[str]]:
+    """Substitute, and split the unquoted results at whitespace."""
+    fields: list[str] = []
+    continues = has_wildcard = False
+    for part in word:
+        text = yield from _substitute(part, context)
+        is_whole = part.is_quoted or part.kind == "text"
+        has_wildcard |= not part.is_quoted and re.search(r"[*?]|\[.*\]", text) is not None
+        for number, piece in enumerate([text] if is_whole else re.split(r"[ \t\n]+", text)):
+            continues = continues and not number
+            if continues:
+                fields[-1] = check_size(fields[-1] + piece)
+            elif piece or is_whole:
+                fields.append(piece)
+                continues = True
+    for text in fields if has_wildcard else ():  # a pattern that matches no file stays as it is
+        if any(fnmatchcase(name, text.replace("[^", "[!")) for name in context.files):
+            raise UnsupportedError(f"wildcards for files: {text}", AS_TEXT)
+    return fields
+
+
+def _expand_unsplit(word: Word, context: Context) -> Steps[str]:
+    text = ""
+    for part in word:
+        text = check_size(text + (yield from _substitute(part, context)))
+    return text
+
+
+def _substitute(part: Part, context: Context) -> Steps[str]:
+    match part.kind:
+        case "text":
+            return part.text
+        case "variable":
+            value = context.value_of(part.text)
+            if part.text.isidentifier() and part.text not in context.variables:
+                context.hint(f"${part.text} is not set, so it stands for nothing.")
+            return value
+        case "arithmetic":
+            expression = yield from _expand_unsplit(part.expression, context)
+            return str(arithmetic.calculate(expression, context.value_of))
+    output = Pipe()
+    inner = replace(context.with_variables({}), stdout=output)
+    context.variables["?"] = str((yield from run_script(part.script, inner)))
+    return output.text.rstrip("\n")

@@ -1,0 +1,281 @@
+"""`kubectl` at the prompt, on the simulated apiserver, and `reconcile`, which runs the controllers.
+
+Source: k8s.io/kubectl pkg/cmd, for the wording of the output.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
+from learnetcd.ctl.v3.flags import parse
+from learnetcd.errors import UserError
+from learnetcd.prompt.api_calls import Caller, CommandError
+from learnetcd.prompt.kubectl_output import FORMATS, KINDS, format_objects, resource, title
+from learnetcd.prompt.scheduler import Steps
+from learnetcd.simulator.kubernetes import errors
+from learnetcd.simulator.kubernetes.apiserver import ApiServer
+from learnetcd.simulator.kubernetes.controllers import sync_deployment, sync_replica_set
+from learnetcd.simulator.kubernetes.narration import program_of
+from learnetcd.simulator.kubernetes.objects import NAMESPACE, ApiObject
+from learnetcd.simulator.language.kubernetes_commands import REPLICAS
+from learnetcd.stage.typist import YOU
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+HELP = """\
+This kubectl talks to a simulated apiserver, which has these commands:
+  get pods|deploy|rs|leases|all [NAME] [-n NAMESPACE] [-A] [-o name|wide|yaml|json]
+  create deployment NAME --image=IMAGE [--replicas=N]    run NAME --image=IMAGE
+  scale deploy NAME --replicas=N [--resource-version=N]
+  set image deploy NAME CONTAINER=IMAGE    delete KIND NAME...
+"""
+NO_CONTROLLERS = "No controller runs by itself here. Type `reconcile` to run them once."
+NO_ROLLOUT = "Rolling updates are not simulated, so the Pods keep their image."
+NO_COLLECTOR = "The garbage collector is not simulated, so the objects that it owned remain."
+ONE_NAMESPACE = f"The simulated apiserver has only the namespace `{NAMESPACE}`."
+
+NAMESPACE_FLAG = Flag(("namespace", "n"), FlagKind.TEXT, "")
+IMAGE_FLAG, REPLICAS_FLAG = (
+    Flag(("image",), FlagKind.TEXT, ""),
+    Flag(("replicas",), FlagKind.NUMBER, ""),
+)
+FLAGS = {
+    "get": (
+        Flag(("output", "o"), FlagKind.TEXT, ""),
+        Flag(("all-namespaces", "A"), FlagKind.SWITCH, ""),
+        Flag(("no-headers",), FlagKind.SWITCH, ""),
+    ),
+    "create": (IMAGE_FLAG, REPLICAS_FLAG),
+    "run": (IMAGE_FLAG,),
+    "scale": (REPLICAS_FLAG, Flag(("resource-version",), FlagKind.NUMBER, "")),
+    "set": (),
+    "delete": (),
+}
+
+
+def run(context: Context, arguments: list[str]) -> Steps[int]:
+    """Run the words after `kubectl`. The first may be the apiserver's member, such as `S1`."""
+    member = 0
+    if arguments and re.fullmatch(r"S[1-9]", arguments[0]):
+        member, arguments = int(arguments[0][1]), arguments[1:]
+    if not arguments or arguments[0] == "help" or {"-h", "--help"} & set(arguments):
+        context.stdout.write(HELP)
+        return 0
+    caller = Caller(context, context.scheduler.current.job.terminal or YOU, member)
+    return (yield from _report_errors(context, _execute(caller, arguments)))
+
+
+def reconcile(context: Context, arguments: list[str]) -> Steps[int]:
+    """Run the Deployment controller and then the ReplicaSet controller, once for each object."""
+
+    def steps() -> Steps[None]:
+        if arguments:
+            raise CommandError("error: `reconcile` takes no arguments")
+        has_run = False
+        for kind, sync in (("Deployment", sync_deployment), ("ReplicaSet", sync_replica_set)):
+            caller = Caller(context, program_of("reconcile", kind))
+            for item in caller.cached(kind):
+                yield from caller.call("reconcile", kind, partial(sync, name=item.name))
+                context.stdout.write(f"{title(item)} reconciled\n")
+                has_run = True
+        if not has_run:
+            context.hint("The controllers see no Deployment and no ReplicaSet.")
+
+    return (yield from _report_errors(context, steps()))
+
+
+def _report_errors(context: Context, steps: Steps[None]) -> Steps[int]:
+    try:
+        yield from steps
+    except UsageError as error:
+        context.stderr.write(f"error: {str(error).splitlines()[0]}\n")
+        for line in HELP.splitlines():
+            context.hint(line)
+    except CommandError as error:
+        context.stderr.write(f"{error}\n")
+    except (errors.NotFound, errors.AlreadyExists) as error:
+        kind, name, problem = error.args[0].split(" ", 2)
+        reason = type(error).__name__
+        context.stderr.write(f'Error from server ({reason}): {resource(kind)} "{name}" {problem}\n')
+    except (errors.ApiError, UserError) as error:
+        context.stderr.write(f"Error from server: {error.args[0]}\n")
+    else:
+        return 0
+    return 1
+
+
+# --- verbs --------------------------------------------------------------------------------------
+
+
+def _execute(caller: Caller, arguments: list[str]) -> Steps[None]:
+    after = ["", *arguments]
+    words = (
+        w
+        for w, before in zip(arguments, after, strict=False)
+        if before not in ("-n", "--namespace")
+    )
+    verb = next((word for word in words if not word.startswith("-")), "")
+    if verb not in FLAGS:
+        raise UsageError(f"`{'kubectl ' + verb if verb else arguments[0]}` is not simulated")
+    try:
+        flags, (_, *operands) = parse((NAMESPACE_FLAG, *FLAGS[verb]), arguments)
+    except UsageError as error:  # a real kubectl may well have the flag
+        message = re.sub(
+            r"unknown (?:flag:|shorthand .* in) (-[^\s;,]+).*",
+            r"the flag \1 is not simulated",
+            str(error),
+        )
+        raise UsageError(message) from None
+    except ValueError:
+        raise UsageError("a flag needs a value") from None
+    if verb == "get":
+        yield from _get(caller, flags, operands)
+    elif flags.get("namespace", NAMESPACE) != NAMESPACE:
+        raise CommandError(f"error: {ONE_NAMESPACE}")
+    elif verb in ("create", "run"):
+        yield from _create(caller, flags, ["pod", *operands] if verb == "run" else operands, verb)
+    elif verb == "scale":
+        yield from _scale(caller, flags, operands)
+    elif verb == "set":
+        yield from _set_image(caller, operands)
+    else:
+        yield from _delete(caller, operands)
+
+
+def _parse_targets(words: list[str], *, needs_name: bool = True) -> list[tuple[str, str]]:
+    """The kinds and names in `pods`, `pod a b`, `pods,rs`, `all` or `pod/a rs/web`."""
+    if not words:
+        raise UsageError("You must specify the type of resource.")
+    if all("/" in word for word in words):
+        pairs = [word.partition("/")[::2] for word in words]
+    else:
+        kinds = ("pods,deploy,rs" if words[0] == "all" else words[0]).split(",")
+        pairs = [(kind, name) for kind in kinds for name in words[1:] or [""]]
+    for kind, name in pairs:
+        if kind.lower() not in KINDS:
+            raise UsageError(f'the resource type "{kind}" is not simulated')
+        if needs_name and not name:
+            raise CommandError("error: resource(s) were provided, but no name was specified")
+        if name and not re.fullmatch(r"[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?", name):
+            raise CommandError(
+                f'error: invalid name "{name}": expected lowercase letters, digits, - and .'
+            )
+    return [(KINDS[kind.lower()], name) for kind, name in pairs]
+
+
+def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
+    context, targets = caller.context, _parse_targets(operands, needs_name=False)
+    if flags.get("output", "") not in FORMATS:
+        raise UsageError(f'the output format "{flags["output"]}" is not simulated')
+    namespace = NAMESPACE if flags.get("all-namespaces") else flags.get("namespace", NAMESPACE)
+    items: list[ApiObject] = []
+    for kind, name in targets:
+        if namespace != NAMESPACE and name:
+            raise CommandError(f"error: {ONE_NAMESPACE}")
+        if name:
+            items.append(
+                (yield from caller.call("get", kind, partial(ApiServer.get, kind=kind, name=name)))
+            )
+        elif namespace == NAMESPACE:
+            items += (
+                yield from caller.call("list", kind, partial(ApiServer.list, kind=kind))
+            ).items
+    pods = caller.cached("Pod") if any(item.kind == "Deployment" for item in items) else []
+    context.stdout.write(format_objects(items, targets, flags, pods))
+    if not items and flags.get("output", "") in ("", "wide"):
+        where = "" if flags.get("all-namespaces") else f" in {namespace} namespace."
+        context.stderr.write(f"No resources found{where}\n")
+        if namespace != NAMESPACE:
+            context.hint(ONE_NAMESPACE)
+        elif (
+            any(item.replicas for item in caller.cached("Deployment")) and targets[0][0] != "Lease"
+        ):
+            context.hint(NO_CONTROLLERS)
+
+
+def _replicas(flags: dict[str, Value]) -> int:
+    try:
+        return REPLICAS.parse(int(flags.get("replicas", 1)))
+    except UserError as error:
+        raise CommandError(f"error: {error}") from None
+
+
+def _create(caller: Caller, flags: dict[str, Value], operands: list[str], verb: str) -> Steps[None]:
+    if verb == "create" and KINDS.get("".join(operands[:1])) != "Deployment":
+        raise UsageError("only `kubectl create deployment` is simulated")
+    if len(operands) != 2:
+        raise UsageError(f"exactly one NAME is required, got {len(operands) - 1}")
+    if not flags.get("image"):
+        raise CommandError('error: required flag(s) "image" not set')
+    ((kind, name),) = _parse_targets(operands)
+    item = ApiObject(kind, name, _replicas(flags), str(flags["image"]))
+    try:
+        yield from caller.call("create", kind, lambda api: api.create(item))
+    except errors.AlreadyExists:
+        if kind == "Pod":
+            raise
+        raise CommandError(
+            f'error: failed to create deployment: {resource(kind)} "{name}" already exists'
+        ) from None
+    caller.context.stdout.write(f"{title(item)} created\n")
+    caller.context.hint(NO_CONTROLLERS if kind == "Deployment" else "")
+
+
+def _scale(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
+    if "replicas" not in flags:
+        raise CommandError('error: required flag(s) "replicas" not set')
+    replicas, version = _replicas(flags), max(0, int(flags.get("resource-version", 0)))
+
+    def scale(api: ApiServer, kind: str, name: str) -> ApiObject:
+        if not version:
+            return api.patch(kind, name, replicas=replicas)
+        item = api.get(kind, name)
+        if item.resource_version != version:  # kubectl itself compares, before it sends the update
+            raise CommandError(
+                f"error: Expected resource version to be {version}, was {item.resource_version}"
+            )
+        return api.update(replace(item, replicas=replicas))
+
+    for kind, name in _parse_targets(operands):
+        if kind not in ("Deployment", "ReplicaSet"):
+            raise CommandError(
+                "Error from server (NotFound): the server could not find the requested resource"
+            )
+        item = yield from caller.call("scale", kind, partial(scale, kind=kind, name=name), version)
+        caller.context.stdout.write(f"{title(item)} scaled\n")
+    caller.context.hint(NO_CONTROLLERS)
+
+
+def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
+    """Each simulated Pod has one container, which answers to any name."""
+    if operands[:1] != ["image"]:
+        raise UsageError("only `kubectl set image` is simulated")
+    image = operands[-1].partition("=")[2]
+    if not image:
+        raise UsageError("at least one image update is required")
+    for kind, name in _parse_targets(operands[1:-1]):
+        if kind == "Lease":
+            raise CommandError("error: the object is not a pod or does not have a pod template")
+        patch = partial(ApiServer.patch, kind=kind, name=name, image=image)
+        item = yield from caller.call("patch", kind, patch)
+        caller.context.stdout.write(f"{title(item)} image updated\n")
+        caller.context.hint(NO_ROLLOUT if kind == "Deployment" else "")
+
+
+def _delete(caller: Caller, operands: list[str]) -> Steps[None]:
+    hint = ""
+    for kind, name in _parse_targets(operands):
+        item = yield from caller.call(
+            "delete", kind, partial(ApiServer.delete, kind=kind, name=name)
+        )
+        caller.context.stdout.write(f'{title(item).partition("/")[0]} "{name}" deleted\n')
+        if kind in ("Deployment", "ReplicaSet"):
+            hint = NO_COLLECTOR
+        elif kind == "Pod" and item.owner:
+            hint = NO_CONTROLLERS
+    caller.context.hint(hint)

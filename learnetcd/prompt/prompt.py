@@ -1,0 +1,152 @@
+"""The prompt of a session: it runs the cluster until a typed line has had its effect."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.prompt import completion, faults
+from learnetcd.prompt.follower import shell_at, shell_through
+from learnetcd.prompt.shell import PS1
+from learnetcd.prompt.streams import PromptLine
+from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.run_tree import History
+from learnetcd.session.session import Session
+from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
+from learnetcd.stage.typist import YOU
+
+
+class Echo(NamedTuple):
+    """A line about a scene command. The run has only its decisions, so the shell can't print it."""
+
+    history: History
+    step: int
+    position: int
+    """The number of the shell's lines that precede it."""
+    line: PromptLine
+
+
+class Prompt:
+    """A command line for the cluster of a session."""
+
+    def __init__(self, session: ReadableSession) -> None:
+        """Attach to a session, whose run may already contain typed lines."""
+        self.session = session
+        self._typed: list[str] = []
+        self._echoes: list[Echo] = []
+
+    @property
+    def is_available(self) -> bool:
+        """Whether the cluster is simulated. Real members take the real etcdctl."""
+        return isinstance(self.session, Session) and self.session.has_prompt
+
+    def run(self, line: str) -> tuple[PromptLine, ...]:
+        """Type one or more lines as one undoable move, and return what that adds to `lines`.
+
+        The lines `^C`, `^Z` and `^D` stand for those keys. `Ann$ LINE` types in Ann's terminal.
+        """
+        if not self.is_available:
+            raise UserError("The prompt needs a simulated cluster. Use etcdctl in a terminal.")
+        session = self.session.full()
+        with session.lock:
+            history = session.history
+            transcript = shell_at(history, history.timeline.step).transcript
+            known = len(transcript.lines)
+            typed = line.replace("\r\n", "\n").split("\n")
+            session.execute_each(
+                decision for text in typed for decision in _plan_line(history, text)
+            )
+            for text in typed:
+                if text.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
+                    self._typed.append(text)
+            return tuple(transcript.lines[known:])
+
+    def enter(self, line: str) -> None:
+        """Run a line that was typed under a picture, where it may also be a scene command."""
+        session = self.session.full()
+        timeline = session.history.timeline
+        self._echoes = [echo for echo in self._echoes if echo.step <= timeline.step]
+        if self.ps1 != PS1 or not faults.is_scene_command(line):
+            self.run(line)
+            return
+        position, printed = len(self.lines()), [PromptLine("command", line, PS1)]
+        try:
+            session.act(line, YOU)
+            printed += [PromptLine("hint", note)] if (note := faults.ambiguity_note(line)) else []
+        except UserError as error:
+            printed.append(PromptLine("error", str(error)))
+        self._echoes += (Echo(session.history, timeline.step, position, text) for text in printed)
+        self._typed += [] if line in self._typed[-1:] else [line]
+
+    def displayed_lines(self, step: int | None = None) -> tuple[PromptLine, ...]:
+        """Like `lines_at`, with the scene commands that `enter` has run."""
+        lines, history = list(self.lines_at(step)), self.session.full().history
+        step = history.timeline.step if step is None else step
+        for echo in reversed(self._echoes):
+            if echo.history is history and echo.step <= step and echo.position <= len(lines):
+                lines.insert(echo.position, echo.line)
+        return tuple(lines)
+
+    def interrupt(self) -> tuple[PromptLine, ...]:
+        """Press Ctrl+C, which abandons an unfinished command or stops the latest job."""
+        return self.run(INTERRUPT)
+
+    def lines(self) -> tuple[PromptLine, ...]:
+        """The transcript up to the current step."""
+        return self.lines_at(None)
+
+    def lines_at(self, step: int | None, *, with_cleared: bool = False) -> tuple[PromptLine, ...]:
+        """The transcript up to any step of this branch, or else up to the current one."""
+        if not self.is_available:
+            return ()
+        session = self.session.full()
+        with session.lock:
+            step = session.history.timeline.step if step is None else step
+            transcript = shell_through(session.history, step).transcript
+            return transcript.up_to(step, with_cleared=with_cleared)
+
+    @property
+    def ps1(self) -> str:
+        """What precedes the cursor: `$ `, or what an unfinished command asks for."""
+        if not self.is_available:
+            return PS1
+        session = self.session.full()
+        with session.lock:
+            step = session.history.timeline.step
+            return shell_through(session.history, step).ps1_at(step)
+
+    @property
+    def history(self) -> tuple[str, ...]:
+        """The typed lines, oldest first. Rewinding does not remove any."""
+        return tuple(self._typed)
+
+    def complete(self, text: str) -> tuple[str, ...]:
+        """The whole lines that complete the last word of `text`."""
+        if not self.is_available:
+            return ()
+        session = self.session.full()
+        _, command = split_terminal(text)
+        with session.lock:
+            lines = completion.complete(command, session.history.timeline.world)
+        return tuple(text.removesuffix(command) + line for line in lines)
+
+
+def _plan_line(history: History, line: str) -> Iterator[Decision]:
+    """Yield the decisions that a line causes. Each is executed before the next is computed."""
+    timeline = history.timeline
+    yield TypeLine(json.dumps(line))
+    while True:
+        shell, world = shell_at(history, timeline.step), timeline.world
+        if not shell.is_running_line:
+            return
+        decision = shell.scheduler.wanted_decision()
+        if decision is None:
+            due_at, wake_at = world.next_at(), shell.wake_at()
+            if wake_at is not None and (due_at is None or wake_at < due_at):
+                decision = PassTime(wake_at)
+            elif (decision := world.next_decision()) is None:
+                return
+        yield decision

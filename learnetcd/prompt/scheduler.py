@@ -1,0 +1,218 @@
+"""Tasks that run in simulated time.
+
+A task is a generator. It yields a `Wait` for a condition, a time or a decision, and the scheduler
+resumes it after the step that satisfies it. Tasks never change the world. They only say which
+decision they want, so they behave the same whether a run is being made or replayed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from dataclasses import dataclass, replace
+from typing import TypeAlias, TypeVar
+
+from learnetcd.prompt.syntax import ShellError
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Cancel, Decision, FireTimer, Submit
+from learnetcd.simulator.world import World
+
+MAX_COMMANDS_AT_ONCE = 1_000
+"""How many commands may run without any simulated time passing."""
+
+Result = TypeVar("Result")
+
+
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """What a task waits for. The first of the three to happen resumes it."""
+
+    until: Callable[[], bool] = lambda: False
+    deadline: int | None = None
+    """A time on the cluster's clock."""
+    decision: Decision | None = None
+    """The task receives it once it is executed. A `Submit` gets its request ID then."""
+    is_idle: bool = False
+    """Whether the wait may last forever, as that of a watch does."""
+
+
+Steps: TypeAlias = Generator[Wait, Decision | None, Result]
+
+
+class Interrupted(BaseException):
+    """Raised in a task by Ctrl+C or `kill`."""
+
+
+@dataclass(eq=False, slots=True)
+class Job:
+    """The tasks of one typed command."""
+
+    number: int
+    pid: int
+    text: str
+    started_at: int
+    foreground_until: int
+    terminal: str = ""
+    """The name of the terminal that it was typed in, which is also its name in the pictures."""
+
+
+@dataclass(eq=False, slots=True)
+class Task:
+    """A running generator."""
+
+    steps: Steps[int]
+    job: Job
+    report: Callable[[ShellError], None]
+    is_child: bool = False
+    """Whether it belongs to a command that etcdctl runs, which is another process."""
+    is_daemon: bool = False
+    """Whether it only serves another task, which also ends it."""
+    wait: Wait = Wait(lambda: True)
+    exit_code: int | None = None
+    is_stopped: bool = False
+    is_interrupted: bool = False
+    executed: Decision | None = None
+    """The decision that it has waited for."""
+    request: Submit | None = None
+    """Its latest request, which is canceled if the task ends first."""
+    renewals: Task | None = None
+    """The task that keeps its lease alive, and ends with it."""
+
+
+class Scheduler:
+    """The tasks of a shell, and the world that they see."""
+
+    def __init__(self) -> None:
+        """Start without tasks. The caller keeps `world` up to date."""
+        self.world: World
+        self.current: Task
+        """The task that is running."""
+        self.tasks: list[Task] = []
+        self.client_names: dict[int, str] = {}
+        """Who sent each request, for the pictures."""
+        self.peer_urls: dict[int, tuple[str, ...]] = {}
+        """The URLs that `member add` and `member update` have set."""
+        self.job_count = 0
+        self._commands_at = (0, 0)
+
+    def start(self, steps: Steps[int], job: Job, report: Callable[[ShellError], None]) -> Task:
+        """Add a task. `report` prints the error that ends it, if one does."""
+        task = Task(steps, job, report)
+        self.tasks.append(task)
+        return task
+
+    def start_subtask(self, steps: Steps[int]) -> Task:
+        """Add a task to the job of the running one."""
+        task = self.start(steps, self.current.job, self.current.report)
+        task.is_child = self.current.is_child
+        return task
+
+    def end(self, task: Task, exit_code: int) -> None:
+        """Remove a task, and close its connection."""
+        if task.exit_code is None:
+            task.exit_code = exit_code
+            self.tasks.remove(task)
+            if task.renewals is not None:
+                self.end(task.renewals, 0)
+            if task.request and is_open(self.world, task.request):
+                self.start(self.cancel(task.request), task.job, task.report).is_daemon = True
+
+    def cancel(self, request: Submit) -> Steps[int]:
+        """Close the connection of a request, if it is still open."""
+        yield Wait(
+            lambda: not (is_open(self.world, request) and is_up(self.world, request.member)),
+            decision=Cancel(request.member, request.request_id),
+        )
+        return 0
+
+    def sleep(self, seconds: float, *, is_idle: bool = False) -> Steps[None]:
+        """Let simulated time pass."""
+        yield Wait(deadline=self.world.now + round(seconds * 1000), is_idle=is_idle)
+
+    def count_command(self) -> None:
+        """End a loop that would never let the cluster run."""
+        at, count = self._commands_at
+        count = count + 1 if at == self.world.now else 1
+        self._commands_at = (self.world.now, count)
+        if count > MAX_COMMANDS_AT_ONCE:
+            self._commands_at = (self.world.now, 0)
+            raise ShellError("too many commands at one instant; put a `sleep` in the loop")
+
+    def jobs(self) -> list[Job]:
+        """The jobs that have tasks, oldest first."""
+        return sorted({task.job for task in self.tasks}, key=lambda job: job.pid)
+
+    def tasks_of(self, job: Job) -> list[Task]:
+        """The tasks of a job."""
+        return [task for task in self.tasks if task.job is job]
+
+    def is_idle(self, job: Job) -> bool:
+        """Whether a job waits for something that may never happen."""
+        tasks = self.tasks_of(job)
+        return all(task.wait.is_idle or task.is_stopped or task.is_daemon for task in tasks)
+
+    def deadlines(self) -> list[int]:
+        """The times at which tasks will resume."""
+        waits = (task.wait for task in self.tasks if not task.is_stopped)
+        return [wait.deadline for wait in waits if wait.deadline is not None]
+
+    def wanted_decision(self) -> Decision | None:
+        """The decision that a task wants next, if any does."""
+        for task in self.tasks:
+            decision = None if task.is_stopped else task.wait.decision
+            if isinstance(decision, Submit):
+                return replace(decision, request_id=self.world.clients.last_id + 1)
+            if decision is not None:
+                return decision
+        return None
+
+    def observe(self, decision: Decision) -> None:
+        """Resume the tasks that can continue after a decision, until none can."""
+        wanted = replace(decision, request_id=0) if isinstance(decision, Submit) else decision
+        for task in self.tasks:
+            if task.wait.decision == wanted and not task.is_stopped:
+                task.executed = decision
+                break
+        while task_to_resume := next(filter(self._can_resume, self.tasks), None):
+            self._resume(task_to_resume)
+
+    def _can_resume(self, task: Task) -> bool:
+        wait = task.wait
+        is_due = wait.deadline is not None and self.world.now >= wait.deadline
+        has_news = task.is_interrupted or task.executed is not None
+        return not task.is_stopped and (has_news or is_due or wait.until())
+
+    def _resume(self, task: Task) -> None:
+        self.current = task
+        executed, task.executed = task.executed, None
+        try:
+            if task.is_interrupted:
+                task.is_interrupted = False
+                task.wait = task.steps.throw(Interrupted())
+            else:
+                task.wait = task.steps.send(executed)
+        except StopIteration as stop:
+            self.end(task, stop.value)
+        except Interrupted:
+            self.end(task, 130)
+        except ShellError as error:
+            task.report(error)
+            self.end(task, 1)
+
+
+def is_up(world: World, member: int) -> bool:
+    """Whether a member can accept a request."""
+    return world.alive(member) and not world.paused(member)
+
+
+def is_open(world: World, request: Submit) -> bool:
+    """Whether a request still awaits its response or further events."""
+    return request.request_id in (*world.clients.pending, *world.clients.watching)
+
+
+def is_settled(world: World) -> bool:
+    """Whether only timers are left, and the leader's followers have applied what it has."""
+    if not isinstance(world.next_decision(), FireTimer | None):
+        return False
+    leader = world_queries.leader_of_latest_term(world)
+    members = world_queries.reachable_voters(world, leader) if leader else ()
+    return len({world_queries.applied_index(world, member) for member in members}) <= 1

@@ -1,0 +1,276 @@
+"""The shell behind the prompt: it turns typed lines into jobs, and keeps the transcript.
+
+Each complete command is a job, which has the foreground until it ends. A job that only waits, such
+as a watch, moves to the background by itself, because the prompt has only one input line. In a
+named terminal, such a job keeps that terminal until it ends or is frozen.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+from learnetcd.prompt import hints, job_control, terminals
+from learnetcd.prompt.interpreter import Context, run_script
+from learnetcd.prompt.scheduler import Job, Scheduler, Steps, Wait, is_settled
+from learnetcd.prompt.streams import Pipe, Reader, Terminal, Transcript
+from learnetcd.prompt.syntax import IncompleteInputError, Script, ShellError, parse
+from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Decision, TypeLine
+from learnetcd.simulator.world import World
+
+PS1, PS2 = "$ ", "> "
+
+SETTLE_MS = 300
+"""How long the cluster may run after a command, so that followers and watchers learn of it."""
+IDLE_MS = 300
+"""How long a job that only waits keeps the foreground, if the cluster does not settle earlier."""
+FIRST_ELECTION_MS = 5_000
+"""How long a command waits for a new cluster to elect its first leader."""
+
+
+class Shell:
+    """The variables, files, jobs and transcript of the prompt, at one step of a run."""
+
+    def __init__(self) -> None:
+        """Start before the first step of a run."""
+        self.step, self.branch = 0, ""
+        self.scheduler = Scheduler()
+        self.transcript = Transcript()
+        self._contexts: dict[str, Context] = {}
+        self._terminal = ""
+        """The terminal in which the latest line was typed."""
+        self.is_running_line = False
+        """Whether the cluster must run on before the latest line has had its whole effect."""
+        self.line_steps: list[range] = []
+        """The steps that each typed line has caused, including its own."""
+        self._settled_by = 0
+        self._unfinished = ""
+        """The lines so far of a command that has several."""
+        self._foreground: Job | None = None
+        self._input = Reader(Pipe())
+        self._interrupted_inputs: dict[Job, Reader] = {}
+        """The jobs that were waiting for input when a line was typed in another terminal."""
+        self._idle_since: int | None = None
+        self._prompts = [(0, PS1)]
+        """Each change of `ps1`, with its step."""
+
+    @property
+    def is_reading(self) -> bool:
+        """Whether the next line continues a command, or is its input."""
+        return bool(self._unfinished or (self._foreground and self._input.is_waiting))
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether the foreground job needs the cluster to run."""
+        return self._foreground is not None and not self._input.is_waiting
+
+    def ps1_at(self, step: int) -> str:
+        """What precedes the cursor at a step that the shell has observed."""
+        return next(text for at, text in reversed(self._prompts) if at <= step)
+
+    def wake_at(self) -> int | None:
+        """The next time at which the shell acts, even if the cluster does nothing."""
+        times = self.scheduler.deadlines()
+        if self.is_busy and self._foreground:
+            times.append(self._foreground.foreground_until)
+            times += [] if self._idle_since is None else [self._idle_since + IDLE_MS]
+        return min(times, default=None)
+
+    def observe(self, decision: Decision, world: World) -> None:
+        """React to the next decision of the run, given the world after it."""
+        self.step = self.transcript.step = world.step
+        self.scheduler.world = world
+        if isinstance(decision, TypeLine):
+            self._accept(_unquote(decision.quoted))
+        self.scheduler.observe(decision)
+        was_busy = self.is_busy
+        self._update_foreground(world)
+        self._return_to_input()
+        if isinstance(decision, TypeLine):
+            self.is_running_line = True
+            self.line_steps.append(range(self.step, self.step + 1))
+        if was_busy or isinstance(decision, TypeLine):
+            self._settled_by = world.now + SETTLE_MS
+        if self.is_running_line:
+            self.line_steps[-1] = range(self.line_steps[-1].start, self.step + 1)
+            is_active = self.scheduler.wanted_decision() is not None or not is_settled(world)
+            self.is_running_line = self.is_busy or (is_active and world.now < self._settled_by)
+        ps1 = PS1
+        if self.is_reading:
+            ps1 = PS2 if self._unfinished else self._input.label or PS2
+            if self._foreground and self._foreground.terminal:
+                ps1 = f"{self._foreground.terminal} {ps1}"
+        if ps1 != self._prompts[-1][1]:
+            self._prompts.append((self.step, ps1))
+
+    def _accept(self, line: str) -> None:
+        self._abandon_unsent_command()
+        terminal, text = (None, line) if self._unfinished else terminals.split_terminal(line)
+        reader = self._foreground if self._input.is_waiting else None
+        if terminal is None:
+            terminal = self._implied_terminal(text)
+        elif reader and reader.terminal != terminal:
+            self._interrupted_inputs[reader], self._foreground, reader = self._input, None, None
+        is_key = text in (INTERRUPT, SUSPEND)
+        is_input = bool(self._unfinished or reader) and not (is_key and terminal)
+        self.transcript.add("command", text, self._prompts[-1][1] if is_input else terminal + PS1)
+        self._terminal = self.transcript.unlabeled = terminal
+        for note in hints.typography_notes(text):
+            self.transcript.add("hint", note)
+        if error := terminals.member_error(terminal):
+            self.transcript.add("error", error)
+        elif text == INTERRUPT:
+            self._interrupt()
+        elif text == SUSPEND and not self._unfinished:
+            self._suspend()
+        elif reader:
+            reader.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
+            if text == END_OF_INPUT:
+                self._input.pipe.is_closed = True
+            else:
+                self._input.pipe.write(f"{text}\n")
+        elif text == END_OF_INPUT:
+            self._unfinished = ""
+        elif terminal and (job := self._latest_job()):
+            stop = f"Stop it with {key_for(job, INTERRUPT)}, or use another name."
+            self.transcript.add("error", f"{terminal}'s terminal is busy with `{job.text}`. {stop}")
+        elif text.strip() == RESUME and not self._unfinished:
+            self._resume()
+        else:
+            text, self._unfinished = f"{self._unfinished}{text}\n", ""
+            try:
+                self._start(parse(text), text.strip())
+            except IncompleteInputError as error:
+                self._unfinished = text
+                if text.count("\n") == 1 or "closing" in str(error):  # a quote swallows commands
+                    self.transcript.add("hint", hints.unfinished_hint(str(error)))
+            except ShellError as error:
+                self._context().report(error)
+
+    def _abandon_unsent_command(self) -> None:
+        """End a command that the run has passed by, such as one that an older version rejected."""
+        job, world = self._foreground, self.scheduler.world
+        tasks = self.scheduler.tasks_of(job) if job and self.is_busy else []
+        is_new = not (world.clients.last_id or world_queries.has_leader(world))
+        is_held = is_new or any(task.wait.decision for task in tasks)
+        if tasks and is_held and not any(task.request for task in tasks):
+            for task in tasks:
+                self.scheduler.end(task, 1)
+            self.transcript.add("hint", "That command sent no request in this run.")
+
+    def _implied_terminal(self, line: str) -> str:
+        """The terminal of a line that names none. A key is for the command that it can affect."""
+        if self._unfinished:
+            return self._terminal
+        if self._foreground and self._input.is_waiting:
+            return self._foreground.terminal
+        if line not in (INTERRUPT, SUSPEND, RESUME):
+            return ""
+        for terminal in (self._terminal, None):
+            if job := terminals.latest_job(self.scheduler, terminal, is_frozen=line == RESUME):
+                return job.terminal
+        return ""
+
+    def _latest_job(self, *, is_frozen: bool = False) -> Job | None:
+        return terminals.latest_job(self.scheduler, self._terminal, is_frozen=is_frozen)
+
+    def _context(self) -> Context:
+        """The variables and streams of the current terminal."""
+        name, transcript = self._terminal, self.transcript
+        if name not in self._contexts:
+            stdin = Reader(Pipe(is_closed=True))
+            stdout, stderr = (
+                Terminal(transcript, "output", name),
+                Terminal(transcript, "error", name),
+            )
+            context = self._contexts[name] = Context(
+                self.scheduler, transcript, stdin, stdout, stderr
+            )
+            context.files = next(iter(self._contexts.values())).files
+        return self._contexts[name]
+
+    def _start(self, script: Script, text: str) -> None:
+        job = self._foreground = job_control.new_job(self.scheduler, text)
+        job.terminal = self._terminal
+        self._input, self._idle_since = Reader(Pipe(), is_terminal=True), None
+        context = replace(self._context(), stdin=self._input)
+
+        def steps() -> Steps[int]:
+            scheduler = self.scheduler
+            if hints.mentions_etcdctl(script) and not scheduler.world.clients.last_id:
+                yield Wait(
+                    lambda: world_queries.has_leader(scheduler.world),
+                    scheduler.world.now + FIRST_ELECTION_MS,
+                )
+            return (yield from run_script(script, context))
+
+        self.scheduler.start(steps(), job, context.report)
+
+    def _interrupt(self) -> None:
+        jobs = [job for job in self.scheduler.jobs() if job.terminal == self._terminal]
+        if self._unfinished:
+            self._unfinished = ""
+        elif job := self._foreground or (jobs[-1] if jobs else None):
+            job_control.interrupt(self.scheduler, job)
+            if job is not self._foreground and not job.terminal:
+                self.transcript.add("hint", f"Stopped job {job.number}: {job.text}")
+
+    def _suspend(self) -> None:
+        job = self._latest_job()
+        if job is None:
+            self.transcript.add("hint", "No command is running, so there is nothing to freeze.")
+            return
+        for task in self.scheduler.tasks_of(job):
+            task.is_stopped = True
+        if job is self._foreground:
+            self._interrupted_inputs[job], self._foreground = self._input, None
+        self.transcript.add("hint", f"The command is frozen until {key_for(job, RESUME)}.")
+
+    def _resume(self) -> None:
+        job = self._latest_job(is_frozen=True)
+        if job is None:
+            self.transcript.add("error", "fg: no command is frozen")
+            return
+        for task in self.scheduler.tasks_of(job):
+            task.is_stopped = False
+        job.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
+        self._foreground, self._idle_since = job, None
+        self._input = self._interrupted_inputs.pop(job, Reader(Pipe()))
+
+    def _return_to_input(self) -> None:
+        """Once the foreground is free, give it to the latest job that still waits for input."""
+        for job, reader in reversed([*self._interrupted_inputs.items()]):
+            tasks = self.scheduler.tasks_of(job)
+            if not tasks:
+                del self._interrupted_inputs[job]
+            elif self._foreground is None and reader.is_waiting and not tasks[0].is_stopped:
+                self._foreground, self._input = job, self._interrupted_inputs.pop(job)
+
+    def _update_foreground(self, world: World) -> None:
+        job = self._foreground
+        if job is None or self._input.is_waiting:
+            return
+        if not self.scheduler.tasks_of(job):
+            self._foreground = None
+            return
+        is_due = world.now >= job.foreground_until
+        if not self.scheduler.is_idle(job):
+            self._idle_since = None
+        else:
+            self._idle_since = world.now if self._idle_since is None else self._idle_since
+            is_due = is_due or is_settled(world) or world.now >= self._idle_since + IDLE_MS
+        if is_due:
+            self._foreground, self._input.pipe.is_closed = None, True
+            keeps = f"The command keeps {job.terminal}'s terminal until {key_for(job, INTERRUPT)}."
+            self.transcript.add("hint", keeps if job.terminal else hints.job_hint(job))
+
+
+def _unquote(quoted: str) -> str:
+    """The text of a typed line. A recording that was edited by hand may omit the quotes."""
+    try:
+        line = json.loads(quoted)
+    except ValueError:
+        return quoted
+    return line if isinstance(line, str) else quoted

@@ -1,0 +1,151 @@
+"""Where text goes: the transcript, pipes and files."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from dataclasses import dataclass
+from typing import Literal, NamedTuple, Protocol
+
+from learnetcd.prompt.scheduler import Steps, Wait
+from learnetcd.prompt.syntax import ShellError
+from learnetcd.session.transcript_format import NAME, OWN_TERMINAL
+from learnetcd.text import printable
+
+MAX_CHARACTERS = 2_000_000
+"""The size limit of a file, a pipe and a word."""
+
+LineKind = Literal["command", "output", "error", "hint"]
+
+
+class PromptLine(NamedTuple):
+    """One line of the transcript. Its text contains no control characters."""
+
+    kind: LineKind
+    text: str
+    ps1: str = ""
+    """What precedes the text: `$ ` or `Ann$ ` for a command, `Ann: ` for another's output."""
+
+    @property
+    def label(self) -> str:
+        """The start of `ps1` that names a terminal, or ""."""
+        found = re.match(rf"{NAME}[$:]? ", self.ps1)
+        return found[0] if found else ""
+
+
+class Transcript:
+    """The lines of the prompt, each with the step at which it appeared."""
+
+    def __init__(self) -> None:
+        """Start empty."""
+        self.step = 0
+        self.lines: list[PromptLine] = []
+        self._steps: list[int] = []
+        self._open_line: tuple[int, int, LineKind, str] | None = None
+        """Identifies the latest line if it lacks a newline, so that output can continue it."""
+        self._cleared: list[tuple[int, int]] = [(0, 0)]
+        """The step of each `clear`, and the number of lines that it hides."""
+        self.unlabeled: str | None = ""
+        """The terminal of the latest command, until another one prints something."""
+
+    def add(self, kind: LineKind, text: str, ps1: str = "") -> None:
+        """Add the lines of a text."""
+        for line in text.removesuffix("\n").split("\n"):
+            self.lines.append(PromptLine(kind, printable(line.expandtabs()), ps1))
+            self._steps.append(self.step)
+
+    def add_output(self, kind: LineKind, text: str, terminal: str) -> None:
+        """Add what a terminal prints, with its name unless it directly follows its command."""
+        if terminal != self.unlabeled:
+            self.unlabeled = None
+        if self._open_line == (self.step, len(self.lines), kind, terminal):
+            text = check_size(self.lines.pop().text + text)
+            self._steps.pop()
+        self.add(kind, text, f"{terminal or OWN_TERMINAL}: " if self.unlabeled is None else "")
+        is_open = not text.endswith("\n")
+        self._open_line = (self.step, len(self.lines), kind, terminal) if is_open else None
+
+    def clear(self) -> None:
+        """Hide the lines so far."""
+        self._cleared.append((self.step, len(self.lines)))
+
+    def up_to(self, step: int, *, with_cleared: bool = False) -> tuple[PromptLine, ...]:
+        """The lines that are visible at a step, and optionally those that `clear` has hidden."""
+        first = next(hidden for at, hidden in reversed(self._cleared) if at <= step)
+        return tuple(self.lines[0 if with_cleared else first : bisect_right(self._steps, step)])
+
+
+class Writer(Protocol):
+    """A command's stdout or stderr."""
+
+    def write(self, text: str) -> None:
+        """Append text."""
+
+
+@dataclass(frozen=True, slots=True)
+class Terminal:
+    """Writes to the transcript."""
+
+    transcript: Transcript
+    kind: LineKind
+    name: str = ""
+
+    def write(self, text: str) -> None:
+        """Add lines to the transcript."""
+        if text:
+            self.transcript.add_output(self.kind, text, self.name)
+
+
+@dataclass(slots=True)
+class Pipe:
+    """A pipe or a file. A reader waits at its end until it is closed."""
+
+    text: str = ""
+    is_closed: bool = False
+
+    def write(self, text: str) -> None:
+        """Append text."""
+        self.text = check_size(self.text + text)
+
+
+@dataclass(slots=True)
+class Reader:
+    """A position in a pipe."""
+
+    pipe: Pipe
+    is_terminal: bool = False
+    position: int = 0
+    is_waiting: bool = False
+    label: str = ""
+    """What the command asks for, if it reads from the terminal."""
+
+    def read_line(self) -> Steps[str]:
+        """Read a line with its newline, or "" at the end."""
+        pipe = self.pipe
+
+        def has_line() -> bool:
+            return pipe.is_closed or pipe.text.find("\n", self.position) >= 0
+
+        if not has_line():
+            self.is_waiting = True
+            try:
+                yield Wait(has_line, is_idle=True)
+            finally:
+                self.is_waiting = False
+        start = self.position
+        self.position = pipe.text.find("\n", start) + 1 or len(pipe.text)
+        return pipe.text[start : self.position]
+
+    def read_all(self) -> Steps[str]:
+        """Read to the end."""
+        lines = []
+        while line := (yield from self.read_line()):
+            lines.append(line)
+        return "".join(lines)
+
+
+def check_size(text: str) -> str:
+    """Return a text, unless it is too large for the prompt."""
+    if len(text) > MAX_CHARACTERS:
+        raise ShellError(f"the prompt handles at most {MAX_CHARACTERS:,} characters at a time")
+    return text

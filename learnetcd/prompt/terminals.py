@@ -1,0 +1,51 @@
+"""Named terminals: `Ann$ etcdctl watch x` runs in Ann's, and its requests belong to Ann's card.
+
+All terminals share the prompt's input line, its transcript and its files. Each has its own
+variables, and runs one command at a time. The name of the user's own terminal is "".
+"""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd.prompt.scheduler import Job, Scheduler
+from learnetcd.session.transcript_format import NAME, OWN_TERMINAL
+
+INTERRUPT, SUSPEND, RESUME, END_OF_INPUT = "^C", "^Z", "fg", "^D"
+PREFIX = re.compile(rf"\s*({NAME})?\$(?: +|$)")
+MEMBER_NAME = re.compile(r"[Sm](\d+)")
+
+
+def split_terminal(line: str) -> tuple[str | None, str]:
+    """Split a line into the terminal that it names, if it names one, and the rest."""
+    found = PREFIX.match(line)
+    if found is None:
+        return None, line
+    return "" if found[1] in (None, OWN_TERMINAL) else found[1], line[found.end() :]
+
+
+def latest_job(scheduler: Scheduler, terminal: str | None, *, is_frozen: bool) -> Job | None:
+    """The latest running or frozen job of a terminal, or of any."""
+    for job in reversed(scheduler.jobs()):
+        tasks = [task for task in scheduler.tasks_of(job) if not task.is_daemon]
+        is_wanted = tasks and any(task.is_stopped for task in tasks) == is_frozen
+        if is_wanted and terminal in (None, job.terminal):
+            return job
+    return None
+
+
+def key_for(job: Job, key: str) -> str:
+    """What to type to press a key in a job's terminal, quoted for a hint."""
+    return f"`{job.terminal}$ {key}`" if job.terminal else f"`{key}`"
+
+
+def member_error(terminal: str) -> str:
+    """Why a name cannot be a terminal's, or "" if it can."""
+    found = MEMBER_NAME.fullmatch(terminal)
+    if found is None:
+        return ""
+    member = f"S{found[1]}"
+    return (
+        f"A simulated member has no terminal. Type `crash {member}`, `restart {member}`, "
+        f"`pause {member}` or `resume {member}`."
+    )

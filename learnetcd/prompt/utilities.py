@@ -1,0 +1,236 @@
+"""The small Unix commands of the prompt, with their most common options.
+
+Any other option is refused. Files exist only in the shell's memory.
+"""
+
+from __future__ import annotations
+
+import getopt
+import operator
+import re
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from learnetcd.prompt import hints
+from learnetcd.prompt.scheduler import Steps
+from learnetcd.prompt.streams import Pipe, Reader
+from learnetcd.prompt.syntax import NAME, UnsupportedError
+from learnetcd.text import bytes_to_text, text_to_bytes
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.interpreter import Context
+
+ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}
+COMPARISONS = {
+    "-eq": operator.eq,
+    "-ne": operator.ne,
+    "-lt": operator.lt,
+    "-le": operator.le,
+    "-gt": operator.gt,
+    "-ge": operator.ge,
+}
+MAX_SEQUENCE = 1_000
+
+
+class UsageError(Exception):
+    """A command fails as the real one would. Later commands of the line still run."""
+
+    def __init__(self, message: str, exit_code: int = 2) -> None:
+        """The message follows the command's name."""
+        super().__init__(message)
+        self.exit_code = exit_code
+
+
+def parse_options(
+    name: str, arguments: list[str], letters: str
+) -> tuple[dict[str, list[str]], list[str]]:
+    """Split arguments into the values of each option, and the rest."""
+    try:
+        pairs, rest = getopt.gnu_getopt(arguments, letters)
+    except getopt.GetoptError as error:
+        if "requires argument" in error.msg:
+            raise UsageError(error.msg, 2 if name == "grep" else 1) from None
+        known = " ".join(f"-{letter}" for letter in letters.replace(":", "")) or "none"
+        option = f"{'-' * min(2, len(error.opt))}{error.opt}"
+        raise UnsupportedError(f"`{name} {option}`", f"Its options here: {known}.") from None
+    options: dict[str, list[str]] = {}
+    for option, value in pairs:
+        options.setdefault(option[1:], []).append(value)
+    return options, rest
+
+
+def parse_number(name: str, text: str, pattern: str = "-?[0-9]{1,18}") -> int:
+    """A number among the arguments of a command."""
+    if not re.fullmatch(pattern, text):
+        raise UnsupportedError(f"{text!r} as a number for `{name}`")
+    return int(text)
+
+
+def open_input(context: Context, name: str, files: Sequence[str]) -> Reader:
+    """The named file, or else stdin."""
+    if len(files) > 1 or "-" in files:
+        raise UnsupportedError(f"`{name}` with the files {' '.join(files)}", "Name one file.")
+    if not files:
+        context.hint(hints.READS_INPUT if context.stdin.is_terminal else "")
+        return context.stdin
+    if files[0] not in (*context.files, "/dev/null"):
+        exit_code = 2 if name in ("grep", "sort") else 1
+        raise UsageError(f"{files[0]}: No such file or directory", exit_code)
+    return Reader(Pipe(context.files.get(files[0], Pipe()).text, is_closed=True))
+
+
+def _unescape(name: str, escape: str) -> str:
+    if escape not in ESCAPES:
+        raise UnsupportedError(f"the escape {escape} in `{name}`", r"It has \n, \t, \r and \\.")
+    return ESCAPES[escape]
+
+
+# --- output -------------------------------------------------------------------------------------
+
+
+def _echo(context: Context, arguments: list[str]) -> int:
+    flags = ""
+    while arguments and re.fullmatch("-[neE]+", arguments[0]):
+        flags += arguments.pop(0)
+    text = " ".join(arguments)
+    if flags.rfind("e") > flags.rfind("E"):
+        text = re.sub(r"\\[\\abceEfnrtuUvx0]", lambda found: _unescape("echo", found[0]), text)
+    context.stdout.write(text + ("" if "n" in flags else "\n"))
+    return 0
+
+
+def _printf(context: Context, arguments: list[str]) -> int:
+    if arguments[:1] == ["--"]:
+        del arguments[0]
+    elif arguments and re.match("-.", arguments[0]):
+        raise UnsupportedError(f"`printf {arguments[0]}`", "It has no options here.")
+    if not arguments:
+        raise UsageError("expected a format")
+    template, *values = arguments
+
+    def fill(found: re.Match[str]) -> str:
+        if found[0] in ("%%", '\\"'):
+            return found[0][1]
+        if found[0].startswith("\\"):
+            return _unescape("printf", found[0])
+        if not re.fullmatch(r"%-?[0-9]{0,3}[sdx]", found[0]):
+            raise UnsupportedError(f"`printf {found[0]}`", "It has %s, %d and %x, with a width.")
+        value = values.pop(0) if values else ""
+        if found[0].endswith("s"):
+            return bytes_to_text(found[0].encode() % text_to_bytes(value))
+        if not re.fullmatch("-?(0|[1-9][0-9]{0,18})|0x[0-9a-fA-F]{1,16}|", value) or (
+            abs(number := int(value or "0", 0)) >= 2**63
+        ):
+            raise UnsupportedError(f"{value!r} as a number for `printf`")
+        return found[0] % (number % 2**64 if found[0].endswith("x") else number)
+
+    while True:
+        count = len(values)
+        context.stdout.write(re.sub(r"(?s)%[-+ #0-9.*]*.?|\\.", fill, template))
+        if len(values) in (0, count):
+            return 0
+
+
+def _seq(context: Context, arguments: list[str]) -> int:
+    if len(arguments) not in (1, 2):
+        raise UnsupportedError("this form of `seq`", "Use `seq [FIRST] LAST`.")
+    first, last = [1, *(parse_number("seq", text) for text in arguments)][-2:]
+    if last - first >= MAX_SEQUENCE:
+        raise UnsupportedError(f"`seq` with more than {MAX_SEQUENCE:,} numbers")
+    context.stdout.write("".join(f"{number}\n" for number in range(first, last + 1)))
+    return 0
+
+
+# --- variables, files and conditions ------------------------------------------------------------
+
+
+def _export(context: Context, arguments: list[str]) -> int:
+    options, words = parse_options("export", arguments, "f")
+    if not words:
+        raise UnsupportedError("`export` without a name", "Show a variable with `echo $NAME`.")
+    for name, equals, value in (word.partition("=") for word in words):
+        if not re.fullmatch(NAME, name):
+            raise UnsupportedError(f"{name!r} as a name for `export`")
+        context.exported.add(f"{name}()" if options else name)
+        if equals:
+            context.assign(name, value)
+    return 0
+
+
+def _unset(context: Context, arguments: list[str]) -> int:
+    options, names = parse_options("unset", arguments, "f")
+    for name in filter(str.isidentifier, names):
+        if options or name not in context.variables:
+            context.functions.pop(name, None)
+        if not options:
+            context.variables.pop(name, None)
+            context.exported.discard(name)
+    return 0
+
+
+def _touch(context: Context, arguments: list[str]) -> int:
+    if not (names := parse_options("touch", arguments, "")[1]):
+        raise UsageError("missing file operand", 1)
+    for name in names:
+        context.files.setdefault(name, Pipe(is_closed=True))
+    return 0
+
+
+def _test(context: Context, arguments: list[str]) -> int:
+    match arguments:
+        case [] | [_]:
+            is_true = any(arguments)
+        case [left, "=" | "==" | "!=" as relation, right]:
+            is_true = (left == right) == (relation != "!=")
+        case [left, relation, right] if relation in COMPARISONS:
+            for text in (left, right):
+                if not re.fullmatch(r"\s*[-+]?[0-9]{1,19}\s*", text):
+                    raise UsageError(f"{text}: integer expression expected")
+            is_true = COMPARISONS[relation](int(left), int(right))
+        case ["!", *rest] if len(rest) <= 3:
+            is_true = bool(_test(context, rest))
+        case ["-e" | "-f" | "-s" as kind, name]:
+            is_true = name in context.files and (kind != "-s" or bool(context.files[name].text))
+        case ["-z" | "-n" as kind, text]:
+            is_true = bool(text) == (kind == "-n")
+        case [first, _] if first in COMPARISONS or first in ("=", "==", "!="):
+            raise UsageError(f"{first}: unary operator expected")
+        case _:
+            advice = "It has = != -eq -ne -lt -le -gt -ge -n -z -e -f -s and !."
+            raise UnsupportedError(f"the test `{' '.join(arguments)}`", advice)
+    return 0 if is_true else 1
+
+
+def _bracket(context: Context, arguments: list[str]) -> int:
+    if arguments[-1:] != ["]"]:
+        raise UsageError("missing `]'")
+    return _test(context, arguments[:-1])
+
+
+def _clear(context: Context, arguments: list[str]) -> int:
+    context.transcript.clear()
+    return 0
+
+
+def _help(context: Context, arguments: list[str]) -> Steps[int]:
+    if arguments and hints.etcdctl_arguments(arguments) is not None:
+        return (yield from context.run(["etcdctl", "help", *arguments]))
+    context.stdout.write(hints.HELP)
+    return 0
+
+
+COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+    "echo": _echo,
+    "printf": _printf,
+    "seq": _seq,
+    "export": _export,
+    "unset": _unset,
+    "touch": _touch,
+    "test": _test,
+    "[": _bracket,
+    "clear": _clear,
+    "help": _help,
+    ":": lambda context, arguments: 0,
+    "true": lambda context, arguments: 0,
+    "false": lambda context, arguments: 1,
+}

@@ -1,0 +1,173 @@
+"""The vocabulary of the tests: elect this member, let those two talk, inject random faults.
+
+Each method only tries. If a design elects differently, the test explores another run, and still
+fails only if a property is violated.
+"""
+
+from collections.abc import Callable
+from random import Random
+
+from learnetcd.raft_lab.cluster import Cluster, Event, Packet
+
+MAX_DELIVERIES = 200
+ELECTION_ATTEMPTS = 4
+
+
+class Driver:
+    """Chooses the events of a run."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster, self.members, self.names = cluster, cluster.members, cluster.names
+        self.random = Random(cluster.setup.seed)
+        self._commands = self._challenged_commits = 0
+
+    def time_out(self, *names: str) -> None:
+        """Tick each member until it starts an election or, as the leader, sends a heartbeat."""
+        for name in names:
+            self._run(Event(self.cluster.next_id, "timeout", name))
+
+    def propose(self, name: str, count: int = 1) -> None:
+        """Give a member new commands."""
+        for _ in range(count):
+            self._commands += 1
+            self._run(Event(self.cluster.next_id, "propose", name, command=f"x={self._commands}"))
+
+    def restart(self, *names: str) -> None:
+        """Crash members, and start them from their disks."""
+        for name in names:
+            self._run(Event(self.cluster.next_id, "restart", name))
+
+    def compact(self, *names: str) -> None:
+        """Let members take a snapshot of what they have applied."""
+        for name in names:
+            self._run(Event(self.cluster.next_id, "compact", name))
+
+    def deliver(self, packet: Packet, torn_at: int | None = None) -> None:
+        """Deliver a message, even if it has arrived before."""
+        self._run(Event(self.cluster.next_id, "deliver", packet.receiver, packet, torn_at=torn_at))
+
+    def deliver_link(self, sender: str, receiver: str) -> None:
+        """Deliver what is in flight from one member to another."""
+        for packet in [p for p in self.cluster.in_flight if p[1:3] == (sender, receiver)]:
+            self.deliver(packet)
+
+    def deliver_latest(self, sender: str, receiver: str) -> None:
+        """Let the newest message from one member to another overtake the rest."""
+        for packet in [p for p in self.cluster.in_flight if p[1:3] == (sender, receiver)][-1:]:
+            self.deliver(packet)
+
+    def repeat_link(self, sender: str, receiver: str) -> None:
+        """Deliver everything that one member has ever sent to another, newest first."""
+        for packet in [p for p in reversed(self.cluster.messages) if p[1:3] == (sender, receiver)]:
+            self.deliver(packet)
+
+    def exchange(
+        self,
+        *group: str,
+        since: int = 0,
+        limit: int = MAX_DELIVERIES,
+        until: Callable[[], bool] = lambda: False,
+    ) -> None:
+        """Deliver messages within a group in order, skipping those sent before event `since`."""
+        for _ in range(limit):
+            for packet in self.cluster.in_flight:
+                if packet.cause >= since and packet.sender in group and packet.receiver in group:
+                    break
+            else:
+                return
+            if until():
+                return
+            self.deliver(packet)
+
+    def elect(self, name: str, *voters: str) -> None:
+        """Let a member campaign among some voters, and stop at the moment that it wins."""
+        member = self.members[name]
+
+        def has_won() -> bool:
+            terms = (self.members[voter].term for voter in voters)
+            return member.role == "leader" and member.term >= max(terms, default=0)
+
+        for _ in range(ELECTION_ATTEMPTS):
+            if has_won():
+                return
+            since = self.cluster.next_id
+            self.time_out(name)
+            self.exchange(name, *voters, since=since, until=has_won)
+
+    def replicate(self, leader: str, *followers: str, commands: int = 0) -> None:
+        """Propose commands, and give them two heartbeats to reach some followers."""
+        since = self.cluster.next_id
+        self.propose(leader, commands)
+        for _ in range(2):
+            self.exchange(leader, *followers, since=since)
+            if self.members[leader].role == "leader":
+                self.time_out(leader)
+        self.exchange(leader, *followers, since=since)
+
+    def inject_faults(self, count: int, **weights: int) -> None:
+        """Take random actions. The keywords name the `_random_` methods, and weigh them."""
+        actions = [getattr(self, f"_random_{name}") for name in weights]
+        for action in self.random.choices(actions, list(weights.values()), k=count):
+            action()
+
+    def _random_timeout(self) -> None:
+        self.time_out(self.random.choice(self.names))
+
+    def _random_election(self) -> None:
+        self.elect(*self.random.sample(self.names, self.cluster.properties.quorum))
+
+    def _random_delivery(self) -> None:
+        for _ in range(3):
+            if self.cluster.in_flight:
+                self.deliver(self.random.choice(self.cluster.in_flight[-8:]))
+
+    def _random_late_delivery(self) -> None:
+        if packets := self.random.choice([self.cluster.in_flight, list(self.cluster.messages)]):
+            self.deliver(self.random.choice(packets[-self.random.choice([10, 40, 400]) :]))
+
+    def _random_proposal(self) -> None:
+        if leader := self._any_leader():
+            self.propose(leader, self.random.choice([1, 1, 2]))
+
+    def _random_replication(self) -> None:
+        if leader := self._any_leader():
+            since, peers = self.cluster.next_id, self.members[leader].peers
+            followers = self.random.sample(peers, self.random.randint(1, len(peers) // 2 + 1))
+            self.time_out(leader)
+            self.exchange(leader, *followers, since=since, limit=self.random.choice([2, 4, 8, 20]))
+
+    def _random_restart(self) -> None:
+        latest = [step.event.member for step in self.cluster.steps[-2:]]
+        self.restart(self.random.choice(latest + self.names))
+
+    def _random_torn_write(self) -> None:
+        if leader := self._any_leader():
+            self.time_out(leader)
+        if self.cluster.in_flight:
+            self.deliver(self.random.choice(self.cluster.in_flight[-3:]), self.random.randrange(3))
+
+    def _random_compaction(self) -> None:
+        self.compact(self.random.choice([self._any_leader() or self.names[0], *self.names]))
+
+    def _any_leader(self) -> str:
+        leaders = [name for name in self.names if self.members[name].role == "leader"]
+        return self.random.choice(leaders) if leaders else ""
+
+    def _run(self, event: Event) -> None:
+        self.cluster.run(event)
+        if len(self.cluster.properties.commits) > self._challenged_commits:
+            self._challenged_commits = len(self.cluster.properties.commits)
+            self._challenge_commit()
+
+    def _challenge_commit(self) -> None:
+        """If a member that lacks the newest committed entry could win an election, let it try.
+
+        After a premature commit, random faults would need many runs to find that election.
+        """
+        entry = self.cluster.properties.commits[-1].entry
+        ends = {name: (m.last.term, m.last.index) for name, m in self.members.items()}
+        for name, member in self.members.items():
+            voters = [peer for peer in member.peers if ends[peer] <= ends[name]]
+            if not member.holds(entry) and len(voters) + 1 >= self.cluster.properties.quorum:
+                self.elect(name, *voters)
+                return

@@ -1,0 +1,297 @@
+"""A failure as a film: each event of the shrunk run becomes one beat on the stage."""
+
+from dataclasses import dataclass, replace
+from itertools import combinations
+from typing import Any
+
+from learnetcd import stage
+from learnetcd.raft_lab.cluster import Cluster, Packet, Step
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.member import INTERFACE, Member
+from learnetcd.raft_lab.progress import join
+from learnetcd.raft_lab.runner import Failure, replay
+from learnetcd.stage.model import MessageKind
+from learnetcd.tiny.raft import Record
+from learnetcd.verification.tiny.drawing import MAX_TILES, MIDWAY, NOUNS, message_kind_and_label
+
+HEALTHY_BEATS = 16
+"""How much of a healthy network's long failure to make progress is shown."""
+MAX_RECORDS = 3
+MESSAGE_NOUNS: dict[MessageKind, str] = {**NOUNS, "heartbeat": "a heartbeat"}
+
+
+@dataclass(frozen=True)
+class Film:
+    """The beats of a failure, from the opening to the verdict."""
+
+    title: str
+    beats: list[stage.Beat]
+    fault_beats: int
+    """The number of beats, after the opening, that precede the healthy network's."""
+
+
+@dataclass(frozen=True)
+class Shot:
+    """One beat, before it is known which of its messages will arrive."""
+
+    kind: str
+    caption: str
+    frame: stage.Frame
+    why: str = ""
+    label: str = ""
+    step: Step | None = None
+
+
+def verdict(failure: Failure) -> str:
+    """The violated property, or the line that failed."""
+    error = failure.error
+    if error.rule:
+        return f"{error.title} is violated: {error.detail}"
+    return f"The interface is misused: {error.detail}" if error.title == INTERFACE else error.detail
+
+
+def record(program: Program, failure: Failure) -> Film:
+    """Replay a failure in front of a camera."""
+    camera = Camera(Cluster(program, failure.setup), failure)
+    with program.watchdog():
+        replay(camera.cluster, failure.events, failure.goal, camera.on_healing)
+    fault_beats = camera.healed_at or len(camera.shots) - 1
+    camera.add_verdict()
+    return Film(failure.test.name, camera.beats(), fault_beats)
+
+
+def list_records(records: list[Record]) -> str:
+    """The newest few of some records."""
+    earlier = [f"{len(records) - MAX_RECORDS} more"] * (len(records) > MAX_RECORDS)
+    shown = ", ".join(map(str, records[-MAX_RECORDS:])) or "nothing"
+    return " after ".join([shown, *earlier])
+
+
+class Camera:
+    """Takes a shot after each step of a cluster."""
+
+    def __init__(self, cluster: Cluster, failure: Failure) -> None:
+        self.cluster, self.failure = cluster, failure
+        self.ids = {name: number for number, name in enumerate(cluster.names, start=1)}
+        self.absent: list[str] = []
+        self.healed_at = 0
+        self.arrived: set[Packet] = set()
+        self.forgotten_votes: dict[tuple[str, int], int] = {}
+        """By voter and term: how many of its votes a restart has lost."""
+        self.has_restarts = any(event.is_crash for event in failure.events)
+        opening = f"The test “{failure.test.name}” runs your code."
+        why = "Only the events that the failure needs are left. All other messages are lost."
+        self.shots = [Shot("start", opening, self._frame(), why)]
+        cluster.on_step = self.on_step
+
+    def on_healing(self) -> None:
+        """Mark the end of the faults."""
+        assert self.failure.goal
+        self.absent, self.healed_at = self.failure.goal.absent.split(), len(self.shots)
+        down = f"{join(self.absent)} is down. " if self.absent else ""
+        caption = f"{down}From now on, all clocks run and no message is lost."
+        self.shots.append(Shot("heal", caption, self._frame(), label="healthy"))
+
+    def on_step(self, step: Step) -> None:
+        """Add a shot, unless nothing happened or the film is long enough."""
+        is_over = self.healed_at and len(self.shots) > self.healed_at + HEALTHY_BEATS
+        if is_over or (step.is_idle and step.event.kind == "tick"):
+            return
+        member, packet = self.cluster.members[step.event.member], step.event.packet
+        has_won = member.role == "leader" != step.before.role
+        label = f"{member.name} leads" if has_won else ""
+        caption = f"{member.name} {join([self._cause(step), *self._effects(member, step)])}."
+        if step.event.is_crash and (vote := self._vote(member)) and vote != member.saved_vote:
+            voter = member.name, member.term
+            self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])
+            caption += f" Its vote for {vote} is not on its disk."
+        kind = "timeout" if step.event.kind == "tick" else step.event.kind
+        self.shots.append(Shot(kind, caption, self._frame(), self._why(step), label, step))
+        if packet:
+            self.arrived.add(packet)
+
+    def add_verdict(self) -> None:
+        """End with the violation, on the cluster as it is by then."""
+        error, rule = self.failure.error, self.failure.rule
+        frame = replace(self._frame(), violation=error.title + " is violated" * bool(error.rule))
+        caption, _, details = verdict(self.failure).partition("\n")
+        why = f"Reread {rule}" if rule else details
+        self.shots.append(Shot("violation", caption, frame, why, "fails"))
+
+    def beats(self) -> list[stage.Beat]:
+        """Connect the shots. A message rests on its link until its last delivery."""
+        last_delivery = {
+            shot.step.event.packet: number for number, shot in enumerate(self.shots) if shot.step
+        }
+        beats: list[stage.Beat] = []
+        resting: list[Packet] = []
+        for number, shot in enumerate(self.shots):
+            received = shot.step.event.packet if shot.step else None
+            sent = shot.step.sent if shot.step else []
+            resting = [packet for packet in resting if last_delivery[packet] > number]
+            flights = []
+            if received:
+                end = 0.5 if sent else 1
+                flights.append(stage.Flight(self._draw(received), 0, end, MIDWAY, 1, "arrives"))
+            for packet in sent:
+                is_lost = packet not in last_delivery and not 0 < self.healed_at < number
+                departs, drawn = 0.5 if received else 0, self._draw(packet)
+                flights.append(
+                    stage.Flight(drawn, departs, 1, 0, MIDWAY, "lost" if is_lost else "travels")
+                )
+            flights += [
+                stage.Flight(self._draw(packet), 0, 1, MIDWAY, MIDWAY, "travels")
+                for packet in resting
+                if packet != received
+            ]
+            resting += [packet for packet in sent if packet in last_delivery]
+            after = replace(shot.frame, step=number, messages=tuple(map(self._draw, resting)))
+            before = beats[-1].after if beats else after
+            beat = stage.Beat(
+                first=max(1, number),
+                last=number,
+                kind=shot.kind,
+                caption=shot.caption,
+                why=shot.why,
+                citation="",
+                label=shot.label,
+                focus=(self.ids[shot.step.event.member],) if shot.step else (),
+                waited_ms=0,
+                before=before,
+                ready=before,
+                after=after,
+                flights=tuple(flights),
+            )
+            beats.append(beat)
+        return beats
+
+    def _cause(self, step: Step) -> str:
+        event = step.event
+        if event.packet:
+            drawn = self._draw(event.packet)
+            message: Any = self.cluster.messages[event.packet]
+            noun = MESSAGE_NOUNS.get(drawn.kind)
+            if drawn.kind == "entry":
+                first, last = message.body.entries[0].index, message.body.entries[-1].index
+                noun = f"entry {first}" if first == last else f"entries {first} to {last}"
+            age = f" (sent in term {message.term})" if message.term < step.before.term else ""
+            again = " again" if event.packet in self.arrived else ""
+            return f"receives {noun or drawn.label} from {event.packet.sender}{again}{age}"
+        if event.kind in ("tick", "timeout"):
+            if step.before.role == "leader" and step.sent:
+                return "sends heartbeats"
+            return "times out" if step.sent else "lets its clock run"
+        return {
+            "propose": f"is given the command {event.command}",
+            "restart": "crashes and restarts",
+            "compact": "takes a snapshot",
+        }[event.kind]
+
+    def _effects(self, member: Member, step: Step) -> list[str]:
+        before, effects = step.before, list[str]()
+        if step.event.torn_at is not None:
+            return [f"loses power after saving {step.event.torn_at} of its new records"]
+        if step.event.kind == "restart":
+            return []
+        for packet in step.sent:
+            if step.event.packet and packet.receiver == step.event.packet.sender:
+                reply = {
+                    "ballot": "grants it",
+                    "crossed-ballot": "denies it",
+                    "reject": "rejects it",
+                }
+                effects += filter(None, [reply.get(self._draw(packet).kind)])
+        if member.role != before.role and member.role == "follower":
+            effects.append("steps down")
+        elif member.role != "follower" and (member.role, member.term) != before[:2]:
+            verb = "leads" if member.role == "leader" else "campaigns in"
+            effects.append(f"{verb} term {member.term}")
+        if removed := [entry for entry in before.entries if not member.holds(entry)]:
+            effects.append(f"drops its entries from index {removed[0].index}")
+        if (
+            member.commit_index
+            > self.shots[-1].frame.members[self.ids[member.name] - 1].commit_index
+        ):
+            effects.append(f"commits index {member.commit_index}")
+        return effects
+
+    def _why(self, step: Step) -> str:
+        """The call into the student's code, and the records and messages that it queued."""
+        event, messages = step.event, self.cluster.messages
+        if event.kind == "restart":
+            return f"Raft(saved) got {list_records(self.cluster.members[event.member].disk)}."
+        if event.kind == "compact":
+            return "compact(snapshot) was called. Its records are saved after the next input."
+        call = f"propose({event.command!r})" if event.kind == "propose" else "tick()"
+        if event.packet:
+            call = f"step(term {messages[event.packet].term}, {messages[event.packet].body})"
+        if step.has_failed:
+            return f"{call} failed. The next step shows the error."
+        sent = [f"{messages[packet].body} to {packet.receiver}" for packet in step.sent[:2]]
+        more = f", and {len(step.sent) - 2} more" if len(step.sent) > 2 else ""
+        saved = f" saved {list_records(step.saved)} and" if self.has_restarts else ""
+        return f"{call}{saved} sent {' and '.join(sent) or 'nothing'}{more}."
+
+    def _vote(self, member: Member) -> str:
+        """A member's latest vote in its term, unless a restart has lost it."""
+        voter = member.name, member.term
+        votes = self.cluster.properties.votes.get(voter, [])
+        return votes[-1] if len(votes) > self.forgotten_votes.get(voter, 0) else ""
+
+    def _draw(self, packet: Packet) -> stage.Message:
+        message = self.cluster.messages[packet]
+        try:
+            kind, label = message_kind_and_label(message)
+        except (AttributeError, TypeError):  # the student has changed its fields
+            kind, label = "other", packet.kind
+        ends = self.ids[packet.sender], self.ids[packet.receiver]
+        id_ = f"{ends[0]}-{ends[1]}-{packet.cause}{packet.kind}-{packet.number}"
+        return stage.Message(id_, kind, *ends, label, str(message.body), message.term, MIDWAY)
+
+    def _frame(self) -> stage.Frame:
+        members = self.cluster.members.values()
+        last = max(member.last.index for member in members)
+        first = max(1, last - MAX_TILES + 1)
+        return stage.Frame(
+            step=0,
+            now_ms=0,
+            members=tuple(self._draw_member(member, first) for member in members),
+            links=tuple(
+                stage.Link(a, b, True, True) for a, b in combinations(self.ids.values(), 2)
+            ),
+            groups=(),
+            messages=(),
+            clients=(),
+            meters=(),
+            first_index=first,
+            last_index=last,
+            violation="",
+        )
+
+    def _draw_member(self, member: Member, first_index: int) -> stage.Member:
+        is_up = member.name not in self.absent
+        tiles = tuple(
+            stage.Tile(
+                entry.index,
+                entry.term,
+                str(entry.command or "no-op"),
+                "committed" if entry.index <= member.commit_index else "disk",
+            )
+            for entry in member.entries
+            if entry.index >= first_index
+        )
+        return stage.Member(
+            id=self.ids[member.name],
+            name=member.name,
+            role=member.role if is_up else "down",
+            term=member.term,
+            up=is_up,
+            paused=False,
+            voted_for=self.ids.get(self._vote(member), 0),
+            timer=None,
+            timer_ms=None,
+            log=tiles,
+            last_index=member.last.index,
+            commit_index=member.commit_index,
+            snapshot_index=member.snapshot.index,
+        )

@@ -1,0 +1,151 @@
+"""Load a student's `raft.py`, and turn its exceptions and endless loops into line numbers.
+
+A CPU timer notices a call that never returns. That takes a second, which is too slow for the many
+replays of shrinking, so those count the executed lines instead.
+"""
+
+import ast
+import gc
+import signal
+import sys
+import threading
+import traceback
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from itertools import count
+from pathlib import Path
+from types import FrameType, ModuleType
+from typing import Any, TypeVar
+
+from learnetcd.errors import UserError
+from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.text import read_text
+
+ENDLESS_LOOP = "Endless loop"
+TIMER_S = 0.5
+MAX_LINES = 5_000
+"""The lines that one call may execute while they are counted."""
+NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
+
+Result = TypeVar("Result")
+_module_numbers = count()
+
+
+class Interrupt(BaseException):
+    """Ends an endless loop. It is not an `Exception`, which the loop might catch."""
+
+
+class Program:
+    """A student's module. Every call into it goes through `call`."""
+
+    def __init__(self, module: ModuleType) -> None:
+        self.module: Any = module
+        self.path = Path(str(module.__file__))
+        self.source = read_text(self.path, "Python file")
+        self.counts_lines = False
+        self._calls = self._calls_at_alarm = self._lines = 0
+        self._is_running = False
+
+    @staticmethod
+    def load(path: Path) -> "Program":
+        """Import a file; raise `UserError` if that fails."""
+        module = ModuleType(f"lab_raft_{next(_module_numbers)}")
+        module.__file__ = str(path)
+        sys.modules[module.__name__] = module  # `dataclass` looks it up
+        program = Program(module)
+        try:
+            code = compile(program.source, str(path), "exec")
+            with program.watchdog():
+                program.call(exec, code, vars(module))
+        except SyntaxError as error:
+            raise UserError(f"{path.name}, line {error.lineno}: {error.msg}.") from None
+        except PropertyError as error:
+            raise UserError(error.detail) from None
+        for name in NAMES:
+            if not hasattr(module, name):
+                raise UserError(f"{path.name} has no class {name}. Keep the classes of the stub.")
+        return program
+
+    def call(self, function: Callable[..., Result], *arguments: object) -> Result:
+        """Call a function that runs the student's code."""
+        was_collecting = gc.isenabled()
+        gc.disable()  # the timer would take a long collection for an endless loop
+        self._calls += 1
+        self._is_running = True
+        if self.counts_lines:
+            self._lines, tracer = 0, sys.gettrace()
+            sys.settrace(self._count_line)
+        try:
+            return function(*arguments)
+        except PropertyError:
+            raise
+        except Interrupt as error:
+            raise PropertyError(ENDLESS_LOOP, self._describe_loop(error)) from None
+        except (Exception, SystemExit) as error:  # a student's code may raise anything
+            raise PropertyError(type(error).__name__, self._describe_exception(error)) from None
+        finally:
+            self._is_running = False
+            if self.counts_lines:
+                sys.settrace(tracer)
+            if was_collecting:
+                gc.enable()
+
+    @contextmanager
+    def watchdog(self) -> Iterator[None]:
+        """Interrupt any call that is still running at two alarms in a row."""
+        is_main = threading.current_thread() is threading.main_thread()
+        if sys.platform == "emscripten" or not is_main:  # no signals
+            yield
+            return
+        handler = signal.signal(signal.SIGVTALRM, self._on_alarm)
+        signal.setitimer(signal.ITIMER_VIRTUAL, TIMER_S, TIMER_S)
+        try:
+            yield
+        finally:
+            signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+            signal.signal(signal.SIGVTALRM, handler)
+
+    def _on_alarm(self, *_: object) -> None:
+        if self._is_running and self._calls == self._calls_at_alarm:
+            raise Interrupt
+        self._calls_at_alarm = self._calls
+
+    def _count_line(self, frame: FrameType, *_: object) -> Any:  # noqa: ANN401 (itself, or None)
+        if frame.f_globals is not vars(self.module):
+            return None
+        self._lines += 1
+        if self._lines > MAX_LINES:
+            raise Interrupt
+        return self._count_line
+
+    def _own_frames(self, error: BaseException) -> list[tuple[int, str]]:
+        """The line and the function of each of the student's frames, outermost first."""
+        return [
+            (line, frame.f_code.co_name)
+            for frame, line in traceback.walk_tb(error.__traceback__)
+            if line and frame.f_code.co_filename == str(self.path)
+        ]
+
+    def _quote(self, line: int, function: str, problem: str) -> str:
+        text = self.source.split("\n")[line - 1].strip()
+        return f"{self.path.name}, line {line}, in {function}: {problem}\n    {text}"
+
+    def _describe_exception(self, error: BaseException) -> str:
+        problem = f"{type(error).__name__}: {error}".removesuffix(": ")
+        if not (frames := self._own_frames(error)):
+            return f"{problem}. Keep the attributes and the signatures of the stub."
+        if isinstance(error, NotImplementedError):
+            problem = "this is not written yet."
+        callers = [f"called from line {line}, in {name}" for line, name in frames[-2:-5:-1]]
+        return "\n    ".join([self._quote(*frames[-1], problem), *callers])
+
+    def _describe_loop(self, error: Interrupt) -> str:
+        frames, nodes = self._own_frames(error), list(ast.walk(ast.parse(self.source)))
+        for kind in (ast.While, ast.For):
+            for line, function in frames:
+                for node in nodes:
+                    if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
+                        return self._quote(node.lineno, function, "this loop never ends.")
+        return (
+            self._quote(*frames[-1], "this never returns.") if frames else "a call never returns."
+        )

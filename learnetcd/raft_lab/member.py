@@ -1,0 +1,133 @@
+"""A student's `Raft` with a disk and a state machine, used as `learnetcd/tiny/member.py` uses it.
+
+This is the only module that touches the student's object. It copies what the interface shows into
+plain fields, which the properties and the film then read.
+"""
+
+from copy import copy
+from random import Random
+from typing import Any
+
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.tiny.raft import Entry, Message, Record, Snapshot
+
+ROLES = ("follower", "candidate", "leader")
+NO_SNAPSHOT = Snapshot(0, 0, "")
+INTERFACE = "Interface"
+
+
+class Member:
+    """One member. Without `has_log`, as in the first stage, its log is never looked at."""
+
+    def __init__(self, program: Program, name: str, peers: list[str], has_log: bool) -> None:
+        self.module, self.name, self.peers, self.has_log = program.module, name, peers, has_log
+        self.raft: Any = None
+        self.disk: list[Record] = []
+        self.role, self.term, self.leader, self.commit_index = "follower", 0, "", 0
+        self.snapshot = NO_SNAPSHOT
+        self.entries: list[Entry] = []
+        self.applied_index = 0
+        self.state = ""
+        """The state machine: all applied commands, in order."""
+
+    @property
+    def last(self) -> Entry | Snapshot:
+        """The end of the log."""
+        return self.entries[-1] if self.entries else self.snapshot
+
+    @property
+    def saved_vote(self) -> str:
+        """The vote in the current term that a restart can find on the disk."""
+        states: list[Any] = [r for r in self.disk if isinstance(r, self.module.HardState)]
+        return states[-1].voted_for if states and states[-1].term == self.term else ""
+
+    def holds(self, entry: Entry) -> bool:
+        """Whether an entry is in the log, or covered by the snapshot."""
+        position = entry.index - self.snapshot.index - 1
+        return position < 0 or self.entries[position : position + 1] == [entry]
+
+    def start(self, random: Random) -> None:
+        """Start from the disk."""
+        self.raft = self.module.Raft(self.name, list(self.peers), list(self.disk), random)
+        self.applied_index, self.state = 0, ""
+        self.observe()
+
+    def handle(self, method: str, *arguments: object) -> tuple[list[Record], list[Message]]:
+        """Pass one input to Raft, and take the records and the messages that it has queued."""
+        raft, module = self.raft, self.module
+        getattr(raft, method)(*arguments)
+        records, messages, raft.unsaved, raft.outbox = raft.unsaved, raft.outbox, [], []
+        for record in records:
+            if not isinstance(record, (module.HardState, module.Entry, module.Snapshot)):
+                raise self._misuse(f"`unsaved` holds {record!r}, which is not a record.")
+        for message in messages:
+            if not isinstance(message, module.Message):
+                raise self._misuse(f"`outbox` holds {message!r}. Wrap it in a Message.")
+            if message.sender != self.name or message.receiver not in self.peers:
+                raise self._misuse(f"`outbox` holds {message!r}, which is not from it to a peer.")
+        self.observe()
+        return records, messages
+
+    def save(self, records: list[Record], limit: int | None = None) -> None:
+        """Write records as the WAL does. A crash keeps `limit` of them, but never half a file."""
+        if records and isinstance(records[0], self.module.Snapshot):
+            self.disk = self.disk if limit == 0 else list(records)
+        else:
+            self.disk += records[:limit]
+
+    def compact(self) -> None:
+        """Take a snapshot. As in the server, its records are saved after the next input."""
+        index, term = self.applied_index, self.raft.log.term_at(self.applied_index)
+        self.raft.compact(self.module.Snapshot(index, term, self.state))
+        self.observe()
+        if self.snapshot.index != index:
+            raise self._misuse(f"`log.snapshot` is not the one that `compact` got, at {index}.")
+
+    def apply(self) -> list[Entry]:
+        """Bring the state machine up to the commit index, and return the new entries."""
+        if self.applied_index < self.snapshot.index:
+            self.applied_index, self.state = self.snapshot.index, self.snapshot.data
+        if self.applied_index >= self.commit_index:
+            return []
+        entries = self.entries[self.applied_index - self.snapshot.index :]
+        if list(self.raft.log.after(self.applied_index)) != entries:
+            raise self._misuse(
+                f"`log.after({self.applied_index})` must return the entries from index "
+                f"{self.applied_index + 1} to the end."
+            )
+        entries = entries[: self.commit_index - self.applied_index]
+        self.state += "".join(f"{entry.command};" for entry in entries)
+        self.applied_index += len(entries)
+        return entries
+
+    def observe(self) -> None:
+        """Copy what the interface shows."""
+        raft = self.raft
+        if raft.role not in ROLES:
+            raise self._misuse(f"`role` is {raft.role!r}; expected one of {', '.join(ROLES)}.")
+        if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
+            raise self._misuse("`term` and `commit_index` must be integers.")
+        self.role, self.term, self.leader = raft.role, raft.term, raft.leader or ""
+        if self.has_log:
+            snapshot = raft.log.snapshot
+            entries = list(raft.log.after(snapshot.index))
+            if entries != self.entries and not all(
+                isinstance(entry, self.module.Entry) for entry in entries
+            ):
+                raise self._misuse(f"`log.after` returned {entries!r}; expected a list of Entry.")
+            self.commit_index, self.snapshot, self.entries = raft.commit_index, snapshot, entries
+
+    def _misuse(self, problem: str) -> PropertyError:
+        return PropertyError(INTERFACE, f"on {self.name}, {problem}")
+
+
+def detach(message: Message) -> Message:
+    """Copy a message's lists. On a real network, the sender and the receiver share nothing."""
+    fields = getattr(message.body, "__dict__", {})
+    lists = {name: list(value) for name, value in fields.items() if type(value) is list}
+    if not lists:
+        return message
+    body = copy(message.body)
+    vars(body).update(lists)
+    return type(message)(message.sender, message.receiver, message.term, body)

@@ -1,0 +1,132 @@
+"""Progress: once the faults end, a connected majority must elect a leader and commit a command.
+
+A correct Raft reaches every `Goal` after any events at all. Shrinking relies on that.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from learnetcd.raft_lab import rules
+from learnetcd.raft_lab.cluster import Cluster, Event
+from learnetcd.raft_lab.member import Member
+from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.tiny.raft import ELECTION_TICKS
+
+PROGRESS = "Progress"
+PATIENCE_TICKS = 500
+SETTLING_TICKS = 2 * ELECTION_TICKS
+"""For this long, timers that ran during the faults may still depose a leader."""
+MAX_MESSAGES_PER_TICK = 3_000
+ELECTION_MESSAGES_PER_TICK = 200
+COMMAND = "z=1"
+
+
+@dataclass(frozen=True)
+class Goal:
+    """What a cluster must achieve on a healthy network."""
+
+    absent: str = ""
+    """The names of the members that stay down, separated by spaces."""
+    quiet_ticks: int = 0
+    """For how long the leader must then stay in office."""
+    through_follower: bool = False
+    """Whether the command is proposed to a follower."""
+
+
+class HealthyNetwork:
+    """Ticks the members together, and delivers all their messages between ticks."""
+
+    def __init__(self, cluster: Cluster, goal: Goal) -> None:
+        self.cluster, self.goal, self.ticks = cluster, goal, 0
+        self.names = [name for name in cluster.names if name not in goal.absent.split()]
+        self.members = [cluster.members[name] for name in self.names]
+
+    def reach_goal(self) -> None:
+        """Raise `PropertyError` if the cluster does not."""
+        self.cluster.in_flight.clear()
+        while True:
+            if not self._wait_until(self._agreed_leader):
+                raise self._no_leader()
+            leader = self._agreed_leader()
+            assert leader
+            term = leader.term
+            if self._serves(leader):
+                return
+            if self.ticks > SETTLING_TICKS:
+                detail = f"{leader.name} lost its leadership of term {term} on a healthy network."
+                raise PropertyError(PROGRESS, detail, rules.HEARTBEATS)
+
+    def _serves(self, leader: Member) -> bool:
+        """Commit a command and stay idle. Return False if the leader is deposed meanwhile."""
+        term = leader.term
+
+        def is_deposed() -> bool:
+            return self._agreed_leader() is not leader or leader.term != term
+
+        def lagging() -> list[str]:
+            return [member.name for member in self.members if COMMAND not in member.state]
+
+        if self.cluster.setup.has_log:
+            followers = [member for member in self.members if member is not leader]
+            target = followers[0] if self.goal.through_follower else leader
+            self.cluster.run(Event(self.cluster.next_id, "propose", target.name, command=COMMAND))
+            self._deliver_all()
+            if not self._wait_until(lambda: is_deposed() or not lagging()):
+                is_logged = any(entry.command == COMMAND for entry in leader.entries)
+                raise PropertyError(
+                    PROGRESS,
+                    f"{target.name} was given {COMMAND}, but after {PATIENCE_TICKS} ticks on a "
+                    f"healthy network, it is still not committed on {join(lagging())}.",
+                    rules.REPLICATE if is_logged or target is leader else rules.FORWARD,
+                )
+        return not self._wait_until(is_deposed, self.goal.quiet_ticks)
+
+    def _agreed_leader(self) -> Member | None:
+        leader = next((member for member in self.members if member.role == "leader"), None)
+        if leader and all(
+            (member.term, member.leader) == (leader.term, leader.name)
+            and (member is leader or member.role == "follower")
+            for member in self.members
+        ):
+            return leader
+        return None
+
+    def _no_leader(self) -> PropertyError:
+        waited = f"after {PATIENCE_TICKS} ticks on a healthy network"
+        if not any(member.role == "leader" for member in self.members):
+            detail = f"{waited}, there is no leader among {join(self.names)}."
+            return PropertyError(PROGRESS, detail, rules.ELECTIONS)
+        views = "; ".join(
+            f"{member.name} is a {member.role} in term {member.term} with leader={member.leader!r}"
+            for member in self.members
+        )
+        detail = f"{waited}, the members do not agree on a leader: {views}."
+        return PropertyError(PROGRESS, detail, rules.FOLLOW)
+
+    def _wait_until(self, condition: Callable[[], object], ticks: int = PATIENCE_TICKS) -> bool:
+        for _ in range(ticks):
+            if condition():
+                return True
+            self.ticks += 1
+            for name in self.names:
+                self.cluster.run(Event(self.cluster.next_id, "tick", name))
+            self._deliver_all()
+        return bool(condition())
+
+    def _deliver_all(self) -> None:
+        cluster = self.cluster
+        for count in range(MAX_MESSAGES_PER_TICK):
+            if count == ELECTION_MESSAGES_PER_TICK and not cluster.setup.has_log:
+                cluster.in_flight.clear()  # an endless argument about logs is the next stage's
+            if not cluster.in_flight:
+                return
+            packet = cluster.in_flight.pop(0)
+            if packet.receiver in self.names:
+                cluster.run(Event(cluster.next_id, "deliver", packet.receiver, packet))
+        detail = f"the members exchanged {MAX_MESSAGES_PER_TICK} messages in one tick, without end."
+        raise PropertyError(PROGRESS, detail, rules.REPLICATE)
+
+
+def join(names: list[str]) -> str:
+    """`m1, m2 and m3`."""
+    return " and ".join(filter(None, [", ".join(names[:-1]), *names[-1:]]))

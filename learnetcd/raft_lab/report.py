@@ -1,0 +1,50 @@
+"""A stage's result as text: the tests, the shrunk run, the property, and the rule to reread."""
+
+from textwrap import fill
+from unittest.mock import patch
+
+from learnetcd.errors import unknown_name_error
+from learnetcd.raft_lab.film import Film, record, verdict
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.runner import Failure, first_failure
+from learnetcd.raft_lab.stages import STAGES
+from learnetcd.tiny import raft
+
+HEALTHY_LINES = 4
+MAX_LINES = 40
+WIDTH = 76
+
+
+def list_tests(stage: str, failure: Failure | None) -> str:
+    """The tests that have passed, and the one that failed."""
+    tests = STAGES[stage]
+    passed = tests.index(failure.test) if failure else len(tests)
+    lines = [f"    ok      {test.name}" for test in tests[:passed]]
+    if failure is None:
+        return "\n".join([*lines, f"All {passed} tests pass."])
+    return "\n".join([*lines, f"    FAILED  {failure.test.name} ({passed + 1} of {len(tests)})"])
+
+
+def describe_failure(failure: Failure, film: Film) -> str:
+    """The captions of the film, and its verdict."""
+    captions = [beat.caption for beat in film.beats[1:-1]]
+    lines = [f"{number}. {caption}" for number, caption in enumerate(captions, start=1)]
+    shown = lines[: film.fault_beats + HEALTHY_LINES] if failure.goal else lines
+    if len(shown) > MAX_LINES:
+        shown = ["...", *shown[-MAX_LINES:]]
+    ending = ["..."] * bool(failure.goal) + [""] * bool(shown)
+    rule = [f"Reread {failure.rule}"] if failure.rule else []
+    return "\n".join([*shown, *ending, verdict(failure), *rule])
+
+
+def run_lab_test(subclass: type[raft.Raft], name: str) -> str:
+    """Run one test on a subclass of the tiny edition's `Raft`, and describe the result."""
+    tests = {test.name: test for stage in STAGES.values() for test in stage}
+    if name not in tests:
+        raise unknown_name_error("test", name, tuple(tests))
+    with patch.multiple(raft, Raft=subclass, MAX_ENTRIES=raft.MAX_ENTRIES):
+        program = Program(raft)
+        if (failure := first_failure(program, [tests[name]])) is None:
+            return "The test passes."
+        text = describe_failure(failure, record(program, failure))
+    return "\n".join(fill(line, WIDTH) for line in text.split("\n"))

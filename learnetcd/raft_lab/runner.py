@@ -1,0 +1,149 @@
+"""Run the tests of a stage, and shrink the first failure to a few events."""
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
+from itertools import combinations
+
+from learnetcd.raft_lab import rules
+from learnetcd.raft_lab.cluster import Cluster, Event, Setup
+from learnetcd.raft_lab.driver import Driver
+from learnetcd.raft_lab.guard import ENDLESS_LOOP, Program
+from learnetcd.raft_lab.progress import PROGRESS, Goal, HealthyNetwork
+from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.raft_lab.stages import LabTest
+
+SHRINK_STEPS = 40_000
+"""The steps that all replays of one failure may take together. Unlike time, this is repeatable."""
+MAX_EVENTS_FOR_PAIRS = 24
+NOT_REPEATABLE = (
+    "The same events give another result the second time, so there is no film. Take random numbers "
+    "only from `self.random`, read no clock, and keep no state in globals or class attributes."
+)
+
+
+@dataclass(frozen=True)
+class Failure:
+    """A run that fails: its events, then its goal if that is where it fails."""
+
+    test: LabTest
+    setup: Setup
+    events: list[Event]
+    goal: Goal | None
+    error: PropertyError
+
+    @property
+    def rule(self) -> str:
+        """The rule to reread. A restart or a snapshot that survived shrinking is the cause."""
+        if not self.error.rule:
+            return ""
+        kinds = {"restart" if e.is_crash else e.kind for e in self.events}
+        if "compact" in kinds:
+            return rules.SAVE_SNAPSHOT if "restart" in kinds else rules.SNAPSHOTS
+        return rules.PERSIST if "restart" in kinds else self.error.rule
+
+
+def first_failure(
+    program: Program, tests: list[LabTest], extra_seeds: tuple[int, ...] = ()
+) -> Failure | None:
+    """Run tests in order until one fails, and shrink its run."""
+    with program.watchdog():
+        for test in tests:
+            for seed in (*range(test.seeds), *extra_seeds):
+                if failure := run_test(program, test, seed):
+                    program.counts_lines = failure.error.title == ENDLESS_LOOP
+                    return Shrinker(program, failure).shrink()
+    return None
+
+
+def run_test(program: Program, test: LabTest, seed: int) -> Failure | None:
+    """Run one seed of a test."""
+    cluster, faults = Cluster(program, test.setup(seed)), None
+    try:
+        cluster.start()
+        test.script(Driver(cluster))
+        faults = len(cluster.steps)
+        HealthyNetwork(cluster, test.goal).reach_goal()
+    except PropertyError as error:
+        events = [step.event for step in cluster.steps]
+        if error.title == PROGRESS:
+            return Failure(test, cluster.setup, events[:faults], test.goal, error)
+        return Failure(test, cluster.setup, events, None, error)
+    return None
+
+
+def replay(
+    cluster: Cluster,
+    events: list[Event],
+    goal: Goal | None,
+    on_healing: Callable[[], None] = lambda: None,
+) -> PropertyError | None:
+    """Run events on a new cluster, and then try to reach the goal."""
+    try:
+        cluster.start()
+        for event in events:
+            cluster.run(event)
+        if goal:
+            on_healing()
+            HealthyNetwork(cluster, goal).reach_goal()
+    except PropertyError as error:
+        return error
+    return None
+
+
+class Shrinker:
+    """Removes events for as long as the run still violates the same property."""
+
+    def __init__(self, program: Program, failure: Failure) -> None:
+        self.program, self.failure, self.steps_left = program, failure, SHRINK_STEPS
+
+    def shrink(self) -> Failure:
+        """Return the shortest failure that the budget allows."""
+        if not self._try(self.failure.events):
+            detail = f"{self.failure.error.detail}\n{NOT_REPEATABLE}"
+            error = PropertyError("Not repeatable", detail)
+            return replace(self.failure, events=[], goal=None, error=error)
+        self._try([])
+        self._merge_ticks()
+        size = len(self.failure.events)
+        while size > 1:
+            size //= 2
+            self._remove_chunks(size)
+        while self._remove_chunks(1) or any(map(self._try, self._without_pairs())):
+            pass
+        return self.failure
+
+    def _merge_ticks(self) -> None:
+        """Replace the many ticks that lead to a timeout by one event."""
+        cluster = Cluster(self.program, self.failure.setup)
+        replay(cluster, self.failure.events, None)
+        events = [step.event for step in cluster.steps if not step.is_idle]
+        self._try([e._replace(kind="timeout") if e.kind == "tick" else e for e in events])
+
+    def _remove_chunks(self, size: int) -> bool:
+        length = end = len(self.failure.events)
+        while end > 0:
+            events, start = self.failure.events, max(0, end - size)
+            self._try(events[:start] + events[end:])
+            end = min(start, len(self.failure.events))
+        return len(self.failure.events) < length
+
+    def _without_pairs(self) -> Iterator[list[Event]]:
+        """Some events can only go together, such as one timeout on each of two candidates."""
+        events = self.failure.events
+        if len(events) <= MAX_EVENTS_FOR_PAIRS:
+            for pair in combinations(events, 2):
+                yield [event for event in events if event not in pair]
+
+    def _try(self, events: list[Event]) -> bool:
+        if self.steps_left <= 0:
+            return False
+        failure, cluster = self.failure, Cluster(self.program, self.failure.setup)
+        error = replay(cluster, events, failure.goal)
+        self.steps_left -= len(cluster.steps) + 1
+        if error is None or error.title != failure.error.title:
+            return False
+
+        last_id = max((event.id for event in events), default=-1)
+        happened = [step.event for step in cluster.steps if step.event.id <= last_id]
+        self.failure = replace(failure, events=happened, error=error)
+        return True

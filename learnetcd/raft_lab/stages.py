@@ -1,0 +1,364 @@
+"""The four stages of the lab, and their tests.
+
+A test is a script of faults, followed by a `Goal` on a healthy network. The safety properties are
+checked throughout. The first stage never looks at the log, the second never restarts a member, and
+only the fourth takes snapshots.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from learnetcd.raft_lab.cluster import Setup
+from learnetcd.raft_lab.driver import Driver
+from learnetcd.raft_lab.progress import Goal
+from learnetcd.tiny.raft import MAX_ENTRIES
+
+Script = Callable[[Driver], None]
+QUIET_TICKS = 45
+
+
+@dataclass(frozen=True)
+class LabTest:
+    """One named test, which is run once for each seed."""
+
+    name: str
+    script: Script
+    goal: Goal
+    sizes: tuple[int, ...]
+    seeds: int
+    has_log: bool
+
+    def setup(self, seed: int) -> Setup:
+        """The cluster for a seed. Small batches make partly replicated logs common."""
+        size, turn = self.sizes[seed % len(self.sizes)], seed // len(self.sizes)
+        return Setup(size, seed, self.has_log, (MAX_ENTRIES, 1)[turn % 2])
+
+
+STAGES: dict[str, list[LabTest]] = {
+    "elections": [],
+    "replication": [],
+    "persistence": [],
+    "snapshots": [],
+}
+
+
+def lab_test(
+    stage: str, name: str, goal: Goal | None = None, sizes: tuple[int, ...] = (3,), seeds: int = 2
+) -> Callable[[Script], Script]:
+    """Add a script to a stage."""
+
+    def register(script: Script) -> Script:
+        test = LabTest(name, script, goal or Goal(), sizes, seeds, stage != "elections")
+        STAGES[stage].append(test)
+        return script
+
+    return register
+
+
+# --- Elections ------------------------------------------------------------------------------------
+
+
+@lab_test("replication", "a command is committed on every member")
+@lab_test("elections", "three members elect a leader and keep it", Goal(quiet_ticks=QUIET_TICKS))
+def _no_faults(run: Driver) -> None:
+    pass
+
+
+lab_test("elections", "a single member elects itself", sizes=(1,))(_no_faults)
+
+
+@lab_test("elections", "a failed leader is replaced", Goal(absent="m1"))
+def _first_leader(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.exchange("m1", "m2", "m3")
+
+
+@lab_test("elections", "two candidates ask for the same vote")
+def _two_candidates(run: Driver) -> None:
+    run.time_out("m1", "m2")
+    run.exchange("m1", "m3")
+    run.replicate("m1", "m3")
+    run.exchange("m2", "m3")
+    run.exchange("m1", "m2")
+
+
+@lab_test("elections", "a split vote is resolved", Goal(quiet_ticks=QUIET_TICKS))
+def _split_vote(run: Driver) -> None:
+    run.time_out("m1", "m2", "m3")
+    run.exchange("m1", "m2", "m3")
+
+
+@lab_test("elections", "a deposed leader returns")
+def _deposed_leader(run: Driver) -> None:
+    _first_leader(run)
+    run.elect("m2", "m3")
+    run.exchange("m2", "m3")
+    run.time_out("m1")
+    run.exchange("m1", "m3")
+
+
+@lab_test("elections", "half of a cluster elects no leader", sizes=(4,))
+def _two_halves(run: Driver) -> None:
+    run.time_out("m1", "m3")
+    run.exchange("m1", "m2")
+    run.exchange("m3", "m4")
+
+
+@lab_test("elections", "a vote arrives twice", sizes=(5,))
+def _repeated_vote(run: Driver) -> None:
+    run.time_out("m1")
+    run.exchange("m1", "m2")
+    run.repeat_link("m2", "m1")
+    run.elect("m3", "m4", "m5")
+
+
+@lab_test("elections", "a vote arrives one term late")
+def _late_vote(run: Driver) -> None:
+    run.time_out("m1")
+    run.deliver_link("m1", "m2")
+    run.time_out("m1", "m3")
+    run.elect("m3", "m2")
+    run.deliver_link("m2", "m1")
+
+
+@lab_test("elections", "a candidate tries again with other voters", sizes=(5,))
+def _second_campaign(run: Driver) -> None:
+    run.time_out("m1")
+    run.exchange("m1", "m2")
+    run.time_out("m1")
+    run.exchange("m1", "m3")
+    run.time_out("m4")
+    run.elect("m4", "m2", "m5")
+
+
+@lab_test("elections", "random timeouts on a faulty network", sizes=(3, 3, 4, 5), seeds=120)
+def _random_elections(run: Driver) -> None:
+    run.inject_faults(30, timeout=3, delivery=5, late_delivery=2, election=1)
+
+
+# --- Replication ----------------------------------------------------------------------------------
+
+lab_test("replication", "a single member commits by itself", sizes=(1,))(_no_faults)
+lab_test("replication", "a follower forwards a command", Goal(through_follower=True))(_no_faults)
+lab_test("replication", "a majority commits without the rest", Goal(absent="m3"))(_first_leader)
+
+
+@lab_test("replication", "a new leader catches up a lagging follower", Goal(absent="m1"))
+def _lagging_follower(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", commands=3)
+
+
+@lab_test("replication", "a lagging follower starts an election")
+def _lagging_candidate(run: Driver) -> None:
+    _lagging_follower(run)
+    run.elect("m3", "m2")
+
+
+def _diverge(run: Driver) -> None:
+    """Give m1 a long uncommitted log, and let m2 commit a shorter one with m3."""
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.propose("m1", 4)
+    run.elect("m2", "m3")
+    run.replicate("m2", "m3", commands=1)
+
+
+@lab_test("replication", "a deposed leader's entries are replaced")
+def _conflicting_entries(run: Driver) -> None:
+    _diverge(run)
+    run.elect("m3", "m2")
+    run.replicate("m3", "m2", commands=1)
+    run.replicate("m3", "m1")
+
+
+@lab_test("replication", "a heartbeat reaches a follower with extra entries")
+def _extra_entries(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.propose("m1", 2)
+    run.elect("m2", "m3")
+    run.time_out("m2")
+    run.exchange("m1", "m2")
+    run.propose("m2")
+
+
+@lab_test("replication", "a long but outdated log starts an election")
+def _outdated_candidate(run: Driver) -> None:
+    _diverge(run)
+    run.elect("m1", "m3")
+
+
+@lab_test("replication", "old requests and replies arrive again")
+def _repeated_messages(run: Driver) -> None:
+    _first_leader(run)
+    for _ in range(3):
+        run.replicate("m1", "m2", commands=1)
+    run.repeat_link("m1", "m2")
+    run.repeat_link("m2", "m1")
+
+
+@lab_test("replication", "an entry of an earlier term reaches a majority (Figure 8)")
+def _figure_8(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.propose("m1")
+    run.elect("m3", "m2")
+    run.propose("m3")
+    run.elect("m1", "m2")
+    run.replicate("m1", "m2")
+
+
+@lab_test("replication", "a leader is elected for a second time", sizes=(5,))
+def _second_leadership(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", commands=5)
+    run.elect("m3", "m4", "m5")
+    run.replicate("m3", "m1", commands=1)
+    run.elect("m1", "m4", "m5")
+    run.replicate("m1", "m4", commands=1)
+    run.repeat_link("m2", "m1")
+
+
+@lab_test("replication", "a late rejection makes the leader resend old entries")
+def _late_rejection(run: Driver) -> None:
+    _first_leader(run)
+    run.propose("m1")
+    run.time_out("m1")
+    run.deliver_link("m1", "m2")
+    run.deliver_link("m1", "m3")
+    old_requests = [packet for packet in run.cluster.messages if packet[1:3] == ("m1", "m3")]
+    run.elect("m3", "m2")
+    run.propose("m3")
+    run.elect("m1", "m2")
+    run.replicate("m1", "m2", commands=1)
+    run.replicate("m3", "m2")
+    since = run.cluster.next_id
+    for packet in old_requests:
+        run.deliver(packet)
+    run.exchange("m1", "m3", since=since)
+
+
+FAULTS = {"election": 2, "proposal": 4, "replication": 5, "delivery": 1, "late_delivery": 3}
+
+
+@lab_test("replication", "random commands on a faulty network", sizes=(3, 3, 3, 5), seeds=120)
+def _random_replication(run: Driver) -> None:
+    run.inject_faults(35, **FAULTS)
+
+
+# --- Persistence ----------------------------------------------------------------------------------
+
+
+@lab_test("persistence", "all members restart")
+def _power_failure(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=2)
+    run.restart("m1", "m2", "m3")
+
+
+@lab_test("persistence", "a voter restarts during an election")
+def _voter_restarts(run: Driver) -> None:
+    run.time_out("m1", "m2")
+    run.deliver_link("m1", "m3")
+    run.deliver_link("m3", "m1")
+    run.restart("m3")
+    run.exchange("m2", "m3")
+
+
+@lab_test("persistence", "a candidate restarts after winning")
+def _candidate_restarts(run: Driver) -> None:
+    run.time_out("m1", "m2")
+    run.exchange("m1", "m3")
+    run.restart("m1")
+    run.deliver_link("m2", "m1")
+    run.deliver_latest("m1", "m2")
+
+
+@lab_test("persistence", "a member restarts after its entries were replaced")
+def _restart_after_conflict(run: Driver) -> None:
+    _diverge(run)
+    run.replicate("m2", "m1")
+    run.restart("m1")
+
+
+@lab_test("persistence", "random restarts", sizes=(3, 3, 3, 5), seeds=64)
+def _random_restarts(run: Driver) -> None:
+    run.inject_faults(35, **FAULTS, timeout=1, restart=3)
+
+
+@lab_test("persistence", "random power failures in the middle of a write", seeds=32)
+def _random_torn_writes(run: Driver) -> None:
+    run.inject_faults(35, **FAULTS, torn_write=4)
+
+
+# --- Snapshots ------------------------------------------------------------------------------------
+
+
+@lab_test("snapshots", "replication continues after a snapshot")
+def _all_compact(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=2)
+    run.propose("m1")
+    run.compact("m1", "m2", "m3")
+
+
+@lab_test("snapshots", "a lagging follower needs the snapshot")
+def _follower_needs_snapshot(run: Driver) -> None:
+    _lagging_follower(run)
+    run.compact("m1", "m2")
+
+
+@lab_test("snapshots", "a member whose log is only a snapshot votes")
+def _compacted_voter(run: Driver) -> None:
+    _follower_needs_snapshot(run)
+    run.elect("m3", "m2")
+
+
+@lab_test("snapshots", "all members restart from snapshots")
+def _restart_from_snapshots(run: Driver) -> None:
+    _all_compact(run)
+    run.replicate("m1", "m2", "m3")
+    run.restart("m1", "m2", "m3")
+
+
+@lab_test("snapshots", "a follower restarts after installing a snapshot")
+def _restart_after_install(run: Driver) -> None:
+    _follower_needs_snapshot(run)
+    run.replicate("m1", "m3")
+    run.restart("m3")
+
+
+@lab_test("snapshots", "a snapshot replaces conflicting entries")
+def _snapshot_over_conflict(run: Driver) -> None:
+    _diverge(run)
+    run.compact("m2")
+    run.replicate("m2", "m1")
+    run.restart("m1")
+
+
+@lab_test("snapshots", "old snapshots and entries arrive again")
+def _repeated_snapshot(run: Driver) -> None:
+    _follower_needs_snapshot(run)
+    run.replicate("m1", "m3", commands=2)
+    run.repeat_link("m1", "m3")
+    run.compact("m3")
+    run.repeat_link("m1", "m3")
+
+
+@lab_test("snapshots", "a voter takes a snapshot and restarts")
+def _vote_survives_snapshot(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.time_out("m2", "m3")
+    run.deliver_link("m2", "m1")
+    run.deliver_link("m1", "m2")
+    run.compact("m1")
+    run.deliver_link("m3", "m1")
+    run.restart("m1")
+    run.repeat_link("m3", "m1")
+    run.deliver_link("m1", "m3")
+
+
+@lab_test("snapshots", "random snapshots and restarts", sizes=(3, 3, 3, 5), seeds=96)
+def _random_snapshots(run: Driver) -> None:
+    run.inject_faults(45, **FAULTS, compaction=4, restart=1, torn_write=1)

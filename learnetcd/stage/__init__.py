@@ -1,0 +1,42 @@
+"""The stage: a run as a sequence of beats, each with one picture and one caption.
+
+The terminal and the browser draw the same beats, which are computed from the session's real run.
+
+Modules, in reading order: `model`, `labels`, `meters`, `membership`, `frames`, `steps`, `spans`,
+`captions`, `reasons`, `scripts`, `memory`, `beats`, `foreground`, `board`, `board_motion`,
+`live_board`, `typist`, `outline`, `stage`.
+"""
+
+from learnetcd.stage.model import (
+    CLIENT,
+    Beat,
+    Client,
+    Flight,
+    Frame,
+    Link,
+    Member,
+    Message,
+    Meter,
+    StageView,
+    Stop,
+    Tile,
+    to_json,
+)
+from learnetcd.stage.stage import Stage
+
+__all__ = [
+    "CLIENT",
+    "Beat",
+    "Client",
+    "Flight",
+    "Frame",
+    "Link",
+    "Member",
+    "Message",
+    "Meter",
+    "Stage",
+    "StageView",
+    "Stop",
+    "Tile",
+    "to_json",
+]

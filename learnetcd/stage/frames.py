@@ -1,0 +1,356 @@
+"""Frames: the cluster at one step, reduced to what the stage draws.
+
+`frame_from_view` needs only a `ClusterView`, so it also works for attached servers.
+`frame_from_world` adds what only a simulated world knows: the messages in flight and the exact
+requests of the clients.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from itertools import combinations
+
+from learnetcd.core.kubernetes.keys import RESOURCES, parse_key
+from learnetcd.core.kubernetes.writes import object_name_from_key, parse_write
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import ClusterRequest, KeyRequest, Method, V3MemberResponse
+from learnetcd.core.raft import messages as raft
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionResponse,
+    RangeRequest,
+    RangeResponse,
+    TxnRequest,
+    TxnResponse,
+)
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.session.build_views.cluster_view import (
+    ClusterViewBuilder,
+    requested_revision,
+    result_text,
+)
+from learnetcd.session.views import ClientView, ClusterView, Mark, MemberView
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.formatting import (
+    is_single_key_read,
+    message_name,
+    message_text,
+    payload_text,
+    request_text,
+)
+from learnetcd.simulator.network import Packet
+from learnetcd.simulator.world import World
+from learnetcd.stage.labels import clip, entry_text, short_text
+from learnetcd.stage.membership import with_membership
+from learnetcd.stage.meters import quorum_meters, reported_voters, voters_in
+from learnetcd.stage.model import (
+    Client,
+    ClientState,
+    EntryState,
+    Frame,
+    Link,
+    Member,
+    Message,
+    MessageKind,
+    Meter,
+    Tile,
+)
+
+MAX_ENTRIES = 12
+"""A frame contains this many log indexes, counted from the end of the longest log."""
+
+MAX_CLIENTS = 3
+
+ENTRY_STATES: dict[Mark, EntryState] = {
+    Mark.STORED: "memory",
+    Mark.DURABLE: "disk",
+    Mark.COMMITTED: "committed",
+    Mark.APPLIED: "committed",
+}
+
+CLIENT_STATES: dict[str, ClientState] = {
+    "pending": "waiting",
+    "done": "ok",
+    "told": "ok",
+    "refused": "failed",
+    "ended": "failed",
+    "unknown": "unknown",
+    "watching": "watching",
+}
+
+VIOLATIONS = {
+    "election safety": "Two leaders were elected in the same term",
+    "one vote a term": "A member voted twice in one term",
+    "steady vote": "A member changed its vote",
+    "monotonic terms": "A member's term went backward",
+    "leader completeness": "The leader is missing a committed entry",
+    "state machine safety": "Two members applied different entries at the same index",
+    "committed is durable": "A committed entry is not on a majority of disks",
+    "own-term commit": "An entry from an earlier term was committed by counting copies",
+    "verified commit": "A follower committed an entry that it had not verified",
+    "log matching": "Two logs agree on an entry but differ before it",
+    "leader append-only": "A leader removed an entry from its own log",
+    "fresh reads": "A linearizable read returned stale data",
+    "votes are durable": "A vote was sent before it was on disk",
+    "acknowledgements are durable": "An entry was acknowledged before it was on disk",
+    "one change at a time": "Two membership changes overlapped",
+}
+"""Plain words for a violated invariant, by its name."""
+
+
+def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> Frame:
+    """The frame of a world, `later_ms` after its last step.
+
+    If the logs agree, it still shows the index `diverged_at`, where they have just been repaired.
+    """
+    builder = ClusterViewBuilder(world, None, later_ms)
+    violations = world.judge.violations if world.judge else ()
+    members = builder.members()
+    meters = (meter for view in members for meter in quorum_meters(view, voters_in(world, view.id)))
+    frame = _build_frame(members, world.cuts, meters, diverged_at)
+    return replace(
+        frame,
+        members=with_membership(frame.members, members, world),
+        step=world.step,
+        now_ms=builder.now,
+        messages=tuple(message_from_packet(packet, builder.now) for packet in world.packets()),
+        clients=latest_clients([client_from_record(record) for record in client_records(world)]),
+        violation=violation_text(violations[-1].name) if violations else "",
+    )
+
+
+def frame_from_view(view: ClusterView) -> Frame:
+    """The frame of servers that report only their own status."""
+    clients = latest_clients([client_from_view(client) for client in view.clients])
+    meters = (
+        meter
+        for member in view.members
+        for meter in quorum_meters(member, reported_voters(member, view.members))
+    )
+    frame = _build_frame(view.members, view.cuts, meters)
+    return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
+
+
+def violation_text(name: str) -> str:
+    """A violated invariant in plain words."""
+    return VIOLATIONS.get(name, f'The invariant "{name}" is violated')
+
+
+def _build_frame(
+    members: Sequence[MemberView],
+    cuts: Collection[tuple[int, int]],
+    meters: Iterable[Meter],
+    diverged_at: int = 0,
+) -> Frame:
+    conflicts = (_first_conflict(*pair) for pair in combinations(members, 2))
+    diverges_at = min(filter(None, conflicts), default=diverged_at)
+    last = max((member.last_index for member in members), default=0)
+    first = max(1, last - MAX_ENTRIES + 1)
+    ids = [member.id for member in members]
+    links = tuple(
+        Link(a, b, (a, b) not in cuts, (b, a) not in cuts) for a, b in combinations(sorted(ids), 2)
+    )
+    return Frame(
+        step=0,
+        now_ms=0,
+        members=tuple(_build_member(member, first, last, diverges_at) for member in members),
+        links=links,
+        groups=_connected_components(ids, links),
+        messages=(),
+        clients=(),
+        meters=tuple(meters),
+        first_index=first,
+        last_index=last,
+        violation="",
+        diverges_at=diverges_at,
+    )
+
+
+def _first_conflict(a: MemberView, b: MemberView) -> int:
+    """The first index at which two logs have different entries; 0 if there is none."""
+
+    def differ(index: int) -> bool:
+        return len({entry.term for view in (a, b) for entry in view.entries(index, index)}) > 1
+
+    first, last = max(1, a.first_index, b.first_index), min(a.last_index, b.last_index)
+    if a.last_term == b.last_term or first > last or not differ(last):
+        return 0
+    # Raft §5.3: logs that agree at an index also agree before it.
+    return first + bisect_left(range(last - first), True, key=lambda offset: differ(first + offset))
+
+
+def _build_member(view: MemberView, first: int, last: int, diverges_at: int) -> Member:
+    earlier = view.entries(diverges_at - 1, min(diverges_at, first - 1)) if diverges_at else ()
+    timer = view.timer if view.timer and view.timer.kind == "election" else None
+    return Member(
+        id=view.id,
+        name=view.name,
+        role="learner" if view.learner and view.role == "follower" else view.role,
+        term=view.term,
+        up=view.alive,
+        paused=view.paused,
+        voted_for=view.vote,
+        timer=min(1.0, timer.fires_in_ms / max(1, timer.full_ms)) if timer else None,
+        timer_ms=timer.fires_in_ms if timer else None,
+        log=tuple(
+            Tile(
+                index=entry.index,
+                term=entry.term,
+                text=short_text(entry.text),
+                state="committed" if entry.index <= view.commit_index else ENTRY_STATES[entry.mark],
+                applied=entry.mark is Mark.APPLIED,
+                conflicts=entry.conflicts,
+            )
+            for entry in (*earlier, *view.entries(first, last))
+        ),
+        last_index=view.last_index,
+        commit_index=view.commit_index,
+        snapshot_index=view.snapshot_index,
+        timeout_ms=timer.full_ms if timer else 0,
+    )
+
+
+def _connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:
+    """The connected components of the network, if there is more than one."""
+    group_of = {member: frozenset([member]) for member in ids}
+    for link in links:
+        if link.a_to_b or link.b_to_a:
+            joined = group_of[link.a] | group_of[link.b]
+            group_of |= dict.fromkeys(joined, joined)
+    groups = sorted({tuple(sorted(group)) for group in group_of.values()})
+    return tuple(groups) if len(groups) > 1 else ()
+
+
+# --- messages and clients -------------------------------------------------------------------------
+
+
+def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
+    """The id of a message between two members."""
+    return f"{sender}-{receiver}-{number}-{copy}"
+
+
+def message_from_packet(packet: Packet, now: int) -> Message:
+    """A message in flight, at the position that it has reached by now."""
+    kind, label = _kind_and_label(packet.message)
+    entries = packet.message.entries if isinstance(packet.message, raft.AppendEntries) else ()
+    progress = (now - packet.sent_at) / max(1, packet.arrives_at - packet.sent_at)
+    return Message(
+        id=message_id(*packet.key),
+        kind=kind,
+        sender=packet.sender,
+        receiver=packet.receiver,
+        label=label,
+        detail=message_text(packet.message),
+        term=entries[-1].term if entries else packet.message.term,
+        position=round(0.35 + 0.35 * min(1.0, max(0.0, progress)), 3),
+        held=packet.held,
+    )
+
+
+def _kind_and_label(message: raft.Message) -> tuple[MessageKind, str]:
+    kind: MessageKind
+    match message:
+        case raft.RequestVote():
+            kind, label = "vote-request", "vote?"
+        case raft.RequestPreVote():
+            kind, label = "vote-request", "pre-vote?"
+        case raft.RequestVoteReply() | raft.RequestPreVoteReply():
+            kind = "ballot" if message.granted else "crossed-ballot"
+            label = member_name(message.sender)
+        case raft.AppendEntries() if message.entries:
+            more = f" +{len(message.entries) - 1}" if len(message.entries) > 1 else ""
+            kind, label = "entry", clip(entry_text(message.entries[0])) + more
+        case raft.AppendEntries() | raft.Heartbeat():
+            kind, label = "heartbeat", ""
+        case raft.AppendEntriesReply():
+            kind, label = ("reject", "no") if message.rejected else ("ack", "ack")
+        case raft.HeartbeatReply():
+            kind, label = "heartbeat-reply", ""
+        case raft.InstallSnapshot():
+            kind, label = "snapshot", "snapshot"
+        case raft.ForwardProposal() if message.payloads:
+            kind, label = "request", clip(short_text(payload_text(message.payloads[0])))
+        case raft.TimeoutNow():
+            kind, label = "other", "take over"
+        case _:
+            kind, label = "other", message_name(message)
+    return kind, label
+
+
+def client_records(world: World) -> list[ClientRecord]:
+    """The latest requests, without those with which real members announce themselves."""
+    latest = world.clients.latest(20)
+    return [record for record in latest if not isinstance(record.request, ClusterRequest)]
+
+
+def client_from_record(record: ClientRecord) -> Client:
+    """A client's request, and a short form of the response."""
+    state, request = CLIENT_STATES[record.outcome], record.request
+    is_read = isinstance(request, KeyRequest) and request.method is Method.GET
+    has_content = is_read or record.notices or isinstance(record.answer, V3MemberResponse)
+    response = result_text(record)
+    if state == "unknown":
+        response = "no response"
+    elif outcome := _outcome_of_object_write(record):
+        state, response = outcome
+    elif state == "ok" and (not has_content or request_text(request).startswith("put")):
+        response = "OK"
+    elif is_single_key_read(request):
+        response = re.sub(r" at revision \d+$", "", response)
+    read = _describe_object_read(record)
+    found = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
+    if isinstance(found, CompactionResponse):
+        response = "OK"  # its revision is not the one that was compacted
+    if read.startswith("get") and isinstance(found, RangeResponse):
+        response = f"resourceVersion {found.kvs[0].mod_revision}" if found.kvs else "not found"
+    elif read and isinstance(found, RangeResponse) and found.header is not None:
+        revision = requested_revision(record) or found.header.revision
+        response = f"{len(found.kvs)} found, resourceVersion {revision}"
+    text = read or request_text(request).removesuffix(" (serializable)")  # it would not fit
+    if text.startswith("change ") and text.count(" ") > 1:
+        text = short_text(text.removeprefix("change "))  # the client's box has room for two words
+    return Client(record.request_id, record.member, text, state, response)
+
+
+def _describe_object_read(record: ClientRecord) -> str:
+    """A read of Kubernetes objects: `get Pod default/web`, `list Pods`, `watch Pods`."""
+    request = record.request.message if isinstance(record.request, V3Request) else None
+    if not isinstance(request, RangeRequest | WatchCreateRequest):
+        return ""
+    is_watch = isinstance(request, WatchCreateRequest)
+    if not request.range_end:
+        return "" if is_watch or not (name := object_name_from_key(request.key)) else f"get {name}"
+    found = parse_key(request.key + b"any")
+    if found is None or found.kind not in RESOURCES:
+        return ""
+    return f"{'watch' if is_watch else 'list'} {found.kind}s"
+
+
+def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | None:
+    """What a transaction's branch means to kube-apiserver."""
+    request = record.request.message if isinstance(record.request, V3Request) else None
+    response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
+    if not isinstance(request, TxnRequest) or not isinstance(response, TxnResponse):
+        return None
+    if (write := parse_write(request)) is None or response.header is None:
+        return None
+    if response.succeeded:
+        return "ok", f"OK, resourceVersion {response.header.revision}"
+    return "failed", "already exists" if write.verb == "create" else "conflict"
+
+
+def client_from_view(view: ClientView, member: int = 0) -> Client:
+    """A request that is known only as text."""
+    state = CLIENT_STATES.get(view.outcome, "waiting")
+    text = view.text.partition(" → ")[0].removeprefix("v3 ")
+    response = "OK" if state == "ok" and text.startswith("put ") else view.result
+    return Client(view.id, member, text, state, "" if state == "waiting" else response)
+
+
+def latest_clients(clients: Sequence[Client]) -> tuple[Client, ...]:
+    """The latest request, after the earlier ones that still wait."""
+    waiting = [client for client in clients[:-1] if client.state in ("waiting", "watching")]
+    return (*waiting, *clients[-1:])[-MAX_CLIENTS:]

@@ -1,0 +1,70 @@
+"""Boards of real clusters, where a client really waits while the user steps through its commit.
+
+A board usually hides Raft inside one beat. With real members, each part of a commit stays a beat of
+its own, and one more row shows what the client is waiting for.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.stage.board import Board, Card, CountdownRing, Row, Text
+from learnetcd.stage.model import Beat, Client, Frame
+from learnetcd.stage.pictures.keys.versions import shorten
+
+ROW_ID = "waiting"
+REQUEST_WIDTH = 40
+
+
+def with_progress(beat: Beat, queued: Sequence[Client]) -> Beat:
+    """Add the row to both boards of a beat. The `queued` requests have not reached a member yet."""
+    return replace(
+        beat,
+        board=_with_row(beat.board, _progress_row(beat.after, queued)),
+        board_before=_with_row(beat.board_before, _progress_row(beat.before, ())),
+    )
+
+
+def _with_row(board: Board | None, row: Row | None) -> Board | None:
+    if board is None or row is None or row.card is None:
+        return board
+    text = ", ".join(line.text for line in (*row.card.lines, *row.notes))
+    description = f"{board.description} {row.label}: {text}."
+    return replace(board, rows=(*board.rows, row), description=description)
+
+
+def _progress_row(frame: Frame, queued: Sequence[Client]) -> Row | None:
+    """The progress of an admitted request, or else the first queued one."""
+    if any(client.state == "waiting" and client not in queued for client in frame.clients):
+        return _commit_row(frame)
+    if not queued:
+        return None
+    notes = [Text(shorten(queued[0].request, REQUEST_WIDTH), "active", "code")]
+    if len(queued) > 1:
+        notes.append(Text(f"and {len(queued) - 1} more", "muted"))
+    return Row(
+        ROW_ID, "New request", Card((Text("waiting…", "active"),), "active"), notes=(*notes,)
+    )
+
+
+def _commit_row(frame: Frame) -> Row:
+    """How many members have the leader's last entry on disk, unless it is committed."""
+    leaders = [member for member in frame.members if member.up and member.role == "leader"]
+    if not leaders:
+        return Row(ROW_ID, "Raft", Card((Text("no leader", "bad"),), "bad"))
+    leader = max(leaders, key=lambda member: member.term)
+    if leader.commit_index >= leader.last_index or not leader.log:
+        lines = Text(f"{leader.name} is the leader"), Text("its log is committed", "good")
+        return Row(ROW_ID, "Raft", Card(lines, "active"))
+    last = leader.log[-1]
+    holders = [
+        member.name
+        for member in frame.members
+        for entry in member.log
+        if (entry.index, entry.term) == (last.index, last.term) and entry.state != "memory"
+    ]
+    size = len(frame.members)
+    ring = CountdownRing(len(holders) / size, f"{len(holders)}/{size}")
+    lines = Text(f"on {len(holders)} of {size} disks"), Text("not committed yet", "active")
+    return Row(ROW_ID, "Raft", Card(lines, "active", ring))

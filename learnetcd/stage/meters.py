@@ -1,0 +1,101 @@
+"""Meters: what a candidate or a leader has counted toward a majority.
+
+A joint configuration needs a majority of the old members and one of the new members, so it gets a
+meter for each.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from learnetcd.core.raft.quorum import majority
+from learnetcd.session.views import MemberView
+from learnetcd.simulator.world import World
+from learnetcd.stage.labels import clip, short_text
+from learnetcd.stage.model import Meter
+
+Voters = Mapping[str, Collection[int]]
+"""The members whose majority is needed, by `Meter.group`."""
+
+LOOKAHEAD = 12
+"""How many uncommitted entries are searched for one from the leader's own term."""
+
+
+def voters_in(world: World, member: int) -> Voters:
+    """The voters in the configuration of a member; all members if it is down."""
+    if not world.alive(member):
+        return {"": world.member_ids}
+    configuration = world.member(member).raft.configuration
+    if configuration.outgoing:
+        return {"old": configuration.outgoing, "new": configuration.voters}
+    return {"": configuration.voters}
+
+
+def reported_voters(member: MemberView, members: Sequence[MemberView]) -> Voters:
+    """The voters of a server that reports only its own status."""
+    learners = {other.id for other in members if other.learner}
+    peers = {peer.member for peer in member.peers} - learners
+    return {"": {member.id, *peers, *(voter for voter, _ in member.votes)}}
+
+
+def quorum_meters(member: MemberView, voters: Voters) -> Iterator[Meter]:
+    """The meters of a candidate or a leader; none for any other member."""
+    if member.votes:
+        yes = [voter for voter, vote in member.votes if vote]
+        no = [voter for voter, vote in member.votes if vote is False]
+        yield from vote_meters(member.id, voters, yes, no)
+    if member.role == "leader":
+        yield from _commit_meters(member, voters)
+
+
+def vote_meters(
+    owner: int, voters: Voters, yes: Collection[int], no: Collection[int] = ()
+) -> Iterator[Meter]:
+    """The votes that a candidate has counted."""
+    reached = _has_majorities(voters, yes)
+    for group, members in voters.items():
+        granted, denied = _voters_among(members, yes, owner), _voters_among(members, no, owner)
+        slots, needed = len(members), majority(len(members))
+        result = "a majority" if len(granted) >= needed else f"needs {needed}"
+        count = f"{len(granted)} of {slots} {group}".rstrip()
+        text = f"{count} votes: {'elected' if reached else result}"
+        yield Meter("votes", owner, slots, needed, granted, denied, reached, text, group=group)
+
+
+def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
+    # Count the first uncommitted entry. Entries of earlier terms only commit with a later one.
+    pending = leader.entries(leader.commit_index + 1, leader.commit_index + LOOKAHEAD)
+    candidates = [entry for entry in pending if entry.term == leader.term] or [
+        *leader.entries(leader.last_index, leader.last_index)
+    ]
+    if not candidates:
+        return
+    entry = candidates[0]
+    yes = [peer.member for peer in leader.peers if peer.match_index >= entry.index]
+    yes += [leader.id] if leader.durable_index >= entry.index else []
+    reached, has_majorities = entry.index <= leader.commit_index, _has_majorities(voters, yes)
+    if reached and not has_majorities:
+        return  # an earlier leader or an earlier configuration committed it
+    name = clip(short_text(entry.text))
+    for group, members in voters.items():
+        counted, slots = _voters_among(members, yes, leader.id), len(members)
+        count = f"{len(counted)} of {slots}" + (f" {group} members" if group else "")
+        if reached:
+            text = f"{name} is on {count}: committed"
+        elif has_majorities and entry.term < leader.term:
+            text = f"{name} is on {count}: earlier term"
+        else:
+            text = f"{name}: {count} confirmed"
+        needed = majority(slots)
+        yield Meter(
+            "commit", leader.id, slots, needed, counted, (), reached, text, entry.index, group
+        )
+
+
+def _has_majorities(voters: Voters, yes: Collection[int]) -> bool:
+    return all(len({*members} & {*yes}) >= majority(len(members)) for members in voters.values())
+
+
+def _voters_among(voters: Collection[int], members: Collection[int], owner: int) -> tuple[int, ...]:
+    """The members that are voters, the owner first."""
+    return tuple(sorted({*members} & {*voters}, key=lambda member: (member != owner, member)))

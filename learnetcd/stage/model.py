@@ -1,0 +1,290 @@
+"""The data that a view of the stage draws: frames, flights and beats.
+
+A *frame* is the cluster at one step. A *beat* is one cause and its effect: the frames before and
+after it, the messages that travel in between, and one caption.
+
+    before --(timers drain)--> ready --(flights travel)--> after
+
+Everything here is immutable and contains only numbers, strings and tuples, so `to_json` can send it
+to a browser. Members are identified by their ids; `CLIENT` is the id of the client.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields, is_dataclass
+from typing import Any, Literal
+
+from learnetcd.stage.board import Board
+
+NOT_STARTED = "not started"
+
+CLIENT = 0
+"""The sender of a request and the receiver of a response."""
+
+MAX_CAPTION_WORDS = 16
+
+Layer = Literal["timers", "votes", "logs", "client", "disks"]
+EntryState = Literal["memory", "disk", "committed"]
+ClientState = Literal["waiting", "ok", "failed", "unknown", "watching"]
+Fate = Literal["arrives", "lost", "travels"]
+MessageKind = Literal[
+    "vote-request",
+    "ballot",
+    "crossed-ballot",
+    "entry",
+    "ack",
+    "reject",
+    "heartbeat",
+    "heartbeat-reply",
+    "snapshot",
+    "request",
+    "response",
+    "other",
+]
+
+
+@dataclass(frozen=True, slots=True)
+class Tile:
+    """One entry in one member's log."""
+
+    index: int
+    term: int
+    text: str
+    """`x=1`, `no-op`, `+S4`. It contains user text, so views must escape it."""
+    state: EntryState
+    applied: bool = False
+    conflicts: bool = False
+    """The leader has a different entry at this index, so this one will be overwritten."""
+
+
+@dataclass(frozen=True, slots=True)
+class Meter:
+    """A count toward a majority: votes for a candidate, or acknowledgements of an entry."""
+
+    kind: Literal["votes", "commit"]
+    owner: int
+    """The candidate or leader that counts."""
+    slots: int
+    """The number of voting members."""
+    needed: int
+    """The majority mark comes after this many slots."""
+    yes: tuple[int, ...]
+    """The members that the owner has counted, the owner first."""
+    no: tuple[int, ...]
+    reached: bool
+    """The election is won, or the entry is committed."""
+    text: str
+    """`2 of 3 votes: elected`, `x=1 is on 2 of 3: committed`."""
+    index: int = 0
+    """The log index that a commit meter counts."""
+    group: str = ""
+    """"old" or "new" for the two meters of a joint configuration, which are reached together."""
+
+
+@dataclass(frozen=True, slots=True)
+class Member:
+    """One member. For a member that is down, the term and the log are those on its disk."""
+
+    id: int
+    name: str
+    role: str
+    """"follower", "pre-candidate", "candidate", "leader", "learner" or "down"."""
+    term: int
+    up: bool
+    paused: bool
+    voted_for: int
+    """0 if it has not voted in this term."""
+    timer: float | None
+    """The remaining fraction of its election timeout; None if it has no election timer."""
+    timer_ms: int | None
+    log: tuple[Tile, ...]
+    """Its entries between the frame's `first_index` and `last_index`, and at its `diverges_at`."""
+    last_index: int
+    commit_index: int
+    snapshot_index: int
+    """A snapshot replaces the entries up to this index; 0 without one."""
+    timeout_ms: int = 0
+    """The whole length of its election timer, which is random; 0 if it has none."""
+    membership: str = ""
+    """Shown instead of the role: "removed", "not added" or "outside" for a running member that is
+    not in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
+
+    @property
+    def has_started(self) -> bool:
+        """Whether it has ever run. Until then, it cannot be selected or restarted."""
+        return self.membership != NOT_STARTED
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """The connection between two members, with `a < b`."""
+
+    a: int
+    b: int
+    a_to_b: bool
+    """Whether messages get through in this direction."""
+    b_to_a: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A message between two members, or between the client and a member."""
+
+    id: str
+    """Stable across frames: `sender-receiver-number-copy`, `request-7` or `response-7`."""
+    kind: MessageKind
+    sender: int
+    receiver: int
+    label: str
+    """The text on it: `vote?`, `S1`, `x=1`, `OK`; empty for a heartbeat."""
+    detail: str
+    """Its full content in one line."""
+    term: int = 0
+    """The sender's term; for an entry, the term of the entry."""
+    position: float = 0.0
+    """How far along its link it rests in a frame: between 0.25 and 0.75."""
+    held: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """A client request and its response."""
+
+    id: int
+    member: int
+    request: str
+    """`put x=1`."""
+    state: ClientState
+    response: str
+    """`OK`, the value that was read, or the error; empty while the client waits."""
+
+
+@dataclass(frozen=True, slots=True)
+class Frame:
+    """The cluster at one step."""
+
+    step: int
+    now_ms: int
+    members: tuple[Member, ...]
+    links: tuple[Link, ...]
+    groups: tuple[tuple[int, ...], ...]
+    """The sides of a network partition; empty if the network is connected."""
+    messages: tuple[Message, ...]
+    clients: tuple[Client, ...]
+    """At most three requests, the latest last: the latest one, and earlier ones that still wait."""
+    meters: tuple[Meter, ...]
+    """The votes of each candidate, and for each leader its copies of an entry or its votes."""
+    first_index: int
+    last_index: int
+    """The range of log indexes that the members' `log` covers; 0 if all logs are empty."""
+    violation: str
+    """A violated invariant in plain words; empty if all hold."""
+    diverges_at: int = 0
+    """The first index at which two logs have different entries; 0 if there is none."""
+
+    def columns(self, count: int) -> list[int]:
+        """The log indexes to draw: the last ones, after those where the logs diverge."""
+        first = max(1, self.first_index, self.last_index - count + 1)
+        indexes = list(range(first, first + count))
+        if not 0 < self.diverges_at < first:
+            return indexes
+        has_common_entry = count > 2 and self.diverges_at > 1
+        start = [self.diverges_at - 1] * has_common_entry + [self.diverges_at]
+        return start + indexes[len(start) :]
+
+    def name(self, member: int) -> str:
+        """The name of a member, or `client`."""
+        return next(
+            (candidate.name for candidate in self.members if candidate.id == member), "client"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Flight:
+    """The movement of one message during a beat."""
+
+    message: Message
+    departs: float
+    arrives: float
+    """When it starts and stops moving, as fractions of the beat's flight time."""
+    start: float
+    end: float
+    """Where it starts and stops: 0 is the sender, 1 the receiver."""
+    fate: Fate
+    """With "travels" it is still in flight in the frame after the beat."""
+
+
+@dataclass(frozen=True, slots=True)
+class Beat:
+    """One cause and its effect. In the opening beat, nothing moves and `first > last`."""
+
+    first: int
+    last: int
+    """The steps that it covers."""
+    kind: str
+    """"start", "timeout", "vote", "elected", "request", "stored", "commit", "crash", ..."""
+    caption: str
+    """One sentence of at most `MAX_CAPTION_WORDS` words."""
+    why: str
+    """The reason, in one to three sentences."""
+    citation: str
+    label: str
+    """A few words for the scrubber, such as `S2 leads`; empty for most beats."""
+    focus: tuple[int, ...]
+    """The members that the caption is about."""
+    waited_ms: int
+    """The cluster time between `before` and `ready`."""
+    before: Frame
+    ready: Frame
+    """Like `before`, with the timers as they are when the cause happens."""
+    after: Frame
+    flights: tuple[Flight, ...]
+    board: Board | None = None
+    """The picture after the beat, unless it is Raft's. The frames then only feed a small badge."""
+    board_before: Board | None = None
+    """The picture after the previous beat."""
+
+
+@dataclass(frozen=True, slots=True)
+class Stop:
+    """One beat on the scrubber."""
+
+    step: int
+    """The last step of the beat."""
+    label: str
+    kind: str = "start"
+
+
+@dataclass(frozen=True, slots=True)
+class PictureSwitch:
+    """The button that shows the same run and step in another picture (`Stage.show`)."""
+
+    picture: str
+    label: str
+
+
+@dataclass(frozen=True, slots=True)
+class StageView:
+    """Everything that a view draws: the beat that led to the current step, and its context."""
+
+    title: str
+    layers: tuple[Layer, ...]
+    beat: Beat
+    number: int
+    """The position of the beat in `stops`; 0 is the opening."""
+    stops: tuple[Stop, ...]
+    """All known beats. Those after `number` reveal the future: hide them during a question."""
+    can_go_back: bool
+    at_end: bool
+    """No recorded beat lies ahead. `Stage.next` still works: the cluster keeps running."""
+    picture: str = "raft"
+    switch: PictureSwitch | None = None
+
+
+def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
+    """Convert any value of this module to dicts and lists, with the same field names."""
+    if is_dataclass(value):
+        return {field.name: to_json(getattr(value, field.name)) for field in fields(value)}
+    if isinstance(value, tuple | list):
+        return [to_json(item) for item in value]
+    return value

@@ -1,0 +1,362 @@
+"""The outline of a run: its division into beats, for each picture.
+
+    parts      request  stored  commit  response | commit-learned  request  stored  commit ...
+    raft       one beat for each part
+    store      |------ Ann writes x=1 -----------|------------- Bob writes x=2 ------------ ...
+
+A *part* is one cause and its effect in Raft. A *passage* is the parts of one beat. Every picture
+groups the same parts, so the learner can switch pictures without moving in the run.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import groupby
+
+from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.session.run_tree import History
+from learnetcd.session.session import StepSize
+from learnetcd.simulator.decisions import Submit, TypeLine
+from learnetcd.simulator.language.storyboard import Caption
+from learnetcd.simulator.setup import V3
+from learnetcd.simulator.world import World
+from learnetcd.stage.beats import abridge_flights, build_beat, build_still_beat
+from learnetcd.stage.board import Board
+from learnetcd.stage.captions import BeatText, beat_text, opening_text
+from learnetcd.stage.foreground import only_closes_connections
+from learnetcd.stage.frames import frame_from_world
+from learnetcd.stage.memory import Memory
+from learnetcd.stage.model import Beat
+from learnetcd.stage.pictures.catalog import (
+    PICTURES,
+    RAFT,
+    default_picture,
+    picture_of_new_cluster,
+)
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.spans import Span, recorded_span
+from learnetcd.stage.steps import MINOR_KINDS
+from learnetcd.stage.typist import in_second_person
+
+WINDOW = 1_500
+"""A long run is divided into beats only within this many steps of the current one."""
+
+BRIEF_MS = 400
+"""A shorter wait within a typed command gets no beat."""
+
+REMEMBERED_BEATS = 30
+"""How many earlier worlds a picture can consult."""
+
+MAX_TYPED_REQUESTS = 20
+
+NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
+"""These kinds of part end a beat in every picture."""
+
+HEADLINES = (
+    *("violation", "overwrite", "elected", "commit", "step-down", "snapshot", "crash", "restart"),
+    *("partition", "heal", "vote-denied", "defeat", "held-back", "response", "timeout", "request"),
+)
+"""A written beat takes its kind and label from the first of these that it covers."""
+
+
+class BeatPart:
+    """A span, with the memory of the parts before it."""
+
+    def __init__(self, span: Span, memory: Memory) -> None:
+        """Its text is computed on first use."""
+        self.span, self.last = span, span.after.step
+        self.memory, self.memory_after = memory, memory.after(span)
+
+    @cached_property
+    def text(self) -> BeatText:
+        """What happened in Raft."""
+        return beat_text(self.span)
+
+
+class Passage:
+    """The parts of one beat, which is computed on first use. The opening beat has no parts."""
+
+    def __init__(
+        self,
+        parts: Sequence[BeatPart],
+        situation: BeatContext,
+        picture: Picture | None,
+        previous: Passage | None,
+        caption: Caption | None,
+    ) -> None:
+        """`picture` is None for Raft, and `caption` is None unless the author wrote one."""
+        self.parts, self.situation, self.last = parts, situation, situation.world.step
+        self._picture, self._previous, self._caption = picture, previous, caption
+
+    @cached_property
+    def text(self) -> BeatText:
+        """The caption: the author's, or else the picture's, or else Raft's."""
+        if self.parts and self._caption:
+            text = min((part.text for part in reversed(self.parts)), key=_importance)
+        elif self.parts:
+            # A part with a label, such as an election or a commit, is the one to report.
+            labeled = [part for part in self.parts if part.text.label] or self.parts
+            text = labeled[-1].text
+        else:
+            text = opening_text(frame_from_world(self.situation.world))
+        if self._picture and self.parts and text.kind not in NEWS:
+            text = text._replace(label="")  # a rejected transaction is "committed", too
+        if caption := self._caption:
+            return text._replace(caption=caption.text, why=caption.why or text.why)
+        if self._picture and (description := self._picture.describe(self.situation)):
+            return text._replace(caption=in_second_person(description))
+        return text
+
+    @cached_property
+    def board(self) -> Board | None:
+        """The picture at the end of the beat."""
+        return self._picture.draw(self.situation) if self._picture else None
+
+    @cached_property
+    def beat(self) -> Beat:
+        """The frames, the flights and the text."""
+        situation = self.situation
+        if not self.parts:
+            return replace(
+                build_still_beat(frame_from_world(situation.world), self.text), board=self.board
+            )
+        span = Span(situation.before, situation.steps, situation.world)
+        beat = build_beat(span, self.text, self.parts[0].memory, self.parts[-1].memory_after)
+        if len(self.parts) > 1:
+            beat = replace(beat, flights=abridge_flights(beat.flights))
+        if self._picture is None or self._previous is None:
+            return beat
+        return replace(beat, flights=(), board=self.board, board_before=self._previous.board)
+
+
+def _importance(text: BeatText) -> tuple[int, bool, bool]:
+    """A sort key that puts the most important part of a beat first."""
+    rank = (*HEADLINES, text.kind).index(text.kind)
+    return rank, not text.label, text.kind in (*MINOR_KINDS, "heartbeat")
+
+
+class Outline:
+    """The beats of the current branch of one history, from the world `origin` on."""
+
+    def __init__(self, history: History, opening: int, *, hides_watchers: bool = False) -> None:
+        """The steps up to `opening` only set the scene."""
+        self.history, self.opening = history, opening
+        self.hides_watchers = hides_watchers
+        self.scene = current_scene_name(history.origin.title)
+        self.heading = history.origin.heading
+        self.shows_disks = history.origin.step_size is StepSize.EFFECT
+        self.storyboard = history.storyboard.for_run(())
+        """As much of the history's storyboard as this branch follows."""
+        self.parts: list[BeatPart] = []
+        self._client_names: dict[int, str] = {}
+        """The names that the run itself has, by request ID."""
+        self._background_until = 0
+        self._typed_lines: list[range] = []
+        """The steps that each line typed at the prompt has caused. No beat spans two commands."""
+        self._origin: World | None = None
+        self._branch, self._length = history.timeline.branch, -1
+        self._passages: dict[tuple[object, ...], Passage] = {}
+
+    # -- parts ----------------------------------------------------------------------------------
+
+    def update(self) -> None:
+        """Follow the timeline to its current branch and step."""
+        timeline = self.history.timeline
+        step = timeline.step
+        if (timeline.branch, timeline.played_to) != (self._branch, self._length):
+            self._follow_branch()
+        first = self.opening if step >= self.opening else 0
+        origin = self._origin
+        if (
+            origin is None
+            or (step <= origin.step and origin.step > first)
+            or step > self.end.step + WINDOW
+        ):
+            start = first if step - first <= WINDOW else step - WINDOW // 5
+            self._origin, self.parts = timeline.world_at(start), []
+        elif len(self.parts) > WINDOW and self.parts[WINDOW // 2].last < step:
+            self.parts = self.parts[WINDOW // 2 :]
+            self._origin = self.parts[0].span.before
+        while (world := self.end).step < min(timeline.played_to, step + WINDOW):
+            memory = self.parts[-1].memory_after if self.parts else Memory()
+            part = self._build_part(world, timeline.played_to, memory)
+            may_merge = self.parts and world.step not in self._scripted_boundaries()
+            if may_merge and (
+                only_closes_connections(part.span, hides_watchers=self.hides_watchers)
+                or self._is_rest_of_command(part.span)
+            ):
+                previous = self.parts.pop()
+                steps = previous.span.steps + part.span.steps
+                part = BeatPart(Span(previous.span.before, steps, part.span.after), previous.memory)
+            self.parts.append(part)
+
+    @property
+    def origin(self) -> World:
+        """The world before the first part."""
+        assert self._origin is not None, "call `update` first"
+        return self._origin
+
+    @property
+    def end(self) -> World:
+        """The world after the last part."""
+        return self.parts[-1].span.after if self.parts else self.origin
+
+    def _follow_branch(self) -> None:
+        timeline = self.history.timeline
+        if timeline.branch != self._branch:
+            is_known = any(branch.name == self._branch for branch in timeline.branches())
+            shared = timeline.last_shared_step(self._branch) if is_known else -1
+            self.parts = [part for part in self.parts if part.last <= shared]
+            self._origin = self._origin if self._origin and self._origin.step <= shared else None
+        known = max(0, self._length) if timeline.branch == self._branch else 0
+        self._branch, self._length = timeline.branch, timeline.played_to
+        decisions = map(timeline.decision, range(1, timeline.played_to + 1))
+        self.storyboard = self.history.storyboard.for_run(decisions)
+        added = timeline.decisions_between(known, timeline.played_to)
+        self._client_names = (self._client_names if known else {}) | {
+            one.request_id: one.client for one in added if isinstance(one, Submit) and one.client
+        }
+        scripted = [one.request_id for one in self.storyboard.decisions if isinstance(one, Submit)]
+        last_named = max(self.history.storyboard.client_names, default=0)
+        self._background_until = min(last_named, max(scripted, default=0))
+        if self._typed_lines or TypeLine in map(type, added):
+            from learnetcd.prompt.follower import shell_through  # lazy: it needs `ctl`
+
+            shell = shell_through(self.history, timeline.played_to)
+            self._typed_lines = list(shell.line_steps)
+            self._client_names |= shell.scheduler.client_names  # older recordings have no names
+
+    def _typed_line_at(self, step: int) -> range | None:
+        """The steps of the typed line that has caused a step, if one has."""
+        after = bisect_right(self._typed_lines, step, key=lambda steps: steps.start)
+        line = self._typed_lines[after - 1] if after else None
+        return line if line and step in line else None
+
+    def _is_rest_of_command(self, span: Span) -> bool:
+        """Whether a span only finishes a typed line, whose effect should stay in the picture."""
+        is_brief = span.after.now - span.before.now < BRIEF_MS
+        has_cause = any(step.cause for step in span.steps)
+        return is_brief and not has_cause and self._typed_line_at(span.after.step) is not None
+
+    def _scripted_boundaries(self) -> list[int]:
+        """The steps at which written beats start and end, as far as the run follows the script."""
+        captions, shared = self.history.storyboard.captions, len(self.storyboard.decisions)
+        steps = (step for caption in captions for step in (caption.first - 1, caption.last))
+        return [step for step in steps if step <= shared]
+
+    def _build_part(self, world: World, last: int, memory: Memory) -> BeatPart:
+        """The part that starts at `world`, and ends by the step `last` and within its caption."""
+        last = min([last, *(step for step in self._scripted_boundaries() if step > world.step)])
+        ends = (end - 1 for line in self._typed_lines for end in (line.start, line.stop))
+        last = min([last, *(step for step in ends if step > world.step)])
+        recorded = map(self.history.timeline.decision, range(world.step + 1, last + 1))
+        return BeatPart(recorded_span(world, recorded, shows_disks=self.shows_disks), memory)
+
+    # -- passages -------------------------------------------------------------------------------
+
+    @property
+    def default_picture(self) -> str:
+        """The picture that the scene names, or else the one that suits the run."""
+        named = self.storyboard.picture.partition(" ")[0]
+        origin = self.history.origin
+        is_scene = origin.scene is not None
+        if named or is_scene or V3 not in (origin.api, self.end.setup.api):
+            return named or default_picture(self.end, is_scene=is_scene)
+        latest = self.end.clients.latest(20)
+        typed = [record for record in latest if self._typed_line_at(record.asked_in)]
+        return picture_of_new_cluster(self.end, typed)
+
+    def lazy_beats(self, picture: str) -> list[Passage]:
+        """All beats of a picture, starting with the opening."""
+        known, self._passages = self._passages, {}
+        passages: list[Passage] = []
+        question = self.storyboard.question if self.origin.step == self.opening else ""
+        opening = Caption(0, 0, question) if question and picture == self.default_picture else None
+        for parts, caption in [([], opening), *self._group_parts(picture)]:
+            key = (picture, caption, *parts, passages[-1] if passages else id(self.origin))
+            passage = known.get(key) or self._build_lazy_beat(picture, parts, caption, passages)
+            passages.append(self._passages.setdefault(key, passage))
+        return passages
+
+    def partial_beat(self, picture: str, passages: Sequence[Passage], step: int) -> Passage:
+        """The last of these passages, up to a step within it at which another view has stopped."""
+        parts = [part for part in passages[-1].parts if part.last <= step]
+        if not parts or parts[-1].last < step:
+            cut = passages[-1].parts[len(parts)]
+            parts.append(self._build_part(cut.span.before, step, cut.memory))
+        while parts[-1].last < step:
+            parts.append(self._build_part(parts[-1].span.after, step, parts[-1].memory_after))
+        return self._build_lazy_beat(
+            picture, parts[-1:] if picture == RAFT else parts, None, passages[:-1]
+        )
+
+    def ends_beat(self, picture: str, span: Span) -> bool:
+        """Whether a span ends a computed beat of a picture. A wait does, since time has passed."""
+        kinds = {step.cause.kind for step in span.steps if step.cause}
+        if picture == RAFT or not kinds or kinds & NEWS:
+            return True
+        if span.before.setup.beginnings:  # real clients wait while the user steps; see `live_board`
+            return True
+        progress = PICTURES[picture].progress
+        return progress(span.before, self._member) != progress(span.after, self._member)
+
+    def _group_parts(self, picture: str) -> Iterator[tuple[list[BeatPart], Caption | None]]:
+        """Group the parts by the author's captions, and those between captions by their news."""
+        captions = self.storyboard.captions if picture == self.default_picture else ()
+
+        def caption_of(part: BeatPart) -> Caption | None:
+            return next((caption for caption in captions if caption.covers(part.last)), None)
+
+        def caption_and_line(part: BeatPart) -> tuple[Caption | None, range | None]:
+            return caption_of(part), self._typed_line_at(part.span.before.step + 1)
+
+        for (caption, line), parts in groupby(self.parts, caption_and_line):
+            if caption:
+                yield list(parts), caption
+                continue
+            groups: list[list[BeatPart]] = [[]]
+            for part in parts:
+                groups[-1].append(part)
+                if self.ends_beat(picture, part.span):
+                    groups.append([])
+            # The rest of a commit, such as the followers learning of it, needs no beat of its own.
+            if len(groups) > 1:
+                groups[-2:] = [groups[-2] + groups[-1]]
+            # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
+            is_wait = not any(step.cause for part in groups[-1] for step in part.span.steps)
+            if line and is_wait and len(groups) > 1 and picture != RAFT:
+                groups[-2:] = [groups[-2] + groups[-1]]
+            yield from ((group, None) for group in groups if group)
+
+    def _build_lazy_beat(
+        self,
+        picture: str,
+        parts: list[BeatPart],
+        caption: Caption | None,
+        earlier: Sequence[Passage],
+    ) -> Passage:
+        world = parts[-1].span.after if parts else self.origin
+        last_id = world.clients.last_id
+        names = {id_: name for id_, name in self._client_names.items() if id_ <= last_id}
+        line = self._typed_line_at(world.step)
+        recent = world.clients.latest(MAX_TYPED_REQUESTS) if line else ()
+        situation = BeatContext(
+            world=world,
+            before=parts[0].span.before if parts else self.origin,
+            steps=tuple(step for part in parts for step in part.span.steps),
+            earlier=tuple(passage.situation.world for passage in earlier[-REMEMBERED_BEATS:]),
+            client_names={**names, **self.storyboard.client_names},
+            member=self._member,
+            decision_at=self.history.timeline.decision,
+            background_until=self._background_until,
+            typed_requests=frozenset(r.request_id for r in recent if line and r.asked_in in line),
+        )
+        previous = earlier[-1] if earlier and picture != RAFT else None
+        return Passage(parts, situation, PICTURES.get(picture), previous, caption)
+
+    @property
+    def _member(self) -> int:
+        return int(self.storyboard.picture.partition(" S")[2] or 0)

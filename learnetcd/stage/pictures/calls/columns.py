@@ -1,0 +1,36 @@
+"""The columns of a history: as few as show the order of its requests, points and responses.
+
+A column holds some requests, then at most one point, and then some responses. Two bars therefore
+share a column exactly if their calls overlap in time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.stage.pictures.calls.call import Call
+from learnetcd.stage.pictures.calls.verdicts import Point
+
+REQUEST, POINT, RESPONSE = range(3)
+
+
+class Columns:
+    """The column of each event. The last column is the present, which only open calls reach."""
+
+    def __init__(self, calls: Sequence[Call], points: Sequence[Point]) -> None:
+        """Pack the events from left to right."""
+        events = [(call.start, REQUEST, number) for number, call in enumerate(calls)]
+        events += [(point.time, POINT, number) for number, point in enumerate(points)]
+        events += [(call.end, RESPONSE, n) for n, call in enumerate(calls) if not call.is_pending]
+        found: dict[tuple[int, int], int] = {}
+        column, previous = -1, RESPONSE + 1
+        for _, kind, number in sorted(events):
+            column += kind < previous or kind == previous == POINT
+            found[kind, number], previous = column, kind
+        self.now = column + 1
+        self.bars = {
+            call: (found[REQUEST, number], found.get((RESPONSE, number), self.now))
+            for number, call in enumerate(calls)
+        }
+        """The first and last column of each call."""
+        self.points = {point: found[POINT, number] for number, point in enumerate(points)}

@@ -1,0 +1,174 @@
+"""The checker's verdict on each call: the point at which it takes effect, or that it has none.
+
+The checker stops at the first response that fits nowhere. To judge the rest, we set that call aside
+and check again. Where the clients' view allows several orders of the writes, the log decides.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import accumulate, chain
+
+from learnetcd.core.member.request import Method
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.histories.history import (
+    SOME_VALUE,
+    Operation,
+    Present,
+    Value,
+    apply_operation,
+)
+from learnetcd.simulator.histories.linearizability import (
+    IMPOSSIBLE,
+    Impossible,
+    Linearizable,
+    check,
+)
+from learnetcd.stage.pictures.calls.call import Call, may_change_key
+
+MAX_SEARCH_STEPS = 3_000
+MARGIN = 0.1
+"""The distance, in steps, between a point and the ends of its call."""
+
+UNSEEN = SOME_VALUE
+"""The state of a key before the recent calls reveal it."""
+
+State = Value | Present
+INITIAL: tuple[State, int] = (UNSEEN, 0)
+
+
+@fast_dataclass(frozen=True, slots=True, eq=False)
+class Point:
+    """The instant at which a call takes effect, or the middle of a call that fits nowhere."""
+
+    call: Call
+    time: float
+    value: State
+    """The value of the key after this point."""
+    is_valid: bool = True
+
+    @property
+    def is_stale(self) -> bool:
+        """Whether it is a read that returned the wrong value."""
+        return not self.is_valid and self.call.is_read
+
+
+def linearization_points(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
+    """The points in time order. Keys that the checker cannot judge have none."""
+    by_key: dict[tuple[bool, str], list[Call]] = {}
+    for call in calls:
+        if call.request:
+            by_key.setdefault((call.is_v3, call.key), []).append(call)
+    points = [
+        point
+        for own in by_key.values()
+        if not any(may_change_key(other, own[0]) for other in calls)
+        for point in _linearize_calls(own, is_complete=is_complete)
+    ]
+    return sorted(points, key=lambda point: point.time)
+
+
+class KeyModel:
+    """The operations on one key, and the checker's model of it, with writes in log order."""
+
+    def __init__(self, calls: Sequence[Call], *, is_complete: bool) -> None:
+        """`is_complete` says that the run has no earlier calls."""
+        self.operations: list[Operation] = []
+        self.call_of: dict[int, Call] = {}
+        self.index_of: dict[int, int] = {}
+        """By the identity of an operation: its call, and the log index of an applied write."""
+        writes = [call for call in calls if not call.is_read and call.applied_at]
+        finished = [call for call in writes if not (call.is_pending or call.has_unknown_outcome)]
+        for call in calls:
+            indexes = call.applied_at if call in writes else ()
+            for original, index in zip(call.operations(), chain(indexes, [0]), strict=False):
+                # An open write is over by the time that a later entry has been acknowledged.
+                ends = [later.end for later in finished if 0 < index < later.applied_at[0]]
+                is_over = original.returned is None and ends and min(ends) > call.start
+                operation = replace(original, returned=min(ends)) if is_over else original
+                self.operations.append(operation)
+                self.call_of[id(operation)], self.index_of[id(operation)] = call, index
+        requests = (operation.asked for operation in self.operations)
+        self._written = {r.value for r in requests if r.method is Method.PUT and is_complete}
+
+    def apply(self, state: tuple[State, int], op: Operation) -> tuple[State, int] | Impossible:
+        """The value and the latest log index after an operation."""
+        (value, latest), index = state, self.index_of[id(op)]
+        if 0 < index < latest:
+            return IMPOSSIBLE
+        if isinstance(value, Present):
+            found = op.told.found if op.told else UNSEEN
+            if found in self._written:
+                return IMPOSSIBLE
+            if isinstance(found, Present) and (op.told or op.asked.options):
+                return state
+            value = None if isinstance(found, Present) else found
+        after = apply_operation(value, op)
+        return after if isinstance(after, Impossible) else (after, max(index, latest))
+
+    def values(self, order: Sequence[Operation]) -> list[State] | None:
+        """The value after each operation, or None if the order is invalid."""
+        state, values = INITIAL, []
+        for operation in order:
+            after = self.apply(state, operation)
+            if isinstance(after, Impossible):
+                return None
+            state = after
+            values.append(state[0])
+        return values
+
+    def actual_order(self, found: Sequence[Operation]) -> list[Operation]:
+        """Keep an open write only if it was applied or a response needs it, and add missing ones.
+
+        The checker is free to place such a write or not, but the picture must not invent one.
+        """
+        order = list(found)
+        for operation in found:
+            if operation.returned is None:
+                rest = [other for other in order if other is not operation]
+                order = order if self.values(rest) is None else rest
+        placed = set(map(id, order))
+        for operation in sorted(self.operations, key=lambda op: self.index_of[id(op)]):
+            is_missing = operation.returned is None and id(operation) not in placed
+            if is_missing and self.index_of[id(operation)] and self.values([*order, operation]):
+                order.append(operation)
+        return order
+
+
+def _linearize_calls(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
+    model = KeyModel(calls, is_complete=is_complete)
+    operations, misfits = model.operations, []
+    while (result := check(operations, model.apply, INITIAL, MAX_SEARCH_STEPS)).stuck:
+        misfits.append(model.call_of[id(result.stuck)])
+        operations = [operation for operation in operations if operation is not result.stuck]
+    if result.finding is Linearizable.UNKNOWN:
+        return []
+    order = model.actual_order(result.order)
+    placed = zip(order, _assign_point_times(order), model.values(order) or (), strict=True)
+    points = [Point(model.call_of[id(operation)], time, value) for operation, time, value in placed]
+    return [*points, *_violation_points(misfits, points, is_complete=is_complete)]
+
+
+def _assign_point_times(order: Sequence[Operation]) -> list[float]:
+    """Put each point as late as possible, but before the next call if it can be."""
+    earliest = list(accumulate((operation.called + MARGIN for operation in order), max))
+    times: list[float] = []
+    limit = float("inf")
+    for operation, low in zip(reversed(order), reversed(earliest), strict=True):
+        if operation.returned is not None:
+            limit = min(limit, operation.returned - MARGIN)
+        times.append(max(low, limit))
+        limit = min(limit, operation.called - MARGIN)
+    return times[::-1]
+
+
+def _violation_points(
+    misfits: Sequence[Call], points: Sequence[Point], *, is_complete: bool
+) -> Iterator[Point]:
+    for call in misfits:
+        time = call.end - MARGIN
+        earlier = [point for point in points if point.time <= time]
+        # Of two reads that disagree, either may be the stale one, unless a write decides.
+        if is_complete or any(not point.call.is_read for point in earlier):
+            yield Point(call, time, earlier[-1].value if earlier else None, is_valid=False)

@@ -1,0 +1,124 @@
+"""The text of the picture `history`: on bars, on cards and in captions."""
+
+from __future__ import annotations
+
+from learnetcd.core.member.request import Method, ReadKind
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.formatting import request_text
+from learnetcd.simulator.histories.history import Present
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Card, Text, Tone
+from learnetcd.stage.pictures.calls.call import Call
+from learnetcd.stage.pictures.calls.verdicts import Point, State
+from learnetcd.stage.pictures.picture import BeatContext
+from learnetcd.text import printable
+
+
+def shorten(text: str, limit: int = 10) -> str:
+    """Limit a key or a value."""
+    return printable(text if len(text) <= limit else f"{text[: limit - 1]}…")
+
+
+def state_text(key: str, value: State) -> str:
+    """A key with its value: `x=1`, `no x`."""
+    if isinstance(value, Present):
+        return shorten(key)
+    return f"no {shorten(key)}" if value is None else f"{shorten(key)}={shorten(value)}"
+
+
+def call_text(call: Call) -> str:
+    """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
+    if call.request is None:
+        return shorten(" ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2]))
+    if call.is_read and call.response:
+        return f"got {state_text(call.key, call.response.found)}"
+    if call.request.method is Method.PUT:
+        return f"put {state_text(call.key, call.request.value)}"
+    return f"{call.request.method.value.lower()} {shorten(call.key)}"
+
+
+def describe_member_fault(world: World, member: int) -> str:
+    """What is wrong with a member, if anything: `cut off, deposed`."""
+    if not world.alive(member):
+        return "down"
+    troubles, leader = [], world_queries.leader_of_latest_term(world)
+    if world.paused(member):
+        troubles.append("paused")
+    elif not world_queries.reaches_a_quorum(world, member):
+        is_cut = any(member in link for link in world.cuts)
+        troubles.append("cut off" if is_cut else "no majority")
+    elif {(member, leader), (leader, member)} & world.cuts:
+        troubles.append(f"no link to S{leader}")
+    if world_queries.role_name(world, member) == "leader" and leader != member:
+        troubles.append("deposed")
+    return ", ".join(troubles)
+
+
+def describe_fault_during_call(situation: BeatContext, call: Call) -> str:
+    """What was wrong with the member of a call when it ended, if that is still known."""
+    worlds = (*situation.earlier, situation.world)
+    if call.end < worlds[0].step:
+        return ""
+    world = next((world for world in worlds if world.step + 1 > call.end), situation.world)
+    return describe_member_fault(world, call.record.member)
+
+
+def cluster_notes(world: World) -> tuple[Text, ...]:
+    """The leader, and the members in trouble, on one line."""
+    leader = world_queries.leader_of_latest_term(world)
+    by_trouble: dict[str, list[str]] = {}
+    for member in world.member_ids:
+        if trouble := describe_member_fault(world, member):
+            by_trouble.setdefault(trouble, []).append(f"S{member}")
+    parts = [f"{', '.join(names)}: {trouble}" for trouble, names in by_trouble.items()]
+    parts = [f"S{leader} leads" if leader else "no leader", *parts[:2]]
+    return (Text(" · ".join(parts), "plain" if by_trouble else "muted"),)
+
+
+def read_kind(call: Call) -> str:
+    """How a read is served, in the terms of its API."""
+    assert call.request is not None
+    if call.request.read is ReadKind.LOCAL:
+        return "serializable" if call.is_v3 else "local"
+    return "quorum" if call.request.read is ReadKind.QUORUM else "ReadIndex"
+
+
+def build_client_card(situation: BeatContext, call: Call, point: Point | None) -> Card:
+    """What a client knows about its latest call, and which member it asked."""
+    tone: Tone = "plain"
+    if point and not point.is_valid:
+        result, tone = f"{call_text(call)}: {'stale' if call.is_read else 'impossible'}", "bad"
+    elif call.is_pending:
+        result, tone = f"{read_kind(call)} read waits" if call.is_read else "waiting", "active"
+    elif call.has_unknown_outcome:
+        result = "no response" if call.is_read else "outcome unknown"
+    elif call.is_rejected:
+        result = "rejected"
+    else:
+        result = call_text(call) if call.is_read else f"{call_text(call)}: OK"
+    member = f"S{call.record.member}"
+    trouble = describe_fault_during_call(situation, call) or (
+        "behind" if point and point.is_stale else ""
+    )
+    source = f"{member}: {trouble}" if trouble else f"asked {member}"
+    return Card((Text(result, tone), Text(source, "bad" if tone == "bad" else "muted")), tone)
+
+
+def build_call_caption(name: str, call: Call, point: Point | None, trouble: str) -> str:
+    """Say what has just happened to a call."""
+    member, text = f"S{call.record.member}", call_text(call)
+    if call.is_pending:
+        return f"{name} sends {text} to {member}, and waits."
+    if call.has_unknown_outcome and call.is_read:
+        return f"{name} gets no response from {member}, and learns nothing."
+    if call.has_unknown_outcome:
+        return f"{name} gets no response, and cannot know whether {text} takes effect."
+    if call.is_rejected:
+        return f"{member} rejects {text}, so nothing changes."
+    if not call.is_read:
+        verdict = "no order explains it" if point and not point.is_valid else ""
+        return f"{member} acknowledges {text}{f', but {verdict}' if verdict else f' to {name}'}."
+    text = f"{name} reads {text.removeprefix('got ')} from {member}"
+    if point and point.is_stale:
+        return f"{text}{f' ({trouble})' if trouble else ''}, but that value is stale."
+    return f"{text}."

@@ -1,0 +1,50 @@
+"""The list of pictures, and the rule by which a run gets one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.setup import V3
+from learnetcd.simulator.world import World
+from learnetcd.stage.pictures.database import DATABASE
+from learnetcd.stage.pictures.disk import DISK
+from learnetcd.stage.pictures.history import HISTORY
+from learnetcd.stage.pictures.kubernetes.picture import KUBERNETES, has_objects
+from learnetcd.stage.pictures.member import MEMBER
+from learnetcd.stage.pictures.store import STORE
+
+RAFT = "raft"
+"""The picture of the cluster, which is drawn from frames and has no board."""
+
+PICTURES = {
+    picture.name: picture for picture in (STORE, HISTORY, KUBERNETES, DISK, MEMBER, DATABASE)
+}
+
+
+def default_picture(world: World, *, is_scene: bool = False) -> str:
+    """Choose the picture for a run that names none, given the world at its end.
+
+    A scene, such as an exercise's file, does not leave Raft just because a client uses the v3 API.
+    Neither does a cluster in which all requests do.
+    """
+    if has_objects(world):
+        return KUBERNETES.name
+    if is_scene or world.setup.api == V3:
+        return RAFT
+    requests = [record.request for record in world.clients.latest(20)]
+    return STORE.name if any(isinstance(request, V3Request) for request in requests) else RAFT
+
+
+def picture_of_new_cluster(world: World, typed: Iterable[ClientRecord]) -> str:
+    """Keys and clicks follow a request through Raft. A typed command shows its effect on the store.
+
+    A typed read has none, so reading back a key does not change the picture.
+    """
+    messages = (record.request.message for record in typed if isinstance(record.request, V3Request))
+    has_effect = any(not isinstance(message, RangeRequest | AlarmRequest) for message in messages)
+    picture = default_picture(world, is_scene=True)
+    return STORE.name if has_effect and picture == RAFT else picture

@@ -1,0 +1,180 @@
+"""Short texts for the pictures of one member: its entries, its store, its role and its clients."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.member import namespace
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.member import Member
+from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.store.store import Store
+from learnetcd.core.store.tree import find, walk_nodes
+from learnetcd.core.tracing import TraceEvent
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.session.build_views.request_outcomes import is_read
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.formatting import client_line, request_text
+from learnetcd.simulator.world import World
+from learnetcd.stage import labels
+from learnetcd.stage.board import Row, Text, Tile
+from learnetcd.stage.pictures.picture import BeatContext
+from learnetcd.text import count, printable
+
+TILE_LENGTH, LINE_LENGTH = 10, 22
+"""The characters that fit on a tile of one column, and on a line of a card."""
+
+MAX_LISTED_KEYS = 30
+"""A larger store is only counted."""
+
+RECENT_REQUESTS = 20
+
+
+def fit(text: str, length: int = TILE_LENGTH) -> str:
+    """Return user text as one line of at most this length."""
+    text = printable(text)
+    return text if len(text) <= length else text[: length - 1] + "…"
+
+
+def entry_label(entry: Entry) -> str:
+    """The text on an entry's tile."""
+    return fit(labels.abbreviate(labels.entry_text(entry)))
+
+
+def v2_contents(store: object) -> list[str]:
+    """The clients' keys in a v2 store, as `x=1`, or their number if there are many."""
+    if not isinstance(store, Store) or not (clients := find(store.root, namespace.CLIENTS)):
+        return []
+    if len(store) > MAX_LISTED_KEYS:
+        return ["many keys"]
+    nodes = (node for node in walk_nodes(clients) if not node.is_dir)
+    return [
+        _format_key_value(namespace.to_client_path(node.key)[1:], node.value or "")
+        for node in nodes
+    ]
+
+
+def v3_contents(store: object) -> list[str]:
+    """The same for a v3 store."""
+    if not isinstance(store, Mvcc):
+        return []
+    if len(store.keys.newest) > MAX_LISTED_KEYS:
+        return [count(store.keys.key_count, "key")]
+    return [
+        _format_key_value(
+            key.decode(errors="replace"), record.kv.value[:80].decode(errors="replace")
+        )
+        for key, record in store.keys.newest
+        if not record.is_tombstone
+    ]
+
+
+def store_contents(member: Member) -> list[str]:
+    """The keys in both of a member's stores."""
+    return v2_contents(member.store) + v3_contents(member.v3.store)
+
+
+def _format_key_value(key: str, value: str) -> str:
+    return f"{key}={value}" if value else key
+
+
+def format_contents(contents: Sequence[str], length: int) -> str:
+    """List as many keys as fit: `x=1 y=2 +3`."""
+    for shown in range(len(contents), 0, -1):
+        hidden = [f"+{len(contents) - shown}"] if shown < len(contents) else []
+        if len(text := printable(" ".join([*contents[:shown], *hidden]))) <= length:
+            return text
+    return fit(contents[0], length) if contents else "empty"
+
+
+def store_line(member: Member) -> Text:
+    """A card's line about a member's store."""
+    return Text(f"store: {format_contents(store_contents(member), LINE_LENGTH - 7)}", style="code")
+
+
+def shown_member(situation: BeatContext, default: int = 0) -> int:
+    """The member that the scene asks for, or else the default, or else the first."""
+    members = situation.world.member_ids
+    return next(member for member in (situation.member, default, *members) if member in members)
+
+
+def member_events(situation: BeatContext, member: int) -> list[TraceEvent]:
+    """A member's trace events in this beat."""
+    return [event for step in situation.steps for id_, event in step.events if id_ == member]
+
+
+def recent_requests(world: World) -> list[ClientRecord]:
+    """The latest requests other than watches, oldest first."""
+    return [record for record in world.clients.latest(RECENT_REQUESTS) if not _is_watch(record)]
+
+
+def _is_watch(record: ClientRecord) -> bool:
+    request = record.request
+    message = request.message if isinstance(request, V3Request) else request
+    return isinstance(message, WatchRequest | WatchCreateRequest)
+
+
+def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> ClientRecord | None:
+    """The request that a beat is about: a new or newly answered one, or else a waiting one."""
+    start = situation.before.step
+
+    def relevance(record: ClientRecord) -> tuple[bool, bool, bool, int]:
+        step = max(record.asked_in, record.answered_in)
+        is_typed = record.request_id in situation.typed_requests
+        return is_typed, step > start, step <= start and record.answer is None, step
+
+    return max(reversed(records), key=relevance, default=None)
+
+
+def client_name(situation: BeatContext, record: ClientRecord | None) -> str:
+    """The name of a request's client."""
+    return situation.client_names.get(record.request_id, "client") if record else "client"
+
+
+def client_row_id(situation: BeatContext, record: ClientRecord | None) -> str:
+    """The ID of the row of a request's client, so that no client inherits another one's card."""
+    name = client_name(situation, record)
+    return name if name == "client" else f"client {name}"
+
+
+def request_label(record: ClientRecord) -> str:
+    """A request without its options: `put x=1`."""
+    return fit(labels.short_request(request_text(record.request)), LINE_LENGTH)
+
+
+def response_label(record: ClientRecord) -> Text:
+    """What a client has been told: `waiting`, `OK`, `x=1`."""
+    match record.outcome:
+        case "pending":
+            return Text("waiting", "active")
+        case "unknown":
+            return Text("unknown", "bad")
+        case "refused":
+            is_missing = client_line(record).endswith("rejected 100")
+            return Text("not found") if is_missing else Text("rejected", "bad")
+    result = client_line(record).partition(" done")[2].strip() if is_read(record.request) else ""
+    return Text("not found") if result == "0 keys" else Text(fit(result or "OK"), "good")
+
+
+def uses_both_apis(world: World) -> bool:
+    """Whether recent clients have used both the v2 and the v3 API."""
+    kinds = {type(record.request) for record in world.clients.latest(RECENT_REQUESTS)}
+    return {KeyRequest, V3Request} <= kinds
+
+
+def describe_rows(rows: Sequence[Row], tiles: Sequence[Tile]) -> str:
+    """Read a board out, row by row."""
+    sentences = []
+    for row in rows:
+        texts = [line.text for line in row.card.lines] if row.card else []
+        texts += [
+            tile.text + (" (gone)" if tile.style == "dashed" else "")
+            for tile in sorted(tiles, key=lambda tile: tile.first)
+            if tile.row == row.id
+        ]
+        texts += [note.text for note in row.notes]
+        place = f"{row.group}, {row.label}" if row.group else row.label
+        sentences.append(f"{place}: {', '.join(texts) or 'nothing'}.")
+    return " ".join(sentences)

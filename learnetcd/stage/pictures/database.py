@@ -1,0 +1,113 @@
+"""The picture of a member's database file: its records, its free space and its quota.
+
+    file    [ x=1 ] [ x=2 ] [ x=3 ] :free:|        the divider is the quota
+
+Each column is the room for one record. The simulator knows a file's size only after the scene
+command `track database size`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import replace
+from itertools import islice
+
+from learnetcd.core.member.member import Member
+from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
+from learnetcd.core.tracing import member_name
+from learnetcd.simulator.language.maintenance_commands import EMPTY_BYTES
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Board, Card, Marker, Row, Text, Tile
+from learnetcd.stage.pictures import contents
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.text import count
+
+MIN_COLUMNS, MAX_COLUMNS = 5, 7
+
+
+def draw(situation: BeatContext) -> Board:
+    """Draw the file, the alarm and the latest request."""
+    id_ = contents.shown_member(situation)
+    member, group = situation.world.machine(id_).member, f"{member_name(id_)}'s database"
+    if member is None:
+        row = Row("file", "file", group=group, notes=(Text("the member is down", "bad"),))
+        return Board("record", (), (row,), description=contents.describe_rows([row], []))
+    tiles = _record_tiles(member)
+    keys, size, quota = member.v3.store.keys, member.v3.database_bytes, member.config.quota_bytes
+    hidden = len(keys.records) - MAX_COLUMNS
+    notes = (Text(f"{hidden:,} more not shown", "muted"),) if hidden > 0 else ()
+    size_note = Text(f"{size:,} bytes") if size else Text("not measured", "muted")
+    if 0 < quota < size:
+        size_note = Text(f"{size:,} bytes: over the quota", "bad")
+    is_full = bool(member.v3.store.alarms)
+    alarm = Text("NOSPACE: no writes", "bad") if is_full else Text("none", "good")
+    current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
+    rows = [
+        Row("file", "file", group=group, notes=notes),
+        Row("size", "file size", group=group, notes=(size_note,)),
+        Row("keys", "current keys", group=group, notes=(Text(current, style="code"),)),
+        Row("alarm", "alarm", group=group, notes=(alarm,)),
+    ]
+    if record := contents.current_request(situation, contents.recent_requests(situation.world)):
+        response = contents.response_label(record)
+        lines = (Text(contents.request_label(record), style="code"), response)
+        card = Card(lines, "bad" if response.tone == "bad" else "plain")
+        if 0 < record.answered_in <= situation.before.step:  # it belongs to an earlier beat
+            card = Card(tuple(replace(line, tone="muted") for line in lines), "muted")
+        row_id = contents.client_row_id(situation, record)
+        rows.append(Row(row_id, contents.client_name(situation, record), card))
+    columns = max(MIN_COLUMNS, len(tiles))
+    markers = []
+    if size and 0 < (room := _record_capacity(quota)) <= columns:
+        markers.append(Marker("quota", "file", room - 1, "divider", f"quota: {quota:,} bytes"))
+    return Board(
+        "record",
+        tuple(str(number + 1) for number in range(columns)),
+        tuple(rows),
+        tuple(tiles),
+        markers=tuple(markers),
+        description=contents.describe_rows(rows, tiles),
+    )
+
+
+def _record_capacity(size: int) -> int:
+    """How many small records fit into a file of this size."""
+    return max(0, size - EMPTY_BYTES) // PUT_OVERHEAD
+
+
+def _record_tiles(member: Member) -> list[Tile]:
+    keys, tiles = member.v3.store.keys, list[Tile]()
+    for column, record in enumerate(islice(keys.changes(0), MAX_COLUMNS)):
+        key = record.kv.key.decode(errors="replace")
+        value = record.kv.value[:80].decode(errors="replace")
+        text = f"{key} deleted" if record.is_tombstone else f"{key}={value}"
+        is_current = not record.is_tombstone and keys.get(record.kv.key) == record.kv
+        id_ = f"record {record.revision.main} {record.kv.key!r}"
+        tile = Tile(id_, "file", column, column, contents.fit(text))
+        tiles.append(replace(tile, style="filled") if is_current else tile)
+    for column in range(len(tiles), min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))):
+        tiles.append(Tile(f"free {column}", "file", column, column, "free", "muted", "dashed"))
+    return tiles
+
+
+def describe(situation: BeatContext) -> str:
+    """Say how much the file holds, if that has changed."""
+    id_ = contents.shown_member(situation)
+    member = situation.world.machine(id_).member
+    has_changed = progress(situation.world, id_) != progress(situation.before, id_)
+    if member is None or not member.v3.database_bytes or not has_changed:
+        return ""
+    records, size = count(len(member.v3.store.keys.records), "record"), member.v3.database_bytes
+    alarm = " The alarm blocks all writes." if member.v3.store.alarms else ""
+    return f"{member_name(id_)}'s file has {size:,} bytes, and holds {records}.{alarm}"
+
+
+def progress(world: World, member: int) -> Hashable:
+    """Summarize the file and the alarms."""
+    running = world.machine(member if member in world.member_ids else world.member_ids[0]).member
+    if running is None:
+        return None
+    return running.v3.database_bytes, len(running.v3.store.keys.records), running.v3.store.alarms
+
+
+DATABASE = Picture("database", "Show the database", draw, describe, progress)

@@ -1,0 +1,381 @@
+"""The picture of one member's memory and disk, along the log index.
+
+                           1     2     3     4
+    memory   log                     [x=2] [y=2]
+             store       [ x=2 y=1       ]             applied up to 3
+    disk     WAL         :x=1: :y=1: [x=2]|[y=2]       not synced
+             snapshot    [ x=1 y=1 ]
+    S1, the leader       =================|            what it has counted for this member
+
+Left out: the term and the vote, which the WAL also holds, and the file of the v3 store.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from dataclasses import replace
+
+from learnetcd.core.member.member import Member
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.raft.messages import InstallSnapshot
+from learnetcd.core.raft.roles import Leader
+from learnetcd.core.tracing import TraceEvent, member_name, replication, storage
+from learnetcd.session.build_views.request_outcomes import entry_request_id, is_read
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.disks.disk_faults import SOUND
+from learnetcd.simulator.setup import V3
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Row, Text, Tile, Tone
+from learnetcd.stage.pictures import contents
+from learnetcd.stage.pictures.contents import (
+    TILE_LENGTH,
+    entry_label,
+    format_contents,
+    member_events,
+)
+from learnetcd.stage.pictures.disk_captions import describe
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.wal import WalContents, has_torn_record, read_wal
+
+MIN_COLUMNS, MAX_COLUMNS = 4, 7
+
+FREQUENT_SNAPSHOTS = 20
+"""With at most this many entries between snapshots, their row is there from the start."""
+
+
+class DiskDrawing:
+    """Collects the parts of one board."""
+
+    def __init__(self, situation: BeatContext) -> None:
+        """Read the member's state, and its state before a recent crash."""
+        self.situation, self.world = situation, situation.world
+        self.id = contents.shown_member(situation)
+        self.name = member_name(self.id)
+        self.member = self.world.machine(self.id).member
+        self.wal = read_wal(self.world, self.id)
+        self.events = member_events(situation, self.id)
+        self.has_restarted = self.happened(storage.MemberStarted)
+        self.erased: Member | None = None
+        """The memory that a crash has erased, if the member is down."""
+        self.lost: list[Entry] = []
+        """The entries that the crash has removed from the WAL."""
+        self.old_wal: WalContents | None = None
+        if self.member is None and (old := _last_world_with(situation, self.id)):
+            self.erased, self.old_wal = old.member(self.id), read_wal(old, self.id)
+            entries = self.old_wal.entries.values()
+            self.lost = [entry for entry in entries if entry.index > self.wal.last_index]
+        self.peer = _peer_of(self.world, self.id)
+        memory = self.member or self.erased
+        last = max(self.wal.last_index, memory.raft.log.last_index if memory else 0)
+        if self.peer is not None:
+            last = max(last, min(self.peer.raft.log.last_index, MAX_COLUMNS - 1))
+        last += 1  # room for the notes
+        self.first, self.last = max(1, last - MAX_COLUMNS + 1), max(last, MIN_COLUMNS)
+        self.rows: list[Row] = []
+        self.tiles: list[Tile] = []
+        self.lines: list[Line] = []
+        self.markers: list[Marker] = []
+        self.arrows: list[Arrow] = []
+
+    def board(self) -> Board:
+        """Draw all rows."""
+        self._draw_log()
+        self._draw_stores()
+        self._draw_wal()
+        self._draw_snapshot()
+        self._draw_peer()
+        self._draw_client()
+        ids = {tile.id for tile in self.tiles} | {row.id for row in self.rows}
+        return Board(
+            "log index",
+            tuple(map(str, range(self.first, self.last + 1))),
+            tuple(self.rows),
+            tuple(self.tiles),
+            tuple(self.lines),
+            markers=tuple(self.markers),
+            arrows=tuple(arrow for arrow in self.arrows if {arrow.source, arrow.target} <= ids),
+            description=contents.describe_rows(self.rows, self.tiles),
+        )
+
+    def happened(self, kind: type[TraceEvent]) -> bool:
+        """Whether the member had such an event in this beat."""
+        return any(isinstance(event, kind) for event in self.events)
+
+    # -- memory ---------------------------------------------------------------------------------
+
+    def _memory_row(self, name: str, note: Text | None) -> None:
+        state = "crashed"
+        if self.member is not None:
+            state = f"{world_queries.role_name(self.world, self.id)}, term {self.member.raft.term}"
+        group = f"{self.name}'s memory ({state})"
+        self.rows.append(Row(name, name, group=group, notes=(note,) if note else ()))
+
+    def _draw_log(self) -> None:
+        note = None
+        if memory := self.member or self.erased:
+            log = memory.raft.log
+            for entry in log.entries(max(self.first, log.first_index), log.last_index):
+                tile = self._entry_tile("log", entry)
+                if self.member is None:
+                    tile = replace(tile, tone="muted", style="dashed")
+                elif entry.index > self.wal.synced_index:
+                    tile = replace(tile, style="outline")
+                self.tiles.append(tile)
+            if self.member and log.first_index > self.first:
+                tile = self._prefix_tile("log", log.first_index - 1, "discarded")
+                self.tiles.append(replace(tile, tone="muted", style="dashed"))
+            if self.has_restarted and self.member:
+                ends = f"WAL {log.last_index}", f"log {log.last_index}"
+                self.arrows.append(Arrow("load log", *ends, "load"))
+            elif self.happened(replication.SnapshotNotNeeded):
+                note = Text("kept", "good")
+            elif log.last_index > log.commit_index:
+                is_known = self._entry_color(log.entry(log.last_index)) == "good"
+                note = None if is_known else Text("not committed", "active")
+        self._memory_row("log", note if self.member else Text("erased", "bad"))
+
+    def _draw_stores(self) -> None:
+        memory = self.member or self.erased
+        if memory is None:
+            self._memory_row("store", Text("erased", "bad"))
+            return
+        v2, v3 = contents.v2_contents(memory.store), contents.v3_contents(memory.v3.store)
+        stores = {"store": v2 + v3}
+        if contents.uses_both_apis(self.world):
+            stores = {"v2 store": v2, "v3 store": v3}
+        for row, keys in stores.items():
+            self._memory_row(row, self._store_note(row, memory))
+            if memory.applied_index:
+                text = format_contents(keys, self._space_after(memory.applied_index))
+                tile = self._prefix_tile(row, memory.applied_index, text)
+                if self.member is None:
+                    tile = replace(tile, tone="muted", style="dashed")
+                self.tiles.append(tile)
+        if self._has_loaded_snapshot():
+            target = f"{next(iter(stores))} prefix"
+            self.arrows.append(Arrow("load store", "snapshot prefix", target, "load"))
+
+    def _has_loaded_snapshot(self) -> bool:
+        has_loaded = self.has_restarted or self.happened(storage.StoreRestored)
+        return has_loaded and self.member is not None
+
+    def _store_note(self, row: str, memory: Member) -> Text | None:
+        applied = memory.applied_index
+        if self.member is None:
+            return Text("erased", "bad")
+        if not applied:
+            return Text("empty", "muted")
+        if self._has_loaded_snapshot():
+            return None
+        indexes = [event.index for event in self.events if isinstance(event, storage.EntryApplied)]
+        has_crashed = self.world.machine(self.id).incarnation > 1
+        if has_crashed and indexes[:1] == [self.wal.replaced_index + 1]:
+            return Text(f"replayed up to {applied}", "active")
+        if row != "v2 store" and not memory.v3.store.is_new and not self._is_about_raft():
+            return Text(f"revision {memory.v3.store.revision}", "good")
+        return self._note_if_room(applied, Text(f"applied up to {applied}", "good"))
+
+    def _is_about_raft(self) -> bool:
+        """Whether the run follows the Raft paper, which has log indexes but no revisions."""
+        return self.world.setup.api == V3 and self.world.setup.profile == "paper"
+
+    # -- disk -----------------------------------------------------------------------------------
+
+    def _disk_row(self, name: str, note: Text | None) -> None:
+        fault = self.world.machine(self.id).disk_fault
+        group = f"{self.name}'s disk" + ("" if fault == SOUND else f" ({fault})")
+        self.rows.append(Row(name, name, group=group, notes=(note,) if note else ()))
+
+    def _draw_wal(self) -> None:
+        wal, note = self.wal, None
+        compacted = self.member.raft.log.first_index - 1 if self.member else 0
+        for index, entry in sorted(wal.entries.items()):
+            tile = self._entry_tile("WAL", entry)
+            if index <= max(wal.replaced_index, min(wal.snapshot.index, compacted)):
+                tile = replace(tile, tone="muted", style="dashed")
+            elif index > wal.reported_index:
+                tile = replace(tile, style="outline")
+                note = note or Text("not synced", "active")
+            elif index > wal.synced_index:
+                tile = replace(tile, tone="bad", style="outline")
+                note = Text("the fsync was a lie", "bad")
+            if index >= self.first:
+                self.tiles.append(tile)
+        lost = [self._entry_tile("WAL", entry) for entry in self.lost if entry.index >= self.first]
+        lost = [replace(tile, tone="bad", style="dashed") for tile in lost]
+        if lost and self.old_wal:
+            was_reported = self.old_wal.reported_index > wal.last_index
+            note = Text("lost despite fsync" if was_reported else "never synced", "bad")
+            if has_torn_record(self.world, self.id):
+                lost[0] = replace(lost[0], text=lost[0].text[: (len(lost[0].text) + 1) // 2])
+                note = Text("torn", "bad")
+        elif self.has_restarted and has_torn_record(self.situation.before, self.id):
+            note = Text("tear removed", "active")
+        self.tiles += lost
+        self._disk_row("WAL", note)
+        if wal.synced_index >= self.first:
+            column = wal.synced_index - self.first
+            self.markers.append(Marker("fsync", "WAL", column, "divider", "synced"))
+
+    def _draw_snapshot(self) -> None:
+        snapshot = self.wal.snapshot
+        if snapshot.index:
+            keys = contents.v2_contents(snapshot.state) + contents.v3_contents(snapshot.v3)
+            text = format_contents(keys, self._space_after(snapshot.index))
+            tile = self._prefix_tile("snapshot", snapshot.index, text)
+            self.tiles.append(replace(tile, style="filled"))
+            note = Text(f"covers 1 to {snapshot.index}", "muted")
+            self._disk_row("snapshot", self._note_if_room(snapshot.index, note))
+        elif self.world.config(self.id).snapshot_entries <= FREQUENT_SNAPSHOTS:
+            self._disk_row("snapshot", Text("none yet", "muted"))
+
+    # -- others ---------------------------------------------------------------------------------
+
+    def _draw_peer(self) -> None:
+        """Draw the leader's view of this member, or the slowest follower of this leader."""
+        if (peer := self.peer) is None:
+            if not world_queries.has_leader(self.world):
+                self.rows.append(Row("peer", "no leader", Card(tone="muted")))
+            return
+        name, log = member_name(peer.id), peer.raft.log
+        tone: Tone = "plain"
+        if isinstance(peer.raft.role, Leader):
+            label, index = f"{name}, the leader", peer.raft.role.progress[self.id].match_index
+            note = Text(f"{self.name} acknowledged {index}" if index else "no acknowledgment")
+            if index > self.wal.synced_index:
+                tone, note = "bad", Text(f"believes {self.name} has {index}", "bad")
+        else:
+            label, index = name, log.last_index
+            note = Text(f"has up to {index}" if index else "has no entries")
+            if self.member and index + 1 < self.member.raft.log.first_index:
+                tone, note = "bad", Text(f"needs entry {index + 1}: gone", "bad")
+        is_cut = bool({(self.id, peer.id), (peer.id, self.id)} & self.world.cuts)
+        label += " (cut off)" if is_cut else ""
+        notes: tuple[Text, ...] = ()
+        if sent := self._snapshot_in_transit(peer.id):
+            notes = (self._transfer_note(sent),)
+            tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
+            self.tiles.append(replace(tile, tone=notes[0].tone))
+            if sent.sender == self.id:
+                self.arrows.append(Arrow("send", "snapshot prefix", tile.id))
+        elif index >= self.first:
+            column = min(index, self.last) - self.first
+            color: Tone = "bad" if tone == "bad" else "good"
+            self.lines.append(Line("peer log", "peer", -1, column, color, is_cursor=True))
+        card = Card((contents.store_line(peer), note), tone)
+        self.rows.append(Row("peer", label, card, notes=notes))
+
+    def _snapshot_in_transit(self, peer: int) -> InstallSnapshot | None:
+        """A snapshot between the two members that is on its way, or has arrived in this beat."""
+        arrived = [step.packet for step in self.situation.steps if step.packet]
+        for packet in (*self.world.packets(), *arrived):
+            if isinstance(packet.message, InstallSnapshot) and {*packet.link} == {self.id, peer}:
+                return packet.message
+        return None
+
+    def _transfer_note(self, sent: InstallSnapshot) -> Text:
+        events = member_events(self.situation, sent.receiver)
+        if any(isinstance(event, storage.StoreRestored) for event in events):
+            return Text("installed", "good")
+        if any(isinstance(event, replication.SnapshotAccepted) for event in events):
+            return Text("received", "active")
+        if any(isinstance(event, replication.SnapshotNotNeeded) for event in events):
+            return Text("not needed", "muted")
+        return Text("on its way", "active")
+
+    def _draw_client(self) -> None:
+        records = contents.recent_requests(self.world)
+        record = contents.current_request(self.situation, records)
+        if record is None or record.request_id not in self.situation.client_names:
+            return
+        row = contents.client_row_id(self.situation, record)
+        response = contents.response_label(record)
+        tone: Tone = "plain"
+        if record.outcome == "done" and not is_read(record.request):
+            entry = next(self._request_entries(record.request_id), None)
+            if entry is not None and self._is_lost(entry):
+                tone, response = "bad", Text("OK, but it is lost", "bad")
+                if self.first <= entry.index <= self.last:
+                    column = entry.index - self.first
+                    label = f"{entry_label(entry)} is gone"
+                    self.markers.append(Marker("lost", row, column, "cross", label, "bad"))
+        card = Card((Text(contents.request_label(record), style="code"), response), tone)
+        self.rows.append(Row(row, contents.client_name(self.situation, record), card))
+
+    def _request_entries(self, request_id: int) -> Iterator[Entry]:
+        for world in (self.world, *reversed(self.situation.earlier)):
+            if self.id in world.member_ids:
+                entries = read_wal(world, self.id).entries.values()
+                yield from (entry for entry in entries if entry_request_id(entry) == request_id)
+
+    def _is_lost(self, entry: Entry) -> bool:
+        """Whether the current leader lacks an entry, so that it will never return."""
+        if not (leader := world_queries.leader_of_latest_term(self.world)):
+            return False
+        log = self.world.member(leader).raft.log
+        return entry.index >= log.first_index and not log.matches(entry.index, entry.term)
+
+    # -- tiles ----------------------------------------------------------------------------------
+
+    def _entry_color(self, entry: Entry) -> Tone:
+        """Green if any running member knows that the entry is committed."""
+        members = [*world_queries.running_members(self.world), *filter(None, [self.erased])]
+        logs = [member.raft.log for member in members]
+        is_committed = any(
+            entry.index <= log.commit_index and log.term_at(entry.index) in (entry.term, None)
+            for log in logs
+        )
+        return "good" if is_committed else "active"
+
+    def _entry_tile(self, row: str, entry: Entry) -> Tile:
+        column, text = entry.index - self.first, entry_label(entry)
+        return Tile(
+            f"{row} {entry.index}", row, column, column, text, self._entry_color(entry), "filled"
+        )
+
+    def _prefix_tile(self, row: str, index: int, text: str) -> Tile:
+        """A tile that stands for all entries up to an index."""
+        return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
+
+    def _note_if_room(self, index: int, note: Text) -> Text | None:
+        """Keep a note that only repeats the picture if there is room for it."""
+        return note if index <= self.last - 2 else None
+
+    def _space_after(self, index: int) -> int:
+        return max(TILE_LENGTH, 7 * (index - self.first + 1))
+
+
+def _last_world_with(situation: BeatContext, member: int) -> World | None:
+    worlds = (situation.before, *reversed(situation.earlier))
+    return next((world for world in worlds if member in world.alive_ids), None)
+
+
+def _peer_of(world: World, member: int) -> Member | None:
+    """The member's leader or, if it is the leader, the running follower with the shortest log."""
+    if not (leader := world_queries.leader_of_latest_term(world)):
+        return None
+    role = world.member(leader).raft.role
+    followers = role.progress if isinstance(role, Leader) else {}
+    if leader != member:
+        return world.member(leader) if member in followers else None
+    others = [world.member(id_) for id_ in reversed(world.alive_ids) if id_ != member]
+    others = [other for other in others if other.id in followers]
+    return min(others, key=lambda other: other.raft.log.last_index, default=None)
+
+
+def draw(situation: BeatContext) -> Board:
+    """Draw a member's log and store, and its WAL and snapshot."""
+    return DiskDrawing(situation).board()
+
+
+def progress(world: World, member: int) -> Hashable:
+    """Summarize a member's log, store and disk."""
+    machine = world.machine(member if member in world.member_ids else world.member_ids[0])
+    if machine.member is None:
+        return None
+    log = machine.member.raft.log
+    indexes = log.first_index, log.last_index, log.durable_index, log.snapshot.index
+    return indexes, machine.member.applied_index
+
+
+DISK = Picture("disk", "Show the disk", draw, describe, progress)

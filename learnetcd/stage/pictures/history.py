@@ -1,0 +1,263 @@
+"""The picture of a history: each client's requests along time, and where each takes effect.
+
+      x   [  x=1  ][       x=2       ]       the key, as a single server would hold it
+    Ann            [put x=2]                 a dot: the instant at which the call takes effect
+    Bob                     [got x=1]        a cross: no instant fits, so the read is stale
+
+The verdicts come from the linearizability checker. The parts are in the package `calls`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from itertools import count as count_from
+
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import (
+    Arrow,
+    Board,
+    Card,
+    ColumnBand,
+    Line,
+    Marker,
+    Row,
+    Text,
+    Tile,
+)
+from learnetcd.stage.pictures.calls import wording
+from learnetcd.stage.pictures.calls.call import RECENT, Call, recent_calls
+from learnetcd.stage.pictures.calls.columns import Columns
+from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.text import count
+
+MAX_COLUMNS, MAX_CLIENTS, MAX_KEYS = 7, 4, 2
+
+
+class Chart:
+    """The latest calls that fit on a board, with their rows and columns."""
+
+    def __init__(self, situation: BeatContext) -> None:
+        """Judge the recent calls, and leave out the oldest until the rest fit."""
+        self.situation, self.names = situation, situation.client_names
+        calls = recent_calls(situation.world)
+        self.points = linearization_points(
+            calls, is_complete=len(situation.world.clients) <= RECENT
+        )
+        self.point_of = {point.call: point for point in reversed(self.points)}
+        # In a scene with named clients, the other requests only set the initial values.
+        background = situation.background_until
+        calls = [call for call in calls if call.id in self.names or call.id > background]
+        typed = situation.typed_requests
+        calls.sort(key=lambda call: (call.id in typed, self._last_activity(call)))
+        self.calls = calls[-MAX_COLUMNS * 2 :]
+        while not self._lay_out():
+            del self.calls[0]
+        self.has_hidden_calls = len(self.calls) < len(calls)
+
+    def _last_activity(self, call: Call) -> float:
+        point = self.point_of.get(call)
+        return max(call.end, point.time) if point and call.has_unknown_outcome else call.end
+
+    def _lay_out(self) -> bool:
+        """Assign rows and columns, and return whether they fit."""
+        keys = dict.fromkeys((call.is_v3, call.key) for call in reversed(self.calls))
+        keys |= dict.fromkeys((p.call.is_v3, p.call.key) for p in reversed(self.points))
+        changes = {key: self._key_changes(key) for key in keys}
+        self.changes = dict([item for item in changes.items() if item[1]][:MAX_KEYS])
+        shown = {point for own in self.changes.values() for point in own}
+        points = [point for point in self.points if point in shown or point.call in self.calls]
+        self.columns = Columns(self.calls, points)
+        self.lanes: dict[str, list[Call]] = {}
+        for call in sorted(self.calls, key=lambda call: call.start):
+            name = self.names.get(call.id)
+            for number in count_from(1):
+                label = name if name and number == 1 else f"{name or 'Client'} {number}"
+                lane = self.lanes.setdefault(label, [])
+                if not lane or self._can_share_row(lane[-1], call, is_named=bool(name)):
+                    lane.append(call)
+                    break
+        fits = self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
+        return fits or len(self.calls) <= 1
+
+    def _can_share_row(self, earlier: Call, call: Call, *, is_named: bool) -> bool:
+        """Whether a call can follow another on one row. An open write needs the rest of its row."""
+        point = self.point_of.get(earlier)
+        if earlier.is_indeterminate_write and not is_named:
+            return point is not None and max(point.time, earlier.end) < call.start
+        return earlier.end < call.start
+
+    def _key_changes(self, key: tuple[bool, str]) -> list[Point]:
+        """The points at which a key changes, starting with the last before the visible calls."""
+        changes: list[Point] = []
+        for point in self.points:
+            is_own = point.is_valid and (point.call.is_v3, point.call.key) == key
+            if is_own and point.value != (changes[-1].value if changes else UNSEEN):
+                changes.append(point)
+        start = min((call.start for call in self.calls), default=float("inf"))
+        earlier = [point for point in changes if point.time < start]
+        later = [point for point in changes if point.time >= start]
+        # A stale read needs the old value too.
+        has_stale = any(point.is_stale and point.call in self.calls for point in self.points)
+        return [*earlier[-1 - has_stale :], *later][2 - MAX_COLUMNS :]
+
+    def name_of(self, call: Call) -> str:
+        """The label of the row of a call."""
+        return next(name for name, lane in self.lanes.items() if call in lane)
+
+
+def draw(situation: BeatContext) -> Board:
+    """Draw the keys, then the clients, and then a line about the cluster."""
+    chart = Chart(situation)
+    now = chart.columns.now
+    keys = sorted(chart.changes)
+    rows = [Row(f"key {key}", wording.shorten(key[1]), is_code=True) for key in keys]
+    values = [tile for key in keys for tile in _value_tiles(chart, key)]
+    bars: list[Tile] = []
+    lines: list[Line] = []
+    markers: list[Marker] = []
+    expected = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
+    for name in expected if len(expected) <= MAX_CLIENTS else chart.lanes:
+        row, lane = f"client {name}", chart.lanes.get(name, [])
+        rows.append(_client_row(chart, row, name, lane))
+        for call in lane:
+            bars.append(_call_bar(chart, row, call))
+            lines += _pending_write_line(chart, row, call)
+            markers += _markers(chart, row, call)
+    rows.append(Row("cluster", "cluster", notes=wording.cluster_notes(situation.world)))
+    hidden = len(situation.world.clients) - len(chart.calls)
+    first = f"+{hidden} more" if chart.has_hidden_calls else ""
+    return Board(
+        "time →",
+        (*(first if column == 0 else "" for column in range(now)), "now"),
+        tuple(rows),
+        (*values, *bars),
+        tuple(lines),
+        (ColumnBand("now", now, now, "tinted"),),
+        tuple(markers),
+        tuple(_stale_arrows(chart, values, bars)),
+        _description(chart, hidden if chart.has_hidden_calls else 0),
+    )
+
+
+def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
+    changes, now = chart.changes[key], chart.columns.now
+    starts = [chart.columns.points[point] for point in changes]
+    for number, (point, end) in enumerate(zip(changes, [*starts[1:], now + 1], strict=True)):
+        copy = sum(other.call is point.call for other in changes[:number])
+        yield Tile(
+            f"value {point.call.id} {copy}",
+            f"key {key}",
+            starts[number],
+            end - 1,
+            wording.state_text(key[1], point.value),
+            "good" if end > now else "muted",
+            "dashed" if point.value is None else "filled" if end > now else "outline",
+        )
+
+
+def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
+    if not lane:
+        return Row(row, name, Card((Text("no request yet", "muted"),), "muted"))
+    card = wording.build_client_card(chart.situation, lane[-1], chart.point_of.get(lane[-1]))
+    is_open = any(call.is_indeterminate_write and call not in chart.point_of for call in lane)
+    return Row(row, name, card, notes=(Text("may take effect", "active"),) * is_open)
+
+
+def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
+    place = (f"call {call.id}", row, *chart.columns.bars[call])
+    text, point = wording.call_text(call), chart.point_of.get(call)
+    if point and not point.is_valid:
+        return Tile(*place, text, "bad", "filled")
+    if call.is_pending:
+        return Tile(*place, f"{text} …", "active")
+    if call.has_unknown_outcome:
+        return Tile(*place, f"{text} ?", "muted" if call.is_read else "active", "dashed")
+    return Tile(*place, text, "muted", "dashed") if call.is_rejected else Tile(*place, text)
+
+
+def _pending_write_line(chart: Chart, row: str, call: Call) -> Iterator[Line]:
+    """A write without a response goes on, until it takes effect."""
+    if call.is_indeterminate_write:
+        point, last = chart.point_of.get(call), chart.columns.bars[call][1]
+        end = chart.columns.points[point] if point else chart.columns.now
+        if end > last:
+            yield Line(f"open end {call.id}", row, last, end, "active")
+
+
+def _markers(chart: Chart, row: str, call: Call) -> Iterator[Marker]:
+    point, last = chart.point_of.get(call), chart.columns.bars[call][1]
+    member, id_ = f"S{call.record.member}", f"point {call.id}"
+    column = chart.columns.points[point] if point else last
+    if call.has_unknown_outcome and (not point or column > last):
+        yield Marker(f"end {call.id}", row, last, "cross", "no response", "muted")
+    if point and not point.is_valid:
+        label = f"stale, from {member}" if call.is_read else "fits nowhere"
+        yield Marker(id_, row, column, "cross", label, "bad")
+    elif call.is_rejected:
+        yield Marker(id_, row, column, "cross", "rejected", "muted")
+    elif point:
+        label = f"from {member}" if call.is_read else "takes effect"
+        yield Marker(id_, row, column, "dot", label, "good")
+
+
+def _stale_arrows(chart: Chart, values: Sequence[Tile], bars: Sequence[Tile]) -> Iterator[Arrow]:
+    """Lead from an old value to the latest stale read that returned it, unless bars are between."""
+    stale = [point.call for point in chart.points if point.is_stale and point.call in chart.calls]
+    for call in stale[-1:]:
+        bar = next(tile for tile in bars if tile.id == f"call {call.id}")
+        old = [tile for tile in values if f"got {tile.text}" == bar.text and tile.last < bar.first]
+        for source in old[-1:]:
+            above = bars[: bars.index(bar)]
+            middle = (source.first + source.last) / 2
+            if not any(
+                tile.last + 0.5 >= middle and (tile.row == bar.row or tile.first - 0.5 <= middle)
+                for tile in above
+            ):
+                yield Arrow(f"stale {call.id}", source.id, bar.id, "", "bad", True)
+
+
+def _description(chart: Chart, hidden: int) -> str:
+    sentences = [_caption(chart, call) for call in chart.calls] or ["No client is shown yet."]
+    if hidden:
+        sentences.insert(0, f"The picture leaves out {count(hidden, 'request')}.")
+    sentences += [
+        f"The store now has {wording.state_text(key, changes[-1].value)}."
+        for (_, key), changes in chart.changes.items()
+    ]
+    return " ".join(sentences)
+
+
+def _caption(chart: Chart, call: Call) -> str:
+    trouble = wording.describe_fault_during_call(chart.situation, call)
+    return wording.build_call_caption(chart.name_of(call), call, chart.point_of.get(call), trouble)
+
+
+def describe(situation: BeatContext) -> str:
+    """Report the beat's stale read if it has one, or else its latest request or response."""
+    chart, start = Chart(situation), situation.before.step + 1
+    new = [call for call in chart.calls if (call.start if call.is_pending else call.end) >= start]
+    misfits = [call for call in new if (point := chart.point_of.get(call)) and not point.is_valid]
+    if new:
+        return _caption(chart, (misfits or new)[-1])
+    waiting = [call for call in chart.calls if call.applied_at and call.is_indeterminate_write]
+    known = (
+        {call.id for call in recent_calls(situation.before) if call.applied_at} if waiting else ()
+    )
+    for call in waiting:
+        if call.id not in known:
+            text = wording.call_text(call)
+            return f"The {text} takes effect after all, and {chart.name_of(call)} is not told."
+    return ""
+
+
+def progress(world: World, member: int) -> Hashable:
+    """Summarize the outcomes of the requests, including those that no client has learned."""
+    records = world.clients.latest(RECENT)
+    has_unknown = any(record.outcome == "unknown" for record in records)
+    calls = recent_calls(world) if has_unknown else []
+    late = tuple(call.id for call in calls if call.has_unknown_outcome and call.applied_at)
+    return tuple((record.request_id, record.outcome) for record in records), late
+
+
+HISTORY = Picture("history", "Show the requests", draw, describe, progress)

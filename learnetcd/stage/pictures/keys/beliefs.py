@@ -1,0 +1,238 @@
+"""Beliefs: what a client has been told, and where that differs from the store.
+
+A client knows only its own responses and events. Everything here compares those with the store, so
+no author has to say that a client is wrong.
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.member.request import KeyRequest
+from learnetcd.core.mvcc.key_range import key_range
+from learnetcd.core.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseGrantResponse,
+    LeaseKeepAliveResponse,
+    LeaseRevokeRequest,
+    LeaseTimeToLiveResponse,
+)
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator import world_queries
+from learnetcd.stage.pictures.keys.clients import Client, Run
+from learnetcd.stage.pictures.keys.exchanges import Exchange
+from learnetcd.stage.pictures.keys.versions import Version, Versions, latest_version
+from learnetcd.stage.typist import YOU
+
+LOCK_WORDS = (b"lock", b"leader", b"election")
+
+
+def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
+    """The last that a client heard about the present state of each key, most recent last."""
+    known: dict[bytes, Version] = {}
+    for exchange in exchanges:
+        if exchange.kind == "read" and exchange.requested_revision:
+            continue
+        for version in (*exchange.seen, *exchange.written):
+            known.pop(version.key, None)
+            known[version.key] = version
+    for watch in exchanges:  # an open watch also reports what happens after later requests
+        for version in watch.seen if watch.kind == "watch" else ():
+            if version.revision > known[version.key].revision:
+                del known[version.key]
+                known[version.key] = version
+    return known
+
+
+def superseding_revision(store: Versions, version: Version) -> int:
+    """The revision that replaced a version, or 0 if it is still true."""
+    history = list(store.history(version.key))
+    if version.value is None and (not history or history[0].value is None):
+        return 0
+    if not history:  # it was deleted, and the tombstone is gone too
+        return store.revision if store.revision > version.revision else 0
+    newer = [other.revision for other in history if other.revision > version.revision]
+    if not newer:
+        return 0
+    for revision in range(max(version.revision + 1, store.revision - 10), newer[-1]):
+        if any(change.key == version.key for change in store.changes_at(revision)):
+            return revision  # compaction has discarded it
+    return newer[-1]
+
+
+@fast_dataclass(frozen=True, slots=True)
+class LostUpdate:
+    """A client read a key and wrote it back, over a version that it never saw."""
+
+    read: Version
+    lost: Version
+    written: Version
+
+
+def find_lost_update(store: Versions, client: Client) -> LostUpdate | None:
+    """The update that a named client's latest request has overwritten, if any."""
+    if not (client.is_named and client.exchanges):
+        return None
+    write = client.exchanges[-1]
+    if write.kind != "write" or not write.written:
+        return None
+    written, earlier = write.written[0], client.exchanges[:-1]
+    read = knowledge(earlier).get(written.key)
+    if read is None or not any(read in exchange.seen for exchange in earlier):
+        return None
+    older = (old for old in store.history(written.key) if old.revision < written.revision)
+    lost = next(older, None)
+    if lost is None or lost.revision <= read.revision:
+        return None
+    may_be_its_own = any(
+        exchange.kind in ("write", "transaction")
+        and (exchange.revision == lost.revision or not exchange.revision)
+        and exchange.record.outcome != "refused"
+        for exchange in earlier
+    )
+    return None if may_be_its_own else LostUpdate(read, lost, written)
+
+
+def find_overwriting_client(run: Run, version: Version) -> Client | None:
+    """The client that has just overwritten a version without seeing it."""
+    for client in run.clients:
+        update = find_lost_update(run.store, client)
+        if update and (update.lost.key, update.lost.revision) == (version.key, version.revision):
+            return client
+    return None
+
+
+def find_rolled_back_revision(run: Run, client: Client) -> int:
+    """A revision that a client has seen, but that a restore from a backup has undone, or 0."""
+    members = world_queries.running_members(run.situation.world)
+    leaders = [member for member in members if member.raft.leader == member.id]
+    if not any(leader.applied_index == leader.raft.log.last_index for leader in leaders):
+        return 0  # the stores may only be behind
+    versions = (version for exchange in client.exchanges for version in exchange.seen)
+    newest = max((version.revision for version in versions), default=0)
+    return newest if newest > run.store.revision else 0
+
+
+def first_unreported_revision(store: Versions, watch: Exchange) -> int:
+    """The first recent revision that changed a watched key without an event so far, or 0."""
+    first = max(last_seen_revision(watch) + 1, store.revision - 10)
+    for revision in range(first, store.revision + 1):
+        if watch.keys and any(change.key in watch.keys for change in store.changes_at(revision)):
+            return revision
+    return 0
+
+
+def missed_events(store: Versions, client: Client, first: int) -> list[Version]:
+    """The changes from revision `first` on that fell between a client's last news and its watch."""
+    watch = client.watch
+    if watch is None or watch.keys is None or watch.is_compacted:
+        return []
+    earlier = [
+        exchange
+        for exchange in client.exchanges[: client.exchanges.index(watch)]
+        if exchange.kind in ("read", "watch") and exchange.keys == watch.keys and exchange.revision
+    ]
+    if not earlier:
+        return []
+    known = max(last_seen_revision(exchange) for exchange in earlier)
+    gap = range(max(first, known + 1), min(watch.first_watched_revision, store.revision + 1))
+    return [change for at in gap for change in store.changes_at(at) if change.key in watch.keys]
+
+
+def last_seen_revision(exchange: Exchange) -> int:
+    """The revision up to which a read or a watch has informed its client."""
+    if exchange.kind != "watch":
+        return exchange.requested_revision or exchange.revision
+    return exchange.seen[-1].revision if exchange.seen else exchange.first_watched_revision - 1
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Lock:
+    """A key that a client created on the condition that it did not exist."""
+
+    version: Version
+    """Its revision is the fencing token."""
+    is_held: bool
+    is_waiting: bool
+    """Whether an older key in the same directory is ahead of it."""
+    knows_of_loss: bool
+
+
+def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
+    """The lock that a named client last acquired, unless it has released it."""
+    mine: Version | None = None
+    was_rejected = False
+    for exchange in client.exchanges if client.is_named else ():
+        if acquired := _acquired_lock(exchange):
+            mine, was_rejected = acquired, False
+        elif mine and _releases_lock(exchange, mine):
+            mine = None
+        elif mine and isinstance(exchange.message, TxnRequest):
+            failed = isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded
+            was_rejected |= failed and any(c.key == mine.key for c in exchange.message.compare)
+    if mine is None:
+        return None
+    now = latest_version(store, mine.key)
+    is_held = now is not None and now.created == mine.revision
+    directory = mine.key.rpartition(b"/")[0]
+    is_etcdctl_lock = mine.key.endswith(b"/%x" % mine.lease)
+    is_queue = is_etcdctl_lock or any(directory.endswith(word) for word in LOCK_WORDS)
+    rivals = store.current(key_range(directory + b"/", directory + b"0")) if is_queue else ()
+    is_waiting = any(rival.created < mine.revision for rival in rivals)
+    heard = knowledge(client.exchanges)[mine.key]
+    knows = was_rejected or heard.value != mine.value or assumed_lease_id(client) != mine.lease
+    return Lock(mine, is_held, is_waiting, knows)
+
+
+def _acquired_lock(exchange: Exchange) -> Version | None:
+    message, request = exchange.message, exchange.record.request
+    absent: list[bytes] = []
+    if isinstance(request, KeyRequest) and request.prev_exist is False:
+        absent = [version.key for version in exchange.written]
+    elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
+        absent = [
+            compare.key
+            for compare in message.compare
+            if compare.target in (CompareTarget.VERSION, CompareTarget.CREATE)
+            and compare.result == CompareResult.EQUAL
+            and not (compare.version or compare.create_revision)
+        ]
+    for version in exchange.written:
+        if version.key in absent and (version.lease or any(w in version.key for w in LOCK_WORDS)):
+            return version
+    return None
+
+
+def _releases_lock(exchange: Exchange, lock: Version) -> bool:
+    if isinstance(exchange.message, LeaseRevokeRequest):
+        return exchange.is_done and lock.lease == exchange.message.ID
+    return any(version.key == lock.key and version.value is None for version in exchange.written)
+
+
+def assumed_lease_id(client: Client) -> int:
+    """The lease that a client believes it has, or 0."""
+    lease = 0
+    # Each typed command is a process of its own, which remembers no lease.
+    for exchange in client.exchanges[-1:] if client.name == YOU else client.exchanges:
+        match exchange.response:
+            case LeaseGrantResponse(ID=granted):
+                lease = granted
+            case LeaseKeepAliveResponse(ID=renewed, TTL=ttl):
+                lease = renewed if ttl > 0 else 0 if renewed == lease else lease
+            case LeaseTimeToLiveResponse(ID=asked, TTL=-1) if asked == lease:
+                lease = 0
+        lease = next((version.lease for version in exchange.written if version.lease), lease)
+        is_revoked = exchange.is_done and exchange.message == LeaseRevokeRequest(lease)
+        if is_revoked or "lease not found" in exchange.error:
+            lease = 0
+    return lease
+
+
+def has_expired(run: Run, tombstone: Version, previous: Version | None) -> bool:
+    """Whether a key was deleted because its time ran out, and not by a client."""
+    if previous is None or not previous.lease:
+        return tombstone.is_expiry
+    return previous.lease not in run.store.member.v3.store.leases and not any(
+        exchange.message == LeaseRevokeRequest(previous.lease)
+        or (exchange.kind == "write" and exchange.revision == tombstone.revision)
+        or tombstone in exchange.written
+        for exchange in run.exchanges
+    )

@@ -1,0 +1,119 @@
+"""The clients of a run, each with its recent exchanges, and the store that they talk to.
+
+Requests without a name belong to "Client", except that each watch is a client of its own. A scene
+that names its clients uses unnamed requests for the background, which gets no card. What the user
+sends with a key, a click or a typed line belongs to "You".
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.build_views.keyspace import client_nodes
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.stage.pictures.keys.exchanges import Exchange, exchange_from_record
+from learnetcd.stage.pictures.keys.versions import (
+    SCAN_LIMIT,
+    V2Versions,
+    Version,
+    Versions,
+    most_up_to_date_member,
+    v3_versions,
+)
+from learnetcd.stage.pictures.picture import BeatContext
+from learnetcd.stage.typist import YOU
+
+UNNAMED = "Client"
+LEADING_CLIENTS = 2
+"""So many clients have a card from the start. The others get theirs with their first request."""
+
+
+def last_step(record: ClientRecord) -> int:
+    """The step in which a request was answered, or else sent."""
+    return max(record.asked_in, record.answered_in)
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Client:
+    """An actor with a card."""
+
+    name: str
+    exchanges: tuple[Exchange, ...]
+    """In the order of their `last_step`."""
+    is_named: bool
+
+    @property
+    def watch(self) -> Exchange | None:
+        """The latest watch, unless it has ended and the client has moved on."""
+        for exchange in reversed(self.exchanges):
+            is_current = exchange.record.watches or exchange is self.exchanges[-1]
+            if exchange.kind == "watch" and exchange.record.outcome != "pending" and is_current:
+                return exchange
+        return None
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Run:
+    """A situation, as the store and its clients see it."""
+
+    situation: BeatContext
+    store: Versions
+    exchanges: tuple[Exchange, ...]
+    clients: tuple[Client, ...]
+
+    def is_new(self, exchange: Exchange) -> bool:
+        """Whether a request was sent or answered in this beat."""
+        return last_step(exchange.record) > self.situation.before.step
+
+    def new_events(self, watch: Exchange) -> list[Version]:
+        """The events that a watch received in this beat."""
+        before = self.situation.before.clients
+        record = None if self.is_new(watch) else before.get(watch.record.request_id)
+        known = exchange_from_record(record).seen if record else ()
+        newest = known[-1].revision if known else 0
+        return [version for version in watch.seen if version.revision > newest]
+
+
+def build_store_situation(situation: BeatContext) -> Run | None:
+    """Find the store and the clients. Return None if no member has been running recently."""
+    member = most_up_to_date_member(situation)
+    if member is None:
+        return None
+    requests = situation.world.clients
+    records = {record.request_id: record for record in requests.latest(SCAN_LIMIT)}
+    records |= {id_: requests[id_] for id_ in requests.watching[-4:] if id_ not in records}
+    ordered = sorted(records.values(), key=last_step)
+    v3 = [record for record in ordered if isinstance(record.request, V3Request)]
+    v2 = [record for record in ordered if isinstance(record.request, KeyRequest | WatchRequest)]
+    # A real member's v2 store also holds the membership, so its index is never 0.
+    is_v2 = member.v3.store.revision == 1 and next(client_nodes(member.store), None) is not None
+    if v2 or v3:
+        is_v2 = not v3 or (bool(v2) and last_step(v2[-1]) > last_step(v3[-1]))
+    if typed := [record for record in (*v2, *v3) if record.request_id in situation.typed_requests]:
+        is_v2 = not isinstance(max(typed, key=last_step).request, V3Request)
+    store = V2Versions(member) if is_v2 else v3_versions(situation, member)
+    exchanges = tuple(map(exchange_from_record, v2 if is_v2 else v3))
+    return Run(situation, store, exchanges, _clients(situation, exchanges))
+
+
+def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:
+    names = situation.client_names
+    by_name: dict[str, list[Exchange]] = {name: [] for name in names.values()}
+    for exchange in exchanges:
+        request_id = exchange.record.request_id
+        name = names.get(request_id, "")
+        if exchange.kind == "watch" and name in ("", YOU):
+            name = f"Watcher {request_id}"
+        if name or request_id > situation.background_until:
+            by_name.setdefault(name or UNNAMED, []).append(exchange)
+    named, last_id = set(names.values()), situation.world.clients.last_id
+    # A new client takes the next row, so that it never moves another one's card.
+    order = {name: id_ for id_, name in sorted(names.items(), reverse=True)}
+    for name in by_name.keys() - named:
+        order[name] = min(exchange.record.request_id for exchange in by_name[name])
+    return tuple(
+        Client(name, tuple(by_name[name]), name in named)
+        for number, name in enumerate(sorted(by_name, key=order.__getitem__))
+        if by_name[name] or (number < LEADING_CLIENTS and order[name] > last_id)
+    )

@@ -1,0 +1,225 @@
+"""Exchanges: what a client asked and what it was told, in the same terms for both APIs."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Literal
+
+from learnetcd.core.member.api_v3.v3_descriptions import describe_request
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, Method, V3MemberResponse, WatchRequest
+from learnetcd.core.mvcc.key_range import KeyRange, end_of_prefix, key_range
+from learnetcd.core.store.errors import EVENT_INDEX_CLEARED, KEY_NOT_FOUND
+from learnetcd.core.store.event import Event
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb import kv
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.stage.pictures.keys.versions import (
+    SCAN_LIMIT,
+    Version,
+    key_of_path,
+    key_text,
+    shorten,
+    value_text,
+    version_of_event,
+    version_of_kv,
+    version_of_node,
+)
+from learnetcd.text import printable, text_to_bytes
+
+REQUEST_WIDTH = 40
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Exchange:
+    """One request and everything that its client has received for it."""
+
+    record: ClientRecord
+    kind: Literal["read", "write", "transaction", "watch", "other"]
+    text: str
+    """The request: `put x=1`."""
+    message: Message | None = None
+    response: Message | None = None
+    """The v3 messages."""
+    keys: KeyRange | None = None
+    """What a read or a watch covers."""
+    seen: tuple[Version, ...] = ()
+    """What was read, or the latest events of a watch."""
+    written: tuple[Version, ...] = ()
+    revision: int = 0
+    """The revision of the responding member."""
+    requested_revision: int = 0
+    """The revision to read at or to watch from; 0 for the present."""
+    error: str = ""
+    is_compacted: bool = False
+    """Whether the requested revision was gone."""
+
+    @property
+    def is_done(self) -> bool:
+        """Whether the request was executed."""
+        return self.record.outcome == "done"
+
+    @property
+    def first_watched_revision(self) -> int:
+        """The first revision that a watch covers."""
+        return self.requested_revision or self.revision + 1
+
+
+def range_text(keys: KeyRange | None) -> str:
+    """`x`, `jobs/*` or `a to c`."""
+    if keys is None or keys.high is None:
+        return f"keys from {key_text(keys.low)}" if keys and keys.low.strip(b"\0") else "all keys"
+    if keys.high == keys.low + b"\0":
+        return key_text(keys.low)
+    if keys.high == end_of_prefix(keys.low):
+        return f"{key_text(keys.low)}*"
+    return f"{key_text(keys.low)} to {key_text(keys.high)}"
+
+
+def exchange_from_record(record: ClientRecord) -> Exchange:
+    """Interpret a request and its responses."""
+    if isinstance(record.request, V3Request):
+        return _v3_exchange(record, record.request.message)
+    answer = record.answer
+    exchange = Exchange(
+        record,
+        "other",
+        shorten(printable(str(record.request)[:100]), REQUEST_WIDTH),
+        revision=answer.etcd_index if answer else 0,
+        error=answer.error.message.lower() if answer and answer.error else "",
+    )
+    match record.request:
+        case KeyRequest() as request:
+            return _v2_key_exchange(exchange, request)
+        case WatchRequest() as request:
+            return _v2_watch_exchange(exchange, request)
+        case _:
+            return exchange
+
+
+def _v2_watch_exchange(exchange: Exchange, request: WatchRequest) -> Exchange:
+    key = key_of_path(request.key)
+    keys = key_range(key, b"")
+    if request.recursive:
+        keys = KeyRange(key + b"/", key + b"0") if key else KeyRange(b"", None)
+    notices, answer = exchange.record.notices[-SCAN_LIMIT:], exchange.record.answer
+    return replace(
+        exchange,
+        kind="watch",
+        text=f"watch {range_text(keys)}",
+        keys=keys,
+        seen=tuple(version_of_event(event) for event in notices if isinstance(event, Event)),
+        requested_revision=request.since_index,
+        is_compacted=bool(answer and answer.error and answer.error.code == EVENT_INDEX_CLEARED),
+    )
+
+
+def _v2_key_exchange(exchange: Exchange, request: KeyRequest) -> Exchange:
+    key, answer = key_of_path(request.key), exchange.record.answer
+    event = answer.event if answer else None
+    if request.method is not Method.GET:
+        text = f"{request.method.value.lower()} {key_text(key)}"
+        if request.refresh:
+            text = f"refresh {key_text(key)}"
+        elif request.method is not Method.DELETE:
+            text += f"={value_text(text_to_bytes(request.value))}"
+        written = (version_of_event(event),) if event else ()
+        return replace(exchange, kind="write", text=text, written=written)
+    read = replace(exchange, kind="read", text=f"get {key_text(key)}", keys=key_range(key, b""))
+    if answer and answer.error and answer.error.code == KEY_NOT_FOUND:
+        return replace(read, seen=(Version(key, read.revision, None),), error="")
+    nodes = (event.node.nodes[:SCAN_LIMIT] or (event.node,)) if event else ()
+    return replace(read, seen=tuple(map(version_of_node, nodes)))
+
+
+def _v3_exchange(record: ClientRecord, message: Message) -> Exchange:
+    answer = record.answer if isinstance(record.answer, V3MemberResponse) else None
+    response = answer.response if answer else None
+    header = getattr(response, "header", None)
+    revision = header.revision if header else 0
+    error = str(answer.refused) if answer and answer.refused else ""
+    seen, written = _read_and_written_versions(message, response, revision)
+    exchange = Exchange(
+        record,
+        "other",
+        request_text(message),
+        message,
+        response,
+        seen=tuple(seen),
+        written=tuple(written),
+        revision=revision,
+        error=error.rpartition(": ")[2],
+        is_compacted="compacted" in error,
+    )
+    match message:
+        case kv.RangeRequest():
+            keys, at = key_range(message.key, message.range_end), max(0, message.revision)
+            return replace(exchange, kind="read", keys=keys, requested_revision=at)
+        case kv.PutRequest() | kv.DeleteRangeRequest():
+            return replace(exchange, kind="write")
+        case kv.TxnRequest():
+            return replace(exchange, kind="transaction")
+        case WatchCreateRequest():
+            notices = [n for n in record.notices[-SCAN_LIMIT:] if isinstance(n, WatchResponse)]
+            events = [event for notice in notices for event in notice.events[-SCAN_LIMIT:]]
+            return replace(
+                exchange,
+                kind="watch",
+                keys=key_range(message.key, message.range_end),
+                seen=tuple(version_of_kv(event.kv) for event in events[-SCAN_LIMIT:] if event.kv),
+                requested_revision=max(0, message.start_revision),
+                is_compacted=any(notice.canceled for notice in notices),
+            )
+        case _:
+            return exchange
+
+
+def request_text(message: Message | None) -> str:
+    """A v3 request in a few characters."""
+    match message:
+        case None:
+            return "nothing"
+        case kv.PutRequest():
+            return f"put {key_text(message.key)}={value_text(message.value)}"
+        case kv.RangeRequest():
+            return f"get {range_text(key_range(message.key, message.range_end))}"
+        case kv.TxnRequest():
+            return "transaction"
+        case _:
+            return shorten(describe_request(message), REQUEST_WIDTH)
+
+
+def operation_of(op: kv.RequestOp) -> Message | None:
+    """The request inside one operation of a transaction."""
+    return op.request_put or op.request_range or op.request_delete_range or op.request_txn
+
+
+def _read_and_written_versions(
+    message: Message | None, response: Message | None, revision: int
+) -> tuple[list[Version], list[Version]]:
+    """What a response says was read, and what it says was written."""
+    seen: list[Version] = []
+    written: list[Version] = []
+    match message, response:
+        case kv.RangeRequest() as get, kv.RangeResponse() as result:
+            if not (get.keys_only or get.count_only):
+                seen += map(version_of_kv, result.kvs[:SCAN_LIMIT])
+            if not (result.count or get.range_end):
+                seen.append(Version(get.key, get.revision or revision, None))
+        case kv.PutRequest() as put, kv.PutResponse():
+            written.append(Version(put.key, revision, put.value, lease=put.lease))
+        case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse() as deletion:
+            if deletion.deleted and not delete.range_end:
+                written.append(Version(delete.key, revision, None))
+        case kv.TxnRequest() as txn, kv.TxnResponse() as outcome:
+            branch = txn.success if outcome.succeeded else txn.failure
+            for op, part in zip(branch[:SCAN_LIMIT], outcome.responses, strict=False):
+                inner = part.response_put or part.response_range or part.response_delete_range
+                reads, writes = _read_and_written_versions(
+                    operation_of(op), inner or part.response_txn, revision
+                )
+                seen += reads
+                written += writes
+    return seen, written

@@ -1,0 +1,211 @@
+"""What is true: the versions of keys, in the same terms for the v2 and the v3 store.
+
+For the v2 store, "revision" stands for the etcd index, and old versions are its recent events.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import islice
+
+from learnetcd.core.member.member import Member
+from learnetcd.core.member.namespace import CLIENTS, is_client_key, to_client_event, to_client_node
+from learnetcd.core.mvcc.key_range import KeyRange
+from learnetcd.core.mvcc.key_space import KeySpace
+from learnetcd.core.store.event import Event
+from learnetcd.core.store.node import Node
+from learnetcd.core.store.tree import find, node_of, walk_nodes
+from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.stage.pictures.picture import BeatContext
+from learnetcd.text import bytes_to_text, count, printable, text_to_bytes
+
+SCAN_LIMIT = 50
+"""No search looks at more keys, versions or requests than this, however large the run is."""
+
+VALUE_WIDTH = 10
+KEY_WIDTH = 14
+
+
+def shorten(text: str, width: int) -> str:
+    """Cut text to a width, with an ellipsis."""
+    return text if len(text) <= width else f"{text[: width - 1]}…"
+
+
+def key_text(key: bytes) -> str:
+    """A key, short and printable. A long key keeps its end, which tells it from its neighbors."""
+    text = printable(key[-8 * KEY_WIDTH :].decode(errors="backslashreplace"))
+    text = re.sub(r"/0{8,}(?=\d)", "/", text)  # the padding of a v2 in-order key
+    return text if len(text) <= KEY_WIDTH else f"…{text[1 - KEY_WIDTH :]}"
+
+
+def value_text(value: bytes) -> str:
+    """A value, short and printable. A binary value is shown as its size."""
+    text = bytes_to_text(value[: 8 * VALUE_WIDTH])[: VALUE_WIDTH + 1]
+    if text.isprintable():
+        return shorten(text, VALUE_WIDTH) or '""'
+    return count(len(value), "byte") if len(value) < 1000 else f"{len(value) // 1000} kB"
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Version:
+    """The state of one key from one revision on."""
+
+    key: bytes
+    revision: int
+    value: bytes | None
+    """None if the key does not exist."""
+    created: int = 0
+    lease: int = 0
+    expires_ns: int | None = None
+    is_expiry: bool = False
+    """Whether a v2 event says that the key expired."""
+
+    def __str__(self) -> str:
+        """`x=1`, or `no x`."""
+        key = key_text(self.key)
+        return f"no {key}" if self.value is None else f"{key}={value_text(self.value)}"
+
+
+def version_of_kv(kv: KeyValue) -> Version:
+    """Convert a v3 key-value pair or tombstone."""
+    value = kv.value if kv.version else None
+    return Version(kv.key, kv.mod_revision, value, kv.create_revision, kv.lease)
+
+
+def key_of_path(path: str) -> bytes:
+    """A v2 client path as scenes write it, without the leading slash."""
+    return text_to_bytes(path.removeprefix("/"))
+
+
+def version_of_node(node: Node) -> Version:
+    """Convert an existing v2 node that has a client path."""
+    value = b"directory" if node.is_dir else text_to_bytes(node.value or "")
+    return Version(
+        key_of_path(node.key), node.modified_index, value, node.created_index, 0, node.expires_ns
+    )
+
+
+def version_of_event(event: Event) -> Version:
+    """Convert a v2 event that has client paths."""
+    node = event.node
+    if not event.is_removal:
+        return version_of_node(node)
+    is_expiry = event.action == "expire"
+    return Version(key_of_path(node.key), node.modified_index, None, is_expiry=is_expiry)
+
+
+class V3Versions:
+    """The v3 store of one member."""
+
+    unit = "revision"
+
+    def __init__(self, member: Member, earlier: tuple[KeySpace, ...] = ()) -> None:
+        """The `earlier` key spaces, newest first, still have what has been compacted."""
+        self.member, self._keys, self._earlier = member, member.v3.store.keys, earlier
+        self.revision, self.compacted = self._keys.revision, self._keys.compact_revision
+        self.key_count = self._keys.key_count
+
+    def changes_at(self, revision: int) -> list[Version]:
+        """The changes that one revision made, even if they were compacted recently."""
+        sources = (self._keys, *self._earlier) if revision < self.compacted else (self._keys,)
+        records = max(
+            (list(islice(keys.changes(revision, revision), SCAN_LIMIT)) for keys in sources),
+            key=len,
+        )
+        return [version_of_kv(record.kv) for record in records]
+
+    def history(self, key: bytes) -> Iterator[Version]:
+        """The latest retained versions of a key, newest first."""
+        return (version_of_kv(record.kv) for record in islice(self._keys.history(key), SCAN_LIMIT))
+
+    def current(self, keys: KeyRange) -> Iterator[Version]:
+        """The first existing keys of a range."""
+        records = islice(self._keys.newest.items(keys.low, keys.high), SCAN_LIMIT)
+        return (version_of_kv(record.kv) for _, record in records if not record.is_tombstone)
+
+    def is_discarded(self, version: Version) -> bool:
+        """Whether compaction has made a version unreadable."""
+        if version.revision >= self.compacted:
+            return False
+        kept = (old for old in self.history(version.key) if old.revision <= self.compacted)
+        return version.value is None or next(kept, None) != version
+
+
+class V2Versions:
+    """The v2 store of one member."""
+
+    unit = "index"
+
+    def __init__(self, member: Member) -> None:
+        """Count the keys, as far as `SCAN_LIMIT`."""
+        self.member, self._store = member, member.store
+        self.revision = self._store.etcd_index
+        self.compacted = self._store.history.start_index
+        """The index of the oldest event that a watch can start from."""
+        self.key_count = sum(1 for _ in self.current(KeyRange(b"", None)))
+
+    def changes_at(self, revision: int) -> list[Version]:
+        """The event with this index, if it is recent and about a client's key."""
+        history = self._store.history
+        if not max(1, history.start_index) <= revision <= history.last_index:
+            return []
+        event = history.event(revision)
+        return [version_of_event(to_client_event(event))] if is_client_key(event.node.key) else []
+
+    def history(self, key: bytes) -> Iterator[Version]:
+        """The current version of a key and its recent events, newest first."""
+        newest = self.revision
+        if (item := find(self._store.root, f"{CLIENTS}/{bytes_to_text(key)}")) is not None:
+            version = version_of_node(to_client_node(node_of(item)))
+            newest = version.revision - 1
+            yield version
+        for index in range(newest, max(0, self.revision - SCAN_LIMIT), -1):
+            yield from (version for version in self.changes_at(index) if version.key == key)
+
+    def current(self, keys: KeyRange) -> Iterator[Version]:
+        """Those of the store's first keys that are in a range."""
+        root = find(self._store.root, CLIENTS)
+        for node in islice(walk_nodes(root), SCAN_LIMIT) if root is not None else ():
+            if not node.is_dir and (version := version_of_node(to_client_node(node))).key in keys:
+                yield version
+
+    def is_discarded(self, version: Version) -> bool:
+        """The v2 store is never compacted."""
+        return False
+
+
+Versions = V2Versions | V3Versions
+
+
+def latest_version(store: Versions, key: bytes) -> Version | None:
+    """The newest version of a key, which may be a tombstone."""
+    return next(store.history(key), None)
+
+
+def revision_of(member: Member, store: Versions) -> int:
+    """How far a member is in the same kind of store."""
+    return member.v3.store.revision if isinstance(store, V3Versions) else member.store.etcd_index
+
+
+def most_up_to_date_member(situation: BeatContext) -> Member | None:
+    """The member that has applied the most. Without a leader, that may be one that has crashed."""
+    worlds = [situation.world]
+    if not leader_of_latest_term(situation.world):
+        worlds += [situation.before, *reversed(situation.earlier)]
+    members = (world.member(member) for world in worlds for member in world.alive_ids)
+    return max(members, key=lambda member: member.applied_index, default=None)
+
+
+def v3_versions(situation: BeatContext, member: Member) -> V3Versions:
+    """A member's v3 store, together with what it held before recent compactions."""
+    before_compaction: dict[int, KeySpace] = {}
+    for world in (*situation.earlier, situation.before):
+        for other in world.alive_ids:
+            keys = world.member(other).v3.store.keys
+            known = before_compaction.setdefault(keys.compact_revision, keys)
+            if keys.revision > known.revision:
+                before_compaction[keys.compact_revision] = keys
+    return V3Versions(member, tuple(before_compaction.values())[::-1])

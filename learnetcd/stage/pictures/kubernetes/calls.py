@@ -1,0 +1,180 @@
+"""Calls: which program asked the apiserver for what.
+
+etcd has only one client, the apiserver. In a simulated run, notes say on whose behalf it acts. In a
+real one, only writes can be attributed, by the `managedFields` of the value. A request that a named
+client sends straight to etcd, such as a typed `etcdctl get`, is a call of its own.
+"""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import NamedTuple
+
+from learnetcd.core.kubernetes.keys import PREFIX, parse_key
+from learnetcd.core.kubernetes.objects import writer_name
+from learnetcd.core.kubernetes.writes import Write, parse_write
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import V3MemberResponse
+from learnetcd.core.mvcc.key_space import KeySpace
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.decisions import Note, TypeLine
+from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
+from learnetcd.simulator.kubernetes.narration import OK, program_of
+from learnetcd.simulator.kubernetes.old_notes import with_data
+from learnetcd.stage.pictures.picture import BeatContext
+
+MAX_REQUESTS = 100
+MAX_STEPS = 3_000
+"""How far back calls are remembered."""
+
+
+class Intent(NamedTuple):
+    """What a program is about to do."""
+
+    program: str
+    verb: str
+    kind: str = ""
+    resource_version: int = 0
+    """The version on which an update is based, or 0."""
+
+
+DIRECT = Intent("etcdctl", "request")
+"""The intent of a request that bypasses the apiserver."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Access:
+    """One request of the apiserver to etcd."""
+
+    record: ClientRecord
+    key: bytes
+    """An object's key, or the prefix of a list or a watch."""
+    write: Write | None = None
+
+    @property
+    def response(self) -> object:
+        """The response message, or None if there is none."""
+        answer = self.record.answer
+        return answer.response if isinstance(answer, V3MemberResponse) else None
+
+    @property
+    def found(self) -> tuple[KeyValue, ...] | None:
+        """What a read returned, or None if this is not a completed read."""
+        return self.response.kvs if isinstance(self.response, RangeResponse) else None
+
+    @property
+    def write_revision(self) -> int:
+        """The revision of a successful write, or 0."""
+        response = self.response
+        if self.write and isinstance(response, TxnResponse) and response.succeeded:
+            return response.header.revision if response.header else 0
+        return 0
+
+    @property
+    def error(self) -> str:
+        """Why a write did not succeed, in the apiserver's terms."""
+        if not self.write or self.write_revision or self.record.answer is None:
+            return ""
+        if self.record.outcome == "unknown":
+            return "504 Timeout"
+        if self.response is None:
+            return "500 InternalError"
+        return "409 AlreadyExists" if self.write.verb == "create" else "409 Conflict"
+
+
+@fast_dataclass(slots=True)
+class Call:
+    """One command of kubectl or etcdctl, or one pass of a controller."""
+
+    actor: str
+    """The scene's name for the client, or else the program."""
+    intent: Intent
+    last_step: int
+    accesses: list[Access] = field(default_factory=list)
+    error: str = ""
+    """`409 Conflict`, `leaderelection lost`."""
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether etcd has yet to respond."""
+        return not self.error and any(access.record.answer is None for access in self.accesses)
+
+    def is_in_beat(self, situation: BeatContext) -> bool:
+        """Whether it belongs to the beat that is being drawn."""
+        return self.last_step > situation.before.step or self.is_waiting
+
+
+def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
+    """Return the latest calls, oldest first."""
+    calls: list[Call] = []
+    open_calls: dict[str, Call] = {}  # by client
+    for step, event in _events(situation):
+        match event:
+            case TypeLine():
+                open_calls.clear()
+            case Note(verb=verb, kind=kind) if verb:
+                intent = Intent(program_of(verb, kind), verb, kind, event.resource_version)
+                calls.append(Call(event.client or intent.program, intent, step))
+                open_calls[event.client] = calls[-1]
+            case Note(outcome=outcome) if outcome and event.client in open_calls:
+                ended = open_calls.pop(event.client)
+                ended.error, ended.last_step = "" if outcome == OK else outcome, step
+            case ClientRecord():
+                access = etcd_request_from_record(event)
+                name = situation.client_names.get(event.request_id)
+                if access and event.client in open_calls:
+                    call = open_calls[event.client]
+                elif access and access.write:
+                    program = _writer_name(access.key, access.write, keys)
+                    call = Call(program, Intent(program, access.write.verb), step)
+                    call.error = access.error
+                    calls.append(call)
+                elif name and not (event.client and event.client in open_calls):
+                    call = Call(name, DIRECT, step)
+                    calls.append(call)
+                else:
+                    continue
+                call.accesses.append(access or Access(event, b""))
+                call.actor, call.last_step = name or call.actor, max(step, event.answered_in)
+    return calls
+
+
+def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | TypeLine]]:
+    """The recent requests, notes and typed lines, in order, each with its step."""
+    world = situation.world
+    events: list[tuple[int, ClientRecord | Note | TypeLine]] = [
+        (record.asked_in, record) for record in world.clients.latest(MAX_REQUESTS)
+    ]
+    if situation.decision_at and not world.setup.beginnings:
+        for step in range(max(0, world.step - MAX_STEPS) + 1, world.step + 1):
+            decision = situation.decision_at(step)
+            if isinstance(decision, Note | TypeLine):
+                events.append(
+                    (step, with_data(decision) if isinstance(decision, Note) else decision)
+                )
+    return sorted(events, key=lambda pair: pair[0])
+
+
+def etcd_request_from_record(record: ClientRecord) -> Access | None:
+    """Recognize a request of an apiserver."""
+    message = record.request.message if isinstance(record.request, V3Request) else None
+    if isinstance(message, RangeRequest | WatchCreateRequest) and message.key.startswith(PREFIX):
+        return Access(record, message.key)
+    if isinstance(message, TxnRequest) and message.compare:
+        key = message.compare[0].key
+        write = parse_write(message) if parse_key(key) else None
+        return Access(record, key, write) if write or key == COMPACT_KEY else None
+    return None
+
+
+def _writer_name(key: bytes, write: Write, keys: KeySpace) -> str:
+    """A deletion and an empty object do not record their writer."""
+    before = keys.get(key, write.resource_version)
+    name = writer_name(write.value, before.value if before else b"")
+    if name.startswith("kubectl"):
+        return "kubectl"
+    return {"kube-controller-manager": "Controller manager"}.get(name, name or "API client")

@@ -1,0 +1,230 @@
+"""The lower half of the picture: what each program believes, next to what etcd has."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.kubernetes.keys import key_of, parse_key
+from learnetcd.core.member.member import Member
+from learnetcd.core.member.request import MembershipRequest
+from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
+from learnetcd.core.mvcc.key_space import KeySpace
+from learnetcd.core.raft.quorum import majority
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import RangeResponse, TxnResponse
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
+from learnetcd.simulator.kubernetes.watch_cache import WatchCache
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Card, CountdownRing, Row, Text, Tone
+from learnetcd.stage.pictures import contents
+from learnetcd.stage.pictures.keys.exchanges import exchange_from_record, range_text
+from learnetcd.stage.pictures.kubernetes import texts
+from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, Call
+from learnetcd.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
+from learnetcd.stage.pictures.picture import BeatContext
+
+CACHE_ROW = "cache"
+CARD_LENGTH = 22
+SLOW_SYNC_MS = 1_000
+
+
+def card(
+    first: str, second: str = "", tone: Tone = "plain", ring: CountdownRing | None = None
+) -> Card:
+    """A card whose last line has its tone."""
+    lines = [Text(first), Text(second, tone)] if second else [Text(first, tone)]
+    return Card(tuple(lines), tone, ring)
+
+
+def lost_updates(calls: Sequence[Call]) -> list[str]:
+    """The tiles of the versions that were replaced by a client that had seen only older ones."""
+    lost: list[str] = []
+    seen: dict[tuple[str, bytes], int] = {}
+    for call in calls:
+        for access in call.accesses:
+            known = seen.get((call.actor, access.key), 0)
+            if access.write and access.write_revision:
+                replaced = access.write.resource_version
+                is_blind = call.intent.verb == "replace" and not call.intent.resource_version
+                if is_blind and 0 < known < replaced:
+                    lost.append(tile_id(access.key, replaced))
+                seen[call.actor, access.key] = access.write_revision
+            elif call.intent.verb in ("get", "list"):
+                seen |= {(call.actor, kv.key): kv.mod_revision for kv in access.found or ()}
+    return lost
+
+
+def build_call_card(
+    call: Call, keys: KeySpace, situation: BeatContext, overwritten: Sequence[str]
+) -> Card:
+    """What a program learned in its latest call."""
+    if call.intent == DIRECT:
+        return _direct_request_card(call.accesses[0])
+    if call.intent.verb == "renew":
+        return _lease_holder_card(call, situation.world)
+    if (
+        call.intent.verb == "reconcile"
+        and not call.error
+        and (known := _controller_card(call, keys))
+    ):
+        return known
+    request = _describe_request(call)
+    if call.error:
+        return card(request, call.error, "bad" if call.is_in_beat(situation) else "muted")
+    if call.is_waiting or not call.accesses:
+        return card(request, "waiting…", "active")
+    last = call.accesses[-1]
+    if last.write and last.write_revision:
+        if tile_id(last.key, last.write_revision) in overwritten:
+            wrote = f"wrote {texts.summarize(last.write.value).text}"
+            return card(wrote, "its change is lost", "bad")
+        if is_missing(keys, last.key, last.write_revision):
+            return card(request, "its write is lost", "bad")
+        return card(request, f"OK, version {last.write_revision}", "good")
+    if call.intent.verb == "compact" and keys.compact_revision > 0:
+        return card(request, f"before revision {keys.compact_revision}")
+    if call.intent.verb == "list" and last.found is not None:
+        return card(request, f"got {texts.count(len(last.found), call.intent.kind)}")
+    if call.intent.verb == "get" and last.found:
+        kv, now = last.found[0], keys.get(last.key)
+        has = f"has {texts.summarize(kv.value).text or texts.short_name(kv.key)}"
+        if now is None or now.mod_revision != kv.mod_revision:
+            return card(has, f"version {kv.mod_revision} is stale", "bad")
+        return card(has, f"from version {kv.mod_revision}")
+    return card(request)
+
+
+def _direct_request_card(access: Access) -> Card:
+    """A request to etcd, in etcd's terms."""
+    exchange, response = exchange_from_record(access.record), contents.response_label(access.record)
+    if isinstance(exchange.response, RangeResponse):
+        response = Text(f"got {texts.count(exchange.response.count, 'key')}")
+    elif exchange.kind == "watch" and access.record.outcome != "pending":
+        response = Text("watching" if access.record.watches else "watch ended")
+    elif isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded:
+        response = Text("comparison failed", "bad")
+    request = f"watch {range_text(exchange.keys)}" if exchange.kind == "watch" else exchange.text
+    first, second = (texts.short_text(text, CARD_LENGTH) for text in (request, response.text))
+    return card(first, second, response.tone)
+
+
+def _describe_request(call: Call) -> str:
+    """`create Pod a`, `replace version 2`."""
+    intent = call.intent
+    if intent.resource_version:
+        return f"{intent.verb} version {intent.resource_version}"
+    if intent.verb == "list":
+        return f"list {intent.kind}s"
+    if intent.verb == "compact":
+        return "compact the history"
+    key = call.accesses[-1].key if call.accesses else b""
+    text = f"{intent.verb} {texts.label(key)}"
+    if len(text) > CARD_LENGTH:
+        text = f"{intent.verb} {texts.short_name(key)}"
+    return texts.short_text(text.strip(), CARD_LENGTH)
+
+
+def _controller_card(call: Call, keys: KeySpace) -> Card | None:
+    """The desired state that a controller read, next to the actual state as it knows it."""
+    if not call.accesses or not (found := call.accesses[0].found):
+        return None
+    key, desired = found[0].key, texts.summarize(found[0].value).replicas
+    writes = [access.write for access in call.accesses if access.write and access.write_revision]
+    if call.intent.kind == "Deployment":
+        values = [kv.value for access in call.accesses[1:] for kv in access.found or ()]
+        values += [write.value for write in writes]
+        actual = texts.count(texts.summarize(values[-1]).replicas, "Pod") if values else ""
+        first, second = "wants a ReplicaSet", f"has one, for {actual}" if values else "has none"
+        is_done = bool(values) and texts.summarize(values[-1]).replicas == desired
+    else:
+        name = parse_key(key)
+        lists = [access.found for access in call.accesses if access.key.endswith(b"/")]
+        if name is None or not lists or lists[-1] is None:
+            return card(f"wants {texts.count(desired, 'Pod')}", "counting…", "active")
+        counted = sum(texts.summarize(kv.value).owner == name.name for kv in lists[-1])
+        verbs = [write.verb for write in writes]
+        counted += verbs.count("create") - verbs.count("delete")
+        first, second = f"wants {texts.count(desired, 'Pod')}", f"counts {counted}"
+        is_done, pods = counted == desired, owned_objects(keys, key, "Pod")
+        if pods is not None and len(pods) != counted and not call.is_waiting:
+            return card(first, f"{second}, but {len(pods)} exist{'s' * (len(pods) == 1)}", "bad")
+    current = keys.get(key)
+    if current is None or texts.summarize(current.value).replicas != desired:
+        return card(first, "out of date", "bad")
+    return card(first, second, "good" if is_done else "active")
+
+
+def _lease_holder_card(call: Call, world: World) -> Card:
+    if call.error:
+        return card(call.error, "exits after 10 s", "bad", CountdownRing(0, "0 s"))
+    started = call.accesses[0].record.asked_at if call.accesses else world.now
+    left_ms = max(0, started + RENEW_DEADLINE_MS - world.now)
+    ring = CountdownRing(left_ms / RENEW_DEADLINE_MS, f"{round(left_ms / 1000)} s")
+    if call.accesses and call.accesses[-1].write_revision:
+        last = call.accesses[-1].record
+        return card("holds the Lease", f"renewed in {last.answered_at - started} ms", "good", ring)
+    return card("renews the Lease", "waiting…", "active", ring)
+
+
+def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error: str) -> Row:
+    """The watch cache of one kind. `error` is that of its latest attempt to watch."""
+    prefix = key_of(kind)
+    stored = {kv.key: kv for kv in keys.in_range(key_range(prefix, end_of_prefix(prefix)))}
+    names = ", ".join(texts.short_name(key) for key in sorted(cache.kvs))
+    has = f"has {kind}{'s' * (len(cache.kvs) > 1)} {names}"
+    if not names or len(has) > CARD_LENGTH:
+        has = f"has {texts.count(len(cache.kvs), kind)}"
+    watch = world.clients[cache.watch_id]
+    notes: tuple[Text, ...] = ()
+    if error:
+        notes = (Text(f"✕ {error}" + ": too old" * error.endswith("Gone"), "bad"),)
+    elif not watch.watches:
+        notes = (Text("disconnected", "muted"),)
+    elif cache.resource_version > keys.revision:
+        notes = (Text(f"waits for revision {cache.resource_version + 1}", "bad"),)
+    if stored == cache.kvs:
+        return Row(CACHE_ROW, "Watch cache", card(has, "same as etcd", "good"), notes=notes)
+    actual = f"but etcd has {', '.join(map(texts.short_name, stored)) or 'none'}"
+    if stored.keys() == cache.kvs.keys() or len(actual) > CARD_LENGTH:
+        actual = "out of date"
+    return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes)
+
+
+def etcd_row(world: World) -> Row | None:
+    """A card for etcd itself, if it is in trouble or its size is being tracked."""
+    members = world_queries.running_members(world)
+    if not members:
+        return Row("etcd", "etcd", card("all members are down", tone="bad"))
+    newest = max(members, key=lambda member: member.applied_index)
+    voters = newest.raft.configuration.voters
+    down = [member_name(voter) for voter in voters if voter not in world.alive_ids]
+    up = f"{len(voters) - len(down)} of {len(voters)} members up"
+    if down and len(voters) - len(down) < majority(len(voters)):
+        notes = [Text(f"waits for {', '.join(down)}", "bad")]
+        for record in world.clients.latest(1):
+            if isinstance(record.request, MembershipRequest) and record.outcome != "done":
+                notes.append(Text("cannot commit the change", "bad"))
+        return Row("etcd", "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
+    found = _slow_disk_card(world) or _database_card(newest, world)
+    return Row("etcd", "etcd", found) if found else None
+
+
+def _slow_disk_card(world: World) -> Card | None:
+    delays = {member: world.machine(member).disk_ms[0] for member in world.alive_ids}
+    slow = {member: delay for member, delay in delays.items() if delay >= SLOW_SYNC_MS}
+    if not slow:
+        return None
+    names = texts.short_text(f"slow disk: {', '.join(map(member_name, slow))}")
+    if len(delays) - len(slow) >= majority(len(world.member_ids)):
+        return card(names, "a majority is fast")
+    return card(names, f"{min(slow.values()) // 1000} s for each write", "bad")
+
+
+def _database_card(member: Member, world: World) -> Card | None:
+    size, quota = member.v3.database_bytes, member.config.quota_bytes
+    is_tracked = size and quota > 0 and not world.setup.beginnings
+    ring = CountdownRing(min(1, size / quota), f"{100 * size // quota}%") if is_tracked else None
+    if alarms := member.v3.store.alarms:
+        return card(f"alarm {alarms[0].alarm.name}", "rejects all puts", "bad", ring)
+    return card("database file", f"{ring.text} of its quota", ring=ring) if ring else None

@@ -1,0 +1,227 @@
+"""The upper half of the picture: which objects and versions are shown, and their rows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from learnetcd.core.kubernetes.keys import key_of, parse_key
+from learnetcd.core.mvcc.key_range import end_of_prefix
+from learnetcd.core.mvcc.key_space import KeySpace, Record
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile, Tone
+from learnetcd.stage.pictures.kubernetes import texts
+from learnetcd.stage.pictures.kubernetes.calls import Access, Call
+from learnetcd.stage.pictures.picture import BeatContext
+
+MAX_ROWS = 4
+MAX_COLUMNS = 5
+RECENT_REVISIONS = 200
+"""Only the objects that changed within this many revisions are candidates for a row."""
+MAX_COUNTED = 200
+"""The Pods of a namespace are counted only if it has fewer than this."""
+
+
+def newest_key_store(world: World) -> KeySpace | None:
+    """The store of the running member that has applied the most."""
+    stores = (member.v3.store.keys for member in world_queries.running_members(world))
+    return max(stores, key=lambda keys: (keys.revision, keys.compact_revision), default=None)
+
+
+def is_system_object(key: bytes) -> bool:
+    """Whether an object is one that Kubernetes maintains for itself, such as an Event."""
+    name = parse_key(key)
+    if name is None or name.kind == "Event" or name.name == "kubernetes":
+        return True
+    return not name.namespace or name.namespace.startswith("kube-")
+
+
+def owned_objects(keys: KeySpace, owner_key: bytes, kind: str) -> list[Record] | None:
+    """The objects of a kind that an object owns, or None if there are too many to look at."""
+    owner = parse_key(owner_key)
+    if owner is None:
+        return None
+    prefix = key_of(kind, owner.namespace)
+    candidates = list(islice(keys.newest.items(prefix, end_of_prefix(prefix)), MAX_COUNTED))
+    if len(candidates) == MAX_COUNTED:
+        return None
+    return [
+        record
+        for _, record in candidates
+        if not record.is_tombstone and texts.summarize(record.kv.value).owner == owner.name
+    ]
+
+
+def is_missing(keys: KeySpace, key: bytes, revision: int) -> bool:
+    """Whether a store lacks a version that compaction cannot have discarded."""
+    changes = keys.changes(revision, revision)
+    return revision > keys.compact_revision and all(record.kv.key != key for record in changes)
+
+
+def row_id(key: bytes) -> str:
+    """The ID of an object's row."""
+    return f"object {key!r}"
+
+
+def tile_id(key: bytes, revision: int) -> str:
+    """The ID of one version's tile."""
+    return f"version {key!r} {revision}"
+
+
+class ObjectGrid:
+    """The objects that fit on the board, and the revisions that are its columns."""
+
+    def __init__(
+        self, situation: BeatContext, keys: KeySpace, calls: Sequence[Call], cursors: Sequence[int]
+    ) -> None:
+        """`calls` are those of this beat. `cursors` are revisions that need a column."""
+        self.keys, self._world = keys, situation.world
+        accesses = [access for call in calls for access in call.accesses]
+        writes = [access for access in accesses if self._is_unapplied(access)]
+        self.attempt = writes[-1] if writes else None
+        """A write that is waiting or has failed. It gets the column after the last revision."""
+        versions = self._versions(situation)
+        involved = {access.key for access in accesses if parse_key(access.key)}
+        if self.attempt:
+            versions.setdefault(self.attempt.key, [])
+        wanted = [key for key in versions if key in involved or not is_system_object(key)]
+
+        def rank(key: bytes) -> tuple[bool, bool, int]:
+            latest = versions[key][-1].revision.main if versions[key] else keys.revision + 1
+            is_present = keys.get(key) is not None or latest > _revision(situation.before)
+            return key in involved, is_present, latest
+
+        shown = sorted(wanted or versions, key=rank)[-MAX_ROWS:]
+        self.versions = {key: records for key, records in versions.items() if key in shown}
+        self.revisions = self._columns(cursors)
+
+    def _is_unapplied(self, access: Access) -> bool:
+        if access.write is None or access.write_revision:
+            return False
+        newest = self.keys.newest.get(access.key)
+        is_newer = newest is not None and newest.revision.main > access.write.resource_version
+        is_applied = is_newer and newest is not None and newest.kv.value == access.write.value
+        return not is_applied or access.response is not None
+
+    def _versions(self, situation: BeatContext) -> dict[bytes, list[Record]]:
+        """The recent versions by key, including those that only earlier worlds still have."""
+        stores = [self.keys]
+        for world in reversed(situation.earlier):
+            earlier, later = newest_key_store(world), stores[-1]
+            if earlier and (
+                earlier.revision > later.revision
+                or earlier.compact_revision < later.compact_revision
+            ):
+                stores.append(earlier)
+        found = {
+            (record.revision.main, record.kv.key): record
+            for keys in reversed(stores)
+            for record in keys.changes(max(0, keys.revision - RECENT_REVISIONS))
+        }
+        versions: dict[bytes, list[Record]] = {key: [] for _, key in found if parse_key(key)}
+        for (_, key), record in sorted(found.items(), key=lambda item: item[0]):
+            if key in versions:
+                versions[key].append(record)
+        return versions
+
+    def _columns(self, cursors: Sequence[int]) -> list[int]:
+        """Each row's latest version has a column. The remaining ones go to recent versions."""
+        revision, histories = self.keys.revision, self.versions.values()
+        needed = [revision + 1] if self.attempt else []
+        needed += [records[-1].revision.main for records in histories if records]
+        needed += cursors
+        if not self._world.setup.beginnings or not needed:
+            needed.append(revision)
+        needed += sorted((r.revision.main for records in histories for r in records), reverse=True)
+        if needed and not self._world.setup.beginnings:
+            needed += range(revision, max(min(needed), revision - MAX_COLUMNS), -1)
+        return sorted(list(dict.fromkeys(needed))[:MAX_COLUMNS])
+
+    def column(self, revision: int) -> int:
+        """The last column that is not after a revision, or -1."""
+        return sum(shown <= revision for shown in self.revisions) - 1
+
+    def rows(self, *, counts_pods: bool) -> Iterator[Row]:
+        """With `counts_pods`, a Deployment says how far it is from its desired state."""
+        for key in self.versions:
+            notes = self._replica_status(key) if counts_pods else ()
+            yield Row(row_id(key), texts.label(key), notes=notes)
+        others = self.keys.key_count - sum(
+            self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY)
+        )
+        if others:
+            yield Row("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))
+
+    def _replica_status(self, key: bytes) -> tuple[Text, ...]:
+        name, kv = parse_key(key), self.keys.get(key)
+        if name is None or kv is None or name.kind != "Deployment":
+            return ()
+        replica_sets = owned_objects(self.keys, key, "ReplicaSet")
+        pods = [owned_objects(self.keys, record.kv.key, "Pod") for record in replica_sets or ()]
+        if replica_sets is None or None in pods:
+            return ()
+        desired, actual = texts.summarize(kv.value).replicas, sum(len(p or ()) for p in pods)
+        text = f"wants {texts.count(desired, 'Pod')}, has {actual}"
+        return (Text(text, "good" if actual == desired else "active"),)
+
+    def tiles(self, overwritten: Sequence[str]) -> Iterator[Tile]:
+        """One tile for each version. `overwritten` has the IDs of lost updates."""
+        for key, records in self.versions.items():
+            for record in records:
+                if record.revision.main in self.revisions:
+                    yield self._tile(key, record, overwritten)
+        if (attempt := self.attempt) and attempt.write:
+            column, write = self.column(self.keys.revision + 1), attempt.write
+            text = texts.summarize(write.value).text if write.value else ""
+            if attempt.error:
+                text = "timed out" if attempt.record.outcome == "unknown" else "rejected"
+            id_, row = tile_id(attempt.key, self.keys.revision + 1), row_id(attempt.key)
+            tone: Tone = "bad" if attempt.error else "active"
+            yield Tile(id_, row, column, column, text or write.verb, tone, "dashed")
+
+    def _tile(self, key: bytes, record: Record, overwritten: Sequence[str]) -> Tile:
+        id_, column = tile_id(key, record.revision.main), self.column(record.revision.main)
+        text = texts.tile_text(record.kv.value, is_new=record.kv.version == 1)
+        place = (row_id(key), column, column)
+        if is_missing(self.keys, key, record.revision.main):
+            if _is_caught_up(self._world):
+                return Tile(f"lost {id_}", *place, "lost", "bad", "dashed")
+            return Tile(id_, *place, text, "muted", "dashed")
+        if record.is_tombstone:
+            return Tile(id_, *place, "deleted", "muted", "dashed")
+        if self.keys.get(key) == record.kv:
+            return Tile(id_, *place, text, "good", "filled")
+        if record.revision.main < self.keys.compact_revision:
+            return Tile(id_, *place, text, "muted", "dashed")
+        return Tile(id_, *place, text, "bad" if id_ in overwritten else "good")
+
+    def lines(self) -> Iterator[Line]:
+        """The life of each object, up to its deletion or its latest version."""
+        for key, records in self.versions.items():
+            shown = [r.revision.main for r in records if r.revision.main in self.revisions]
+            if len(shown) > 1:
+                first, last = self.column(shown[0]), self.column(shown[-1])
+                exists = self.keys.get(key) is not None
+                yield Line(f"life {key!r}", row_id(key), first, last, "good" if exists else "muted")
+
+    def bands(self) -> Iterator[ColumnBand]:
+        """The compacted past, and the present."""
+        if (last := self.column(self.keys.compact_revision - 1)) >= 0:
+            yield ColumnBand("compacted", 0, last, "hatched", "compacted")
+        if (now := self.column(self.keys.revision)) > last:
+            yield ColumnBand("now", now, now, "tinted", "now")
+
+
+def _revision(world: World) -> int:
+    keys = newest_key_store(world)
+    return keys.revision if keys else 0
+
+
+def _is_caught_up(world: World) -> bool:
+    """Whether a leader has applied its whole log, so that what it lacks is lost for good."""
+    leader = world_queries.leader_of_latest_term(world)
+    return bool(leader) and (
+        world_queries.applied_index(world, leader) == world_queries.last_index(world, leader)
+    )

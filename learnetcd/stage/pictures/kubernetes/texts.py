@@ -1,0 +1,84 @@
+"""Objects in the few characters that fit on a tile or a card. Any bytes are accepted."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import NamedTuple
+
+from learnetcd.core.kubernetes.keys import parse_key
+from learnetcd.core.kubernetes.objects import flatten, to_readable
+from learnetcd.core.kubernetes.values import Encrypted, decode
+from learnetcd.stage.pictures.keys.versions import shorten
+from learnetcd.text import printable
+
+TILE_LENGTH = 10
+LABEL_LENGTH = 22
+
+
+class Summary(NamedTuple):
+    """The fields of an object that the picture uses."""
+
+    text: str
+    """For a tile: `2 × v1`, `1 of 2`."""
+    replicas: int = 0
+    owner: str = ""
+
+
+@lru_cache(maxsize=512)
+def summarize(value: bytes) -> Summary:
+    """Decode a stored value."""
+    obj = decode(value)
+    if not isinstance(obj, dict):
+        return Summary("encrypted" if isinstance(obj, Encrypted) else f"{len(value)} B")
+    fields = dict(flatten(to_readable(obj)))
+    wanted = fields.get("spec.replicas", "0")
+    image = next((text for path, text in fields.items() if path.endswith("[0].image")), "")
+    image = image.rpartition("/")[2]
+    match obj["kind"]:
+        case "ReplicaSet":
+            text = f"{fields.get('status.replicas', '0')} of {wanted}"
+        case "Deployment" | "StatefulSet":
+            text = f"{wanted} × {image}" if image else f"{wanted} Pod{'s' * (wanted != '1')}"
+        case "Lease":
+            text = fields.get("spec.holderIdentity", "")
+        case _:
+            data = (text for path, text in fields.items() if path.startswith("data."))
+            text = image or next(data, "")
+    replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
+    owner = fields.get("metadata.ownerReferences[0].name", "")
+    return Summary(short_text(text, TILE_LENGTH), replicas, owner)
+
+
+def tile_text(value: bytes, *, is_new: bool) -> str:
+    """The main field of an object, or else what happened to it."""
+    return summarize(value).text or ("created" if is_new else "updated")
+
+
+def short_name(key: bytes) -> str:
+    """`web`."""
+    name = parse_key(key)
+    return short_text(name.name if name else "")
+
+
+def label(key: bytes) -> str:
+    """`Deployment web`. A long name keeps its end, which tells generated names apart."""
+    name = parse_key(key)
+    if name is None:
+        return ""
+    kind, text = short_text(name.kind, LABEL_LENGTH - 6), printable(name.name)
+    room = LABEL_LENGTH - len(kind) - 1
+    if len(text) > room and kind == "Lease":
+        return kind
+    if len(text) > room:
+        text = f"{text[: room // 2 - 1]}…{text[room // 2 - room :]}"
+    return f"{kind} {text}"
+
+
+def count(number: int, kind: str) -> str:
+    """`no Pods`, `1 Pod`, `2 Pods`."""
+    return f"{number or 'no'} {kind}{'s' * (number != 1)}"
+
+
+def short_text(text: str, width: int = LABEL_LENGTH) -> str:
+    """Escape and truncate user text."""
+    return shorten(printable(text[: width + 1]), width)

@@ -1,0 +1,356 @@
+"""The picture of a member's four parts, with one request on its way through them.
+
+    Ann            ----+                                      [ OK ]
+    HTTP server    [receive]                                  [respond]
+    store                                           [ x=1 ]
+    Raft                     [append]          [commit]
+    WAL                               [fsync]
+    S2                                [fsync]
+
+A linearizable read passes through Raft but not the WAL, and a local read through neither. How far a
+request has come is read from the members' state, so the picture needs no trace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import replace
+
+from learnetcd.core.member.api_v3.v3_clients import is_serializable
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, ReadKind
+from learnetcd.core.raft.config import ReadOption
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.session.build_views.request_outcomes import (
+    RequestOutcomes,
+    entry_request_id,
+    is_read,
+)
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, Tone
+from learnetcd.stage.pictures import contents
+from learnetcd.stage.pictures.contents import entry_label, format_contents
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.wal import RECENT_RECORDS
+
+HTTP, STORE, RAFT, WAL = "HTTP server", "store", "Raft", "WAL"
+PARTS = {
+    HTTP: "talks to clients",
+    STORE: "holds the keys",
+    RAFT: "agrees on the order of writes",
+    WAL: "keeps the log on disk",
+}
+"""From the client's side down to the disk."""
+
+COLUMNS = ("1", "2", "3", "4", "5", "6")
+MAX_PEERS = 2
+
+SLOW_DISK_MS = 50
+"""The picture mentions an fsync that takes at least this long."""
+
+MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
+"""How far an entry has come on one member."""
+
+
+class RequestPath:
+    """The tiles and arrows of one request, as far as it has come."""
+
+    def __init__(self, situation: BeatContext) -> None:
+        """Choose the request and the member, and follow the request."""
+        self.situation, self.world = situation, situation.world
+        records = contents.recent_requests(self.world)
+        records = [record for record in records if situation.member in (0, record.member)]
+        self.record = contents.current_request(situation, records)
+        leader = world_queries.leader_of_latest_term(self.world)
+        self.id = contents.shown_member(situation, self.record.member if self.record else leader)
+        self.name = member_name(self.id)
+        self.leader = leader
+        """The leader that has handled the request."""
+        self.tiles: list[Tile] = []
+        self.arrows: list[Arrow] = []
+        self.notes: dict[str, Text] = {}
+        self.caption = ""
+        """The furthest that the request has come."""
+        if self.record is not None:
+            self._trace_request(self.record)
+
+    @property
+    def peers(self) -> list[int]:
+        """The other members that are shown, the leader first."""
+        others = [member for member in self.world.member_ids if member != self.id]
+        return sorted(others, key=lambda member: member != self.leader)[:MAX_PEERS]
+
+    def _add_stage(
+        self, row: str, column: int, text: str, *sources: str, is_done: bool = True
+    ) -> str:
+        """Add a stage with arrows from the stages before it, and return its ID."""
+        tile = Tile(f"{row} {column}", row, column, column, text, "good", "filled")
+        self.tiles.append(tile if is_done else replace(tile, tone="active", style="outline"))
+        self.arrows += [Arrow(f"{source} to {tile.id}", source, tile.id) for source in sources]
+        return tile.id
+
+    def _add_parallel_stage(self, source: str, row: str, text: str, *, is_done: bool) -> str:
+        """Add one of several stages that run in parallel."""
+        stage = self._add_stage(row, 2, text, source, is_done=is_done)
+        self.arrows[-1] = replace(self.arrows[-1], starts_vertically=True)
+        return stage
+
+    def _trace_request(self, record: ClientRecord) -> None:
+        request, response = contents.request_label(record), contents.response_label(record)
+        row = contents.client_row_id(self.situation, record)
+        stage = self._add_stage(HTTP, 0, "receive", row)
+        self.caption = f"{self.name} receives {request}."
+        is_answered = record.outcome in ("done", "refused")
+        if located := _find_entry(self.world, record):
+            stage = self._trace_entry(stage, located)
+        elif is_local_read(record) and is_answered:
+            stage = self._add_stage(STORE, 1, "read", stage)
+            idle = (RAFT, WAL, *map(member_name, self.peers))
+            self.notes |= dict.fromkeys(idle, Text("not involved", "muted"))
+            self.caption = f"{self.name} reads its own store, without Raft or the WAL."
+        elif uses_read_index(record):
+            stage = self._trace_read(stage, record)
+        elif not is_answered:
+            stage = self._add_stage(
+                RAFT, 1, "forward" if self.leader else "wait", stage, is_done=False
+            )
+        if is_answered:
+            column = max(tile.first for tile in self.tiles) + 1
+            self._add_stage(
+                row, column, response.text, self._add_stage(HTTP, column, "respond", stage)
+            )
+            tone = "bad" if is_stale_read(self.world, record) else response.tone
+            self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
+            if not is_local_read(record):
+                client = self.situation.client_names.get(record.request_id, "the client")
+                self.caption = f"{self.name} responds to {client}: {response.text}."
+        elif record.outcome == "unknown":
+            self.caption = f"The client gets no response to {request}."
+
+    def _trace_entry(self, received: str, entry: Entry) -> str:
+        label, world = entry_label(entry), self.world
+        self.leader = _leader_of_term(self.situation, entry.term) or self.id
+        is_leader = self.leader == self.id
+        appended = self._add_stage(RAFT, 1, "append" if is_leader else "forward", received)
+        if not is_leader:
+            appended = self._add_stage(member_name(self.leader), 1, "append", appended)
+        self.caption = f"{member_name(self.leader)} appends {label} to its log and replicates it."
+        synced, at_commit = [], self._world_at_commit(entry)
+        for member in (self.id, *self.peers):
+            row = WAL if member == self.id else member_name(member)
+            state = entry_state(world, member, entry)
+            if state == MISSING or (member == self.leader and not is_leader):
+                continue
+            if is_leader:
+                stage = self._add_parallel_stage(appended, row, "fsync", is_done=state >= SYNCED)
+            else:
+                stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
+            was_counted = member in at_commit.member_ids and state >= SYNCED
+            if was_counted and entry_state(at_commit, member, entry) >= SYNCED:
+                synced.append(stage)
+        state = entry_state(world, self.id, entry)
+        disks = sum(entry_state(world, member, entry) >= SYNCED for member in world.member_ids)
+        copies = f"on {disks} of {len(world.member_ids)} disks"
+        if self.record is not None and self.record.outcome == "done":
+            state = APPLIED  # even if the member has crashed since
+        if state < COMMITTED:
+            is_replaced = _is_replaced(world, self.id, entry)
+            if is_replaced:
+                self.tiles[1] = replace(self.tiles[1], text=label, tone="bad", style="dashed")
+                self.notes[RAFT] = Text("overwritten, and never applied", "bad")
+                self.caption = f"Another entry has replaced {label}, which never reached the store."
+            else:
+                self.notes[RAFT] = Text(f"not committed: {copies}", "active")
+                if disks:
+                    self.caption = f"{label} is {copies}, and not committed yet."
+            return appended
+        if is_leader:
+            stage = self._add_stage(RAFT, 3, "commit", *synced)
+        else:
+            stage = self._add_stage(member_name(self.leader), 3, "commit", *synced)
+            stage = self._add_stage(RAFT, 4, "commit", stage)
+        self.caption = f"A majority has synced {label}, so it is committed."
+        return self._add_stage(STORE, 4, "apply", stage) if state == APPLIED else stage
+
+    def _world_at_commit(self, entry: Entry) -> World:
+        """The first known world in which an entry is committed. Later fsyncs did not count."""
+        for world in self.situation.earlier:
+            if self.id in world.member_ids and entry_state(world, self.id, entry) >= COMMITTED:
+                return world
+        return self.world
+
+    def _trace_read(self, received: str, record: ClientRecord) -> str:
+        member, is_leader = self.world.machine(self.id).member, self.leader == self.id
+        is_answered = record.outcome in ("done", "refused")
+        is_confirmed = is_answered or bool(member and record.request_id in member.fresh_reads)
+        self.notes[WAL] = Text("not involved", "muted")
+        self.caption = f"Before it reads, {self.name} asks which entries are committed."
+        asked = self._add_stage(RAFT, 1, "ask", received, is_done=is_confirmed)
+        peers = [self.leader] if self.leader in self.peers else []
+        if is_leader and self.world.config(self.id).read_option is not ReadOption.LEASE:
+            reachable = world_queries.reachable_voters(self.world, self.id)
+            peers = [peer for peer in self.peers if peer in reachable]
+        replies = [
+            self._add_parallel_stage(asked, member_name(peer), "confirm", is_done=is_confirmed)
+            for peer in peers
+        ]
+        if not is_confirmed:
+            return asked
+        stage = self._add_stage(RAFT, 3, "catch up", *replies or [asked], is_done=is_answered)
+        self.caption = f"{self.name} waits until its store has every committed entry."
+        return self._add_stage(STORE, 4, "read", stage) if is_answered else stage
+
+
+def is_local_read(record: ClientRecord) -> bool:
+    """Whether a request is a read that one member serves by itself."""
+    request = record.request
+    if isinstance(request, V3Request):
+        message = request.message
+        return isinstance(message, RangeRequest | TxnRequest) and is_serializable(message)
+    return isinstance(request, KeyRequest) and request.is_local_read
+
+
+def is_stale_read(world: World, record: ClientRecord) -> bool:
+    """Whether a local read has missed a write that was already acknowledged."""
+    return is_local_read(record) and RequestOutcomes(world).describe(record).startswith("stale")
+
+
+def uses_read_index(record: ClientRecord) -> bool:
+    """Whether a request is a linearizable read that bypasses the log."""
+    request = record.request
+    if isinstance(request, V3Request):
+        return isinstance(request.message, RangeRequest | TxnRequest) and is_read(request)
+    return isinstance(request, KeyRequest) and is_read(request) and request.read is ReadKind.INDEX
+
+
+def entry_state(world: World, member: int, entry: Entry) -> int:
+    """How far an entry has come on a member."""
+    running = world.machine(member).member
+    if running is None:
+        stored = world_queries.stored_state(world, member)
+        return SYNCED if entry in stored.entries[-RECENT_RECORDS:] else MISSING
+    log = running.raft.log
+    if entry.index >= log.snapshot_index and not log.matches(entry.index, entry.term):
+        return MISSING
+    if entry.index <= running.applied_index:
+        return APPLIED
+    if entry.index > log.durable_index:
+        return WRITTEN
+    return COMMITTED if entry.index <= log.commit_index else SYNCED
+
+
+def _is_replaced(world: World, member: int, entry: Entry) -> bool:
+    if not world.alive(member):
+        return False
+    return (world.member(member).raft.log.term_at(entry.index) or 0) > entry.term
+
+
+def _find_entry(world: World, record: ClientRecord) -> Entry | None:
+    """Find a request's entry in the WALs, which still hold it after it has been overwritten."""
+    for member in world.member_ids:
+        for _, written in reversed(world.disk(member).last_records(RECENT_RECORDS)):
+            if isinstance(written, Entry) and entry_request_id(written) == record.request_id:
+                return written
+    return None
+
+
+def _leader_of_term(situation: BeatContext, term: int) -> int:
+    for world in (situation.world, *reversed(situation.earlier)):
+        for member in world_queries.running_members(world):
+            if member.raft.term == term and member.raft.leader in situation.world.member_ids:
+                return member.raft.leader
+    return 0
+
+
+def draw(situation: BeatContext) -> Board:
+    """Draw a member's parts, its client and its peers, and the current request."""
+    path, world = RequestPath(situation), situation.world
+    machine, notes = world.machine(path.id), dict(path.notes)
+    if path.record is None:
+        notes |= {part: Text(purpose, "muted") for part, purpose in PARTS.items()}
+    elif machine.member is not None and all(tile.row != STORE for tile in path.tiles):
+        keys = format_contents(contents.store_contents(machine.member), contents.TILE_LENGTH)
+        path.tiles.append(Tile("contents", STORE, 4, 4, keys, "plain"))
+        if not is_read(path.record.request) and path.tiles[1].style != "dashed":
+            notes[STORE] = Text("unchanged", "muted")
+    is_syncing = any(tile.row == WAL and tile.tone == "active" for tile in path.tiles)
+    if is_syncing and (slow_disk := _slow_disk_note(world, path.id)):
+        notes[WAL] = slow_disk
+    group = f"inside {path.name} ({_role(world, path.id)})"
+    rows = [_client_row(path)]
+    rows += [
+        Row(part, part, group=group, notes=(notes[part],) if part in notes else ())
+        for part in PARTS
+    ]
+    rows += [_peer_row(path, peer) for peer in path.peers]
+    if hidden := len(world.member_ids) - 1 - len(path.peers):
+        rows[-1] = replace(rows[-1], notes=(*rows[-1].notes, Text(f"{hidden} more not shown")))
+    description = contents.describe_rows(rows, path.tiles)
+    tiles, arrows = tuple(path.tiles), tuple(path.arrows)
+    return Board("step", COLUMNS, tuple(rows), tiles, arrows=arrows, description=description)
+
+
+def _role(world: World, member: int) -> str:
+    return world_queries.role_name(world, member) if world.alive(member) else "crashed"
+
+
+def _slow_disk_note(world: World, member: int) -> Text | None:
+    _, slowest = world.machine(member).disk_ms
+    return Text(f"slow disk: {slowest:,} ms", "bad") if slowest >= SLOW_DISK_MS else None
+
+
+def _client_row(path: RequestPath) -> Row:
+    record, world = path.record, path.world
+    if record is None:
+        return Row("client", "client", Card((Text("no request yet", "muted"),)))
+    elapsed = (world.now if record.answer is None else record.answered_at) - record.asked_at
+    tone: Tone = "plain"
+    if record.answer is None:
+        status = Text(f"waiting for {elapsed:,} ms" if elapsed else "waiting", "active")
+    elif record.outcome == "unknown":
+        tone, status = "bad", Text("got no response", "bad")
+    elif is_stale_read(world, record):
+        tone, status = "bad", Text("got a stale result", "bad")
+    else:
+        status = Text(f"answered in {elapsed:,} ms" if elapsed else "answered at once", "good")
+    card = Card((Text(contents.request_label(record), style="code"), status), tone)
+    row = contents.client_row_id(path.situation, record)
+    return Row(row, contents.client_name(path.situation, record), card)
+
+
+def _peer_row(path: RequestPath, peer: int) -> Row:
+    world, name = path.world, member_name(peer)
+    label = f"{name} (leader)" if _role(world, peer) == "leader" else name
+    if not world.alive(peer):
+        return Row(name, label, Card((Text("crashed", "bad"),), "bad"))
+    note, fault = path.notes.get(name), _slow_disk_note(world, peer)
+    if {(path.id, peer), (peer, path.id)} & world.cuts:
+        fault = Text(f"cut off from {path.name}", "bad")
+    card = Card((contents.store_line(world.member(peer)), *([fault] if fault else [])))
+    return Row(name, label, card, notes=(note,) if note else ())
+
+
+def describe(situation: BeatContext) -> str:
+    """Say how far the request has come, if it has moved in this beat."""
+    path = RequestPath(situation)
+    if not situation.steps:
+        return f"{path.name} has four parts: an HTTP server, a store, Raft and a WAL."
+    if situation.world.alive_ids != situation.before.alive_ids:
+        return ""
+    earlier = RequestPath(replace(situation, world=situation.before))
+    return path.caption if (path.record, path.caption) != (earlier.record, earlier.caption) else ""
+
+
+def progress(world: World, member: int) -> Hashable:
+    """Summarize the requests, and the logs while a request is waiting."""
+    records = contents.recent_requests(world)
+    logs = [running.raft.log for running in world_queries.running_members(world)]
+    durable = tuple(log.durable_index for log in logs) if world.clients.pending else ()
+    return tuple((record.request_id, record.outcome) for record in records), durable
+
+
+MEMBER = Picture("member", "Show the member", draw, describe, progress)

@@ -1,0 +1,49 @@
+"""What a picture is given, and what it computes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Mapping
+
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Board
+from learnetcd.stage.steps import Step
+
+
+@fast_dataclass(frozen=True, slots=True)
+class BeatContext:
+    """The run at the end of one beat."""
+
+    world: World
+    before: World
+    """The world at the start of the beat. In the opening beat, it is `world`."""
+    steps: tuple[Step, ...]
+    """The steps of the beat, with their trace events."""
+    earlier: tuple[World, ...]
+    """The worlds at the ends of recent beats, oldest first. They still hold what is gone now."""
+    client_names: Mapping[int, str]
+    """By request ID, including requests that the scene sends later."""
+    member: int
+    """The member that the scene asks for, as in `picture: disk S2`; otherwise 0."""
+    decision_at: Callable[[int], Decision] | None = None
+    """The decision of any step up to the world's. Notes leave no trace in a world."""
+    background_until: int = 0
+    """Unnamed requests up to this ID only set the scene for its named clients."""
+    typed_requests: frozenset[int] = frozenset()
+    """The IDs of the requests of the typed line that this beat belongs to. They stay in view."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Picture:
+    """One way to show a run."""
+
+    name: str
+    """As in a scene's header."""
+    label: str
+    """For the button that switches to it: `Show the store`."""
+    draw: Callable[[BeatContext], Board]
+    describe: Callable[[BeatContext], str]
+    """Computes a beat's caption. If that is empty, the beat keeps the caption about Raft."""
+    progress: Callable[[World, int], Hashable]
+    """A cheap summary of a world, given the member. A computed beat ends when it changes."""

@@ -1,0 +1,155 @@
+"""Spans: how the steps of a run are divided into beats.
+
+    heartbeat  sync | S1 votes  sync  S3 votes  sync | ballot arrives: S2 leads | ...
+    waiting           one cause, twice, and its local work
+
+A span starts with routine steps, continues through its first cause and any repetitions of that
+cause, and ends when the members involved have finished their disk writes. The same function divides
+a recorded run and decides how far "Next" goes at the end of one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from learnetcd.core.tracing import discard
+from learnetcd.core.tracing.replication import HeartbeatHeard
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Campaign, Decision, FireTimer
+from learnetcd.simulator.world import World
+from learnetcd.stage.steps import ACTIONS, MINOR_KINDS, Step, Tracer
+
+REPETITION_WINDOW_MS = 60
+"""Repetitions of a cause within this time share a beat."""
+
+CLIENT_WAIT_MS = 8_000
+"""How far to look ahead while a client waits: longer than the request timeout."""
+
+CLOSING_KINDS = ("follow", "commit-learned")
+"""These beats end an election or a write, so they also include the routine replies."""
+
+MAX_STEPS = 1_500
+"""The longest span."""
+
+CHECKPOINT_INTERVAL = 50
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Span:
+    """The steps of one beat, and the worlds before and after them."""
+
+    before: World
+    steps: tuple[Step, ...]
+    after: World
+
+    @property
+    def causes(self) -> list[Step]:
+        """The steps that the caption is about: the first cause and its repetitions."""
+        caused = [step for step in self.steps if step.cause]
+        return [step for step in caused if _is_repetition(caused[0], step)]
+
+
+def recorded_span(world: World, recorded: Iterable[Decision], *, shows_disks: bool) -> Span:
+    """The first beat of some recorded decisions, which start at `world`."""
+    tracer = Tracer(world, shows_disks=shows_disks)
+    # The tracer runs past the end of the beat, so the world after it needs a replay. That starts at
+    # the beat's last checkpoint, because a beat can include a long wait.
+    checkpoints = [world.fork()]
+
+    def trace(decision: Decision) -> Step:
+        step = tracer.step(decision)
+        if (step.number - world.step) % CHECKPOINT_INTERVAL == 0:
+            checkpoints.append(tracer.world.fork(tracer=discard))
+        return step
+
+    steps = _first_beat(map(trace, recorded), tracer)
+    after = checkpoints[len(steps) // CHECKPOINT_INTERVAL]
+    for step in steps[after.step - world.step :]:
+        after.decide(step.decision)
+    return Span(world, tuple(steps), after)
+
+
+def next_decisions(world: World, *, shows_disks: bool) -> list[Decision]:
+    """The decisions of the next beat, if the cluster runs on its own from `world`."""
+    tracer = Tracer(world, shows_disks=shows_disks)
+    steps = _first_beat(_run_until_timeout(tracer), tracer)
+    if not any(step.cause for step in steps):
+        steps = _trim_to_one_heartbeat(steps)
+    return [step.decision for step in steps]
+
+
+def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:
+    """Run long enough for any election timer to fire, or for a waiting client to time out."""
+    world = tracer.world
+    configs = [world.config(member) for member in world.member_ids]
+    limit_ms = (
+        2 * max(config.election_ticks * config.tick_ms for config in configs) + REPETITION_WINDOW_MS
+    )
+    if any(record.outcome == "pending" for record in world.clients.latest(20)):
+        limit_ms = max(limit_ms, CLIENT_WAIT_MS)
+    until = world.now + limit_ms
+    while world.now <= until and (decision := world.next_decision()) is not None:
+        yield tracer.step(decision)
+
+
+def _first_beat(run: Iterator[Step], tracer: Tracer) -> list[Step]:
+    steps: list[Step] = []
+    for step in run:
+        if (
+            step.cause
+            and _is_action(step)
+            and any(earlier.has(HeartbeatHeard) for earlier in steps)
+        ):
+            return steps  # the wait is a beat of its own, because it did not cause the action
+        steps.append(step)
+        if step.cause:
+            return steps + _rest_of_beat(step, run, tracer)
+        if len(steps) == MAX_STEPS:
+            break
+    return steps
+
+
+def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step]:
+    """The steps after the first cause that belong to its beat."""
+    assert first.cause is not None
+    members, steps, length = [first.cause.member], [], 0
+    is_busy = _is_busy(tracer.world, first.cause.kind, members)
+    for step in run:
+        steps.append(step)
+        if step.at_ms > first.at_ms + REPETITION_WINDOW_MS:
+            break
+        if step.cause and _is_repetition(first, step):
+            members.append(step.cause.member)
+        elif step.cause and step.cause.kind not in MINOR_KINDS:
+            break
+        elif step.cause or not is_busy:
+            is_busy = False
+            continue
+        length, is_busy = len(steps), _is_busy(tracer.world, first.cause.kind, members)
+    return steps[:length]
+
+
+def _trim_to_one_heartbeat(steps: list[Step]) -> list[Step]:
+    """Cut a run in which nothing happens after one round of heartbeats."""
+    timers = [at for at, step in enumerate(steps) if isinstance(step.decision, FireTimer)]
+    sending = [at for at in timers if steps[at].sent] or timers
+    return steps[: sending[1]] if len(sending) > 1 else steps
+
+
+def _is_action(step: Step) -> bool:
+    return type(step.decision) in ACTIONS or isinstance(step.decision, Campaign)
+
+
+def _is_repetition(first: Step, step: Step) -> bool:
+    cause, other = first.cause, step.cause
+    assert cause is not None
+    assert other is not None
+    return (cause.kind, cause.subject) == (other.kind, other.subject)
+
+
+def _is_busy(world: World, kind: str, members: list[int]) -> bool:
+    if kind in CLOSING_KINDS and any(packet.sender in members for packet in world.packets()):
+        return True
+    known = [member for member in members if member in world.member_ids]
+    return world_queries.local_work(world, known) is not None

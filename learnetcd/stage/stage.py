@@ -1,0 +1,313 @@
+"""The stage of a session: its run as beats, and navigation from beat to beat.
+
+    stage = Stage.open("first-leader")
+    stage.next().beat.caption      # "S2 times out, votes for itself and requests votes for term 1."
+    stage.session.crash(2)
+    stage.view().beat.caption      # "S2 crashes. Only the data on its disk survives."
+
+A stage has no position of its own. It shows the beat that led to the session's current step, so
+other views can move the same session at any time.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from dataclasses import replace
+
+from learnetcd.core.tracing import discard, member_name
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session.goals import GoalStatus, GoalTracker
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.run_tree import start_history
+from learnetcd.session.session import SCENE_API, Session, StepSize
+from learnetcd.session.views import PacketView
+from learnetcd.simulator.decisions import Cut, Decision, Heal, Submit
+from learnetcd.simulator.language.stage_lines import Goal
+from learnetcd.simulator.language.storyboard import Storyboard
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.world import World
+from learnetcd.stage import scripts
+from learnetcd.stage.beats import build_still_beat
+from learnetcd.stage.captions import BeatText, opening_text, shorten
+from learnetcd.stage.foreground import BackgroundFilter
+from learnetcd.stage.frames import (
+    client_from_view,
+    frame_from_view,
+    latest_clients,
+    message_id,
+)
+from learnetcd.stage.live_board import with_progress
+from learnetcd.stage.model import Beat, Frame, Layer, PictureSwitch, StageView, Stop
+from learnetcd.stage.outline import Outline
+from learnetcd.stage.pictures.catalog import PICTURES, RAFT
+from learnetcd.stage.pictures.store import STORE
+from learnetcd.stage.spans import next_decisions, recorded_span
+
+MAX_PARTS = 30
+"""How many of Raft's beats one press of Next can play in another picture."""
+
+
+class Stage:
+    """A session, seen as beats."""
+
+    def __init__(self, session: ReadableSession, opening: int = 0) -> None:
+        """Show any session. In a plain recording, the steps up to `opening` only set the scene."""
+        self.session = session
+        self._opening = opening
+        self._outline: Outline | None = None
+        self.chosen_picture = ""
+        """The picture that the user has switched to; empty for the run's own."""
+        self._storyboard: Storyboard | None = None
+        self._foreground = BackgroundFilter()
+        self._goal_trackers: dict[tuple[Timeline, tuple[Goal, ...]], GoalTracker] = {}
+
+    @staticmethod
+    def open(scene: str) -> Stage:
+        """Open a scene at its start, with the run of its script recorded ahead."""
+        session = Session.open(scene, api=SCENE_API)
+        opening = session.view().step
+        for line in session.script():
+            session.act(line)
+        session.seek(opening)
+        return Stage(session)
+
+    # -- looking --------------------------------------------------------------------------------
+
+    def view(self) -> StageView:
+        """The beat that led to the current step, and its context."""
+        session = self.session
+        if not isinstance(session, Session):
+            return _view_of_servers(session)
+        with session.lock:
+            waiting = session.view().clients if session.is_live else ()  # this also catches up
+            outline = self._update(session)
+            picture, step = (
+                self.chosen_picture or outline.default_picture,
+                session.history.timeline.step,
+            )
+            passages = outline.lazy_beats(picture)
+            stops = tuple(
+                Stop(passage.last, passage.text.label, passage.text.kind) for passage in passages
+            )
+            number = bisect_left([stop.step for stop in stops], step)
+            if stops[number].step == step:
+                beat = passages[number].beat
+            else:  # another view stopped in the middle of this beat
+                beat = outline.partial_beat(picture, passages[: number + 1], step).beat
+            if background := session.background:
+                beat = self._foreground.filter_beat(beat, background)
+                waiting = tuple(client for client in waiting if client.id not in background.waiting)
+            admitted = session.history.timeline.world.clients
+            clients = []
+            if queued := [client for client in waiting if admitted.get(client.id) is None]:
+                names = {member.name: member.id for member in beat.after.members}
+                clients = [
+                    client_from_view(client, names.get(client.text.rpartition(" → ")[2], 0))
+                    for client in queued
+                ]
+                visible = latest_clients([*beat.after.clients, *clients])
+                beat = replace(beat, after=replace(beat.after, clients=visible))
+            if outline.origin.setup.beginnings:
+                beat = with_progress(beat, clients)
+            return StageView(
+                title=scripts.title(
+                    outline.scene, is_live=session.is_live, heading=outline.heading
+                ),
+                layers=_visible_layers(beat.after, outline),
+                beat=beat,
+                number=number,
+                stops=stops,
+                can_go_back=number > 0 and not session.is_live,
+                at_end=not session.steps_ahead,
+                picture=picture,
+                switch=_build_picture_switch(picture, outline),
+            )
+
+    def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:
+        """The known beats with the numbers `first` to `last`. The session does not move."""
+        session = self.session
+        if not isinstance(session, Session):
+            return (self.view().beat,)
+        with session.lock:
+            outline = self._update(session)
+            passages = outline.lazy_beats(self.chosen_picture or outline.default_picture)
+            wanted = passages[max(0, first) : None if last is None else max(0, last + 1)]
+            return tuple(passage.beat for passage in wanted)
+
+    def goals(self) -> tuple[GoalStatus, ...]:
+        """The goal of the exercise, or else those of the scene."""
+        session = self.session
+        if not isinstance(session, Session):
+            return ()
+        with session.lock:
+            history = session.history
+            if history.check_goal:
+                return (history.check_goal(),)
+            timeline, goals = history.timeline, history.storyboard.goals
+            if not goals:
+                return ()
+            if (timeline, goals) not in self._goal_trackers:
+                tracker = GoalTracker(goals, timeline, self.opening_step())
+                self._goal_trackers[timeline, goals] = tracker
+            return self._goal_trackers[timeline, goals].statuses()
+
+    def opening_step(self) -> int:
+        """The last of the steps that only set the scene."""
+        session = self.session.full()
+        with session.lock:
+            return self._update(session).opening
+
+    def decisive_beat(self) -> int | None:
+        """The number of the beat that makes the scene's point, if its author wrote captions."""
+        stops = self.view().stops
+        step = self._outline.storyboard.decisive_step if self._outline else None
+        if step is None:
+            return None
+        return min(bisect_left([stop.step for stop in stops], step), len(stops) - 1)
+
+    def packet(self, message: str) -> PacketView:
+        """The message in flight with this id, for `Session.drop` and similar actions."""
+        for packet in self.session.view().packets:
+            if message_id(*packet.link, packet.number, packet.copy_number) == message:
+                return packet
+        raise UserError("That message is no longer in flight.")
+
+    # -- moving ---------------------------------------------------------------------------------
+
+    def next(self) -> StageView:
+        """Play one beat: the recorded one, or else whatever the cluster does next."""
+        session = self.session
+        if not isinstance(session, Session):
+            session.forward(StepSize.MESSAGE)
+            return self.view()
+        with session.lock:
+            view = self.view()
+            outline = self._update(session)
+            timeline = session.history.timeline
+            ahead = [stop.step for stop in view.stops if stop.step > timeline.step]
+            if session.steps_ahead and ahead:
+                decisions = list(map(timeline.decision, range(timeline.step + 1, ahead[0] + 1)))
+            elif session.is_live and _admits_request(session):
+                session.forward(StepSize.MESSAGE)
+                return self.view()
+            else:
+                decisions = _plan_next_beat(outline, view.picture, timeline.world)
+            if not decisions:
+                raise UserError("Nothing can happen while no member is running. Restart one.")
+            session.execute(decisions)
+            return self.view()
+
+    def back(self) -> StageView:
+        """Go back one beat."""
+        if isinstance(self.session, Session):
+            return self.seek(max(0, self.view().number - 1))
+        self.session.back(StepSize.MESSAGE)
+        return self.view()
+
+    def seek(self, number: int) -> StageView:
+        """Go to the end of a beat, by its position in `StageView.stops`."""
+        stops = self.view().stops
+        if not 0 <= number < len(stops):
+            raise UserError(f"There is no beat {number}: this run has 0 to {len(stops) - 1}.")
+        self.session.seek(stops[number].step)
+        return self.view()
+
+    def show(self, picture: str) -> StageView:
+        """Switch to another picture of the same run and step, such as `raft` or `store`."""
+        if picture not in (RAFT, *PICTURES):
+            raise unknown_name_error("picture", picture, (RAFT, *PICTURES))
+        self.chosen_picture = picture
+        return self.view()
+
+    def toggle_link(self, a: int, b: int) -> StageView:
+        """Cut the link between two members, or heal it if it is cut."""
+        session = self.session.full()
+        view, link = session.view(), {(a, b), (b, a)}
+        if a == b or not {a, b} <= {member.id for member in view.members}:
+            raise UserError(f"There is no link between the members {a} and {b}.")
+        cuts = set(view.cuts) - link if link & set(view.cuts) else set(view.cuts) | link
+        session.choose(Cut(tuple(sorted(cuts))) if cuts else Heal())
+        return self.view()
+
+    def _update(self, session: Session) -> Outline:
+        history = session.history
+        if history.storyboard is not self._storyboard:  # a lecture assigns its own
+            self._storyboard, self._outline = history.storyboard, None
+        if (background := session.background) and (
+            self._outline is None or self._outline.opening < background.last
+        ):  # background steps get no beats
+            self._outline = Outline(history, background.last, hides_watchers=True)
+        if self._outline is None or self._outline.history is not history:
+            opening = (
+                history.timeline.step
+                if session.is_live
+                else min(self._opening or history.setup_steps, history.timeline.length)
+            )
+            if history.origin.commands:
+                opening = start_history(history.timeline.setup, history.origin).timeline.length
+            self._outline = Outline(history, opening)
+        self._outline.update()
+        return self._outline
+
+
+def _plan_next_beat(outline: Outline, picture: str, world: World) -> list[Decision]:
+    """The decisions of a picture's next beat, if the cluster runs on its own."""
+    decisions: list[Decision] = []
+    for _ in range(MAX_PARTS):
+        part = next_decisions(world, shows_disks=outline.shows_disks)
+        decisions += part
+        if not part or picture == RAFT:
+            break
+        span = recorded_span(world, part, shows_disks=outline.shows_disks)
+        if outline.ends_beat(picture, span):
+            break
+        world = world.fork(tracer=discard)
+        for decision in part:
+            world.decide(decision)
+    return decisions
+
+
+def _build_picture_switch(picture: str, outline: Outline) -> PictureSwitch | None:
+    """The other picture that is on offer: Raft, or else the run's own, or else the store."""
+    if picture != RAFT:
+        return PictureSwitch(RAFT, "Show Raft")
+    if outline.default_picture == RAFT and not outline.end.clients:
+        return None
+    other = PICTURES.get(outline.default_picture, STORE)
+    return PictureSwitch(other.name, other.label)
+
+
+def _admits_request(session: Session) -> bool:
+    """Whether a live session's next step is to admit a waiting client request."""
+    choices = session.choices()
+    return bool(choices) and isinstance(choices[0].decision, Submit)
+
+
+def _visible_layers(frame: Frame, outline: Outline | None = None) -> tuple[Layer, ...]:
+    """What to draw. Layers that the recorded run needs later are there from the start."""
+    end = outline.end if outline and outline.parts else None
+    has_client = bool(frame.clients or (end and end.clients.last_id))
+    layers: list[Layer] = ["timers", "votes"]
+    if has_client or frame.last_index:
+        layers.append("logs")
+    if has_client:
+        layers.append("client")
+    if outline and outline.shows_disks:
+        layers.append("disks")
+    return tuple(layers)
+
+
+def _view_of_servers(session: ReadableSession) -> StageView:
+    """Attached servers report no messages, so their stage is the latest frame and event."""
+    view = session.view()
+    frame = frame_from_view(view)
+    beat_text = opening_text(frame)
+    narration = session.narration(max(1, view.step - 20), view.step)
+    if events := [event for event in narration if event.landmark]:
+        event, text = events[-1], events[-1].text
+        for member in frame.members:
+            text = text.replace(member_name(member.id), member.name)
+        beat_text = BeatText("event", shorten(text), "", text, event.citation, (event.member,))
+    beat, stops = build_still_beat(frame, beat_text), (Stop(view.step, ""),)
+    title, at_end = "Running servers", view.step >= view.length
+    return StageView(title, _visible_layers(frame), beat, 0, stops, not session.is_live, at_end)

@@ -1,0 +1,153 @@
+"""What Python does in a web page, without a browser."""
+
+import json
+import re
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from learnetcd.figures.stage.stage_sprites import CANDIDATE
+from learnetcd.simulator.language.library import load_scene, scene_names
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.share import make_share_code
+from learnetcd.stage import Stage
+from learnetcd_book import (
+    exercises_in_page,
+    frames,
+    in_page,
+    python_runtime,
+    scene_pages,
+    source_files,
+)
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import exercise_by_id
+from learnetcd_lessons.grading import folder, grader_process
+from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.terminal.pages import played
+
+
+@pytest.fixture
+def lessons_dir(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setattr(exercises_in_page, "LESSONS_FOLDER", tmp_path / "lessons")
+    return tmp_path / "lessons"
+
+
+def send_request(**request: object) -> dict[str, object]:
+    response: dict[str, object] = json.loads(in_page.reply(json.dumps(request)) or "{}")
+    return response
+
+
+def test_a_run_resumes_from_the_share_code_of_a_reply():
+    code = send_request(cluster=1, tries="3.2", code="", step=0)["code"]
+    stepped = send_request(cluster=1, hears={"key": "n"})
+    again = send_request(cluster=2, code=stepped["code"], step=10**9, title="again")
+    assert again["code"] == stepped["code"] != code
+    assert again["shown"]["step"] == stepped["shown"]["step"] > 0
+    assert send_request(cluster=1, hears={"pulse": True}) == {}
+    assert "share code" in send_request(cluster=3, code="LE1-nonsense", step=0, title="")["error"]
+
+
+def test_python_takes_over_a_scene_with_the_same_beats_in_both_pictures():
+    source = """claim: A write is stored.
+picture: store
+question: Does it stay?
+start: elect S1; settle
+
+Ann: v3 put S1 x=1
+settle
+" Ann writes x.
+"""
+    stage = Stage(played(parse("not-in-the-library", source)))
+    run = json.loads(json.dumps(frames.record_stage(stage, "", frames.PaneTexts())))
+    assert [beat["caption"] for beat in run["stage"]["beats"]] == ["Does it stay?", "Ann writes x."]
+    step = run["stage"]["stops"][0]["step"]
+    request = {name: run[name] for name in ("code", "title", "storyboard")}
+    for script in (run["stage"], run["stage"]["other"]):
+        reply = send_request(
+            cluster=1, step=step, opening=step, picture=script["picture"], **request
+        )
+        assert reply["shown"]["stage"]["beats"] == script["beats"]
+
+
+def test_an_exercise_is_still_graded_after_python_restarts(lessons_dir: Path):
+    chapter, exercise = exercise_by_id("3.2")
+    solved = Run.from_scene(parse(exercise.name, next(chapter.attempts(exercise)).text))
+    code = make_share_code(solved.setup, solved.decisions)
+    (goal,) = send_request(cluster=1, tries="3.2", code="", step=10**9)["shown"]["stage"]["goals"]
+    assert not goal["is_reached"]
+    again = send_request(cluster=1, tries="3.2", code=code, step=10**9)
+    assert again["shown"]["stage"]["goals"][0]["note"].startswith("You reached the goal")
+    assert again["code"] == code
+
+
+def test_browser_files_match_the_terminals_and_can_be_exported(lessons_dir: Path):
+    text = send_request(exercise="3.1")["text"]
+    assert (
+        send_request(exercise="3.1", text=text.replace("answer 1:", "answer 1: A"))["done"] is False
+    )
+    assert "answer 1: A" in folder.path_of(lessons_dir, "3.1").read_text("utf-8")
+    assert "Hint 1 of 3" in send_request(exercise="3.1", wants="hint")["said"]
+
+    send_request(exercise="3.1", question=2, letter="B")
+    assert "answer 2: B" in send_request(exercise="3.1")["text"]
+    send_request(exercise="3.quiz", question=1, letter="A")
+    assert "answer 1: A" in send_request(exercise="3.quiz")["text"]
+
+    exported = send_request(folder="")["folder"]
+    assert send_request(exercise="3.1", wants="reset")["text"] == text
+    assert send_request(folder=exported)["said"].startswith("Imported")
+    assert "answer 1: A" in send_request(exercise="3.1")["text"]
+    assert not grade(lessons_dir, "3.1").passed
+    assert "not a zip file" in send_request(folder="bm9uc2Vuc2U=")["error"]
+
+
+def test_the_whole_member_is_assembled_in_the_page(
+    lessons_dir: Path, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.setattr(grader_process, "sys", SimpleNamespace(platform="emscripten"))
+    assert "3.3" in send_request(exercise="17.1")["error"]
+    for id_ in ("3.3", "4.5"):
+        chapter, exercise = exercise_by_id(id_)
+        assert send_request(exercise=id_, text=chapter.attempt(exercise, "solution.py"))["done"]
+        text = send_request(exercise="17.1")["text"]
+        assert f"def {exercise.name}(" in text
+        assert send_request(exercise="17.1", text=text)["done"]
+
+
+def test_each_scene_page_has_its_hint_claim_and_stage():
+    pages = scene_pages.pages()
+    for name in scene_names():
+        assert name in pages["scenes/index.md"]
+        heading, watch_for, stage, following = pages[f"scenes/{name}.md"].split("\n\n")[:4]
+        assert re.fullmatch(r"\*\*What to watch for:\*\* .{10,}", watch_for), name
+        assert load_scene(name).claim.removesuffix(".") in heading + following, name
+        assert f'data-run="{name}"' in stage
+    path = "_static/thumbnails/split.svg"
+    picture = source_files.build_scene("split", has_python=True)[f"source/{path}"]
+    assert f'src="../{path}"' in pages["scenes/index.md"]
+    assert len(re.findall(f'<circle [^>]*fill="{CANDIDATE}"', picture)) == 3
+
+
+def test_wrong_code_comes_with_its_run_at_the_step_before_the_mistake(lessons_dir: Path):
+    text = str(send_request(exercise="3.3")["text"]).replace(
+        "raise NotImplementedError", "return True"
+    )
+    reply = send_request(exercise="3.3", text=text)
+    code, _, step = str(reply["run"]).partition("@")
+    script = send_request(cluster=1, code=code, step=10**9, title="")["shown"]["stage"]
+    assert script["stops"][-1]["step"] == int(step) + 1
+    assert "learnetcd tui" not in str(reply["said"])
+
+
+def test_the_source_for_a_page_needs_only_the_standard_library(tmp_path: Path):
+    python_runtime.pack_source(tmp_path / "source.zip")
+    with zipfile.ZipFile(tmp_path / "source.zip") as source:
+        source.extractall(tmp_path)
+    program = "from learnetcd_book import in_page, exercises_in_page"
+    command = [sys.executable, "-E", "-S", "-c", program]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")

@@ -1,0 +1,257 @@
+"""Mistakes that students make, each as edits to the tiny edition's `raft.py`."""
+
+from typing import NamedTuple
+
+from learnetcd.raft_lab import rules
+
+
+class Mistake(NamedTuple):
+    stage: str
+    rule: str
+    """The rule that the failure must cite."""
+    edits: dict[str, str]
+
+
+NEW_TERM = 'self.save(HardState(message.term, voted_for=""))'
+OLD_TERM = "if message.term < self.term:"
+CAN_VOTE = 'self.voted_for in ("", candidate)'
+UP_TO_DATE = "(request.last_term, request.last_index) >= (last.term, last.index)"
+CAMPAIGN = "self.save(HardState(self.term + 1, voted_for=self.name))"
+CHECK = "elif self.log.term_at(index) != request.previous_term:"
+CONFLICT = "if self.log.term_at(entry.index) != entry.term:"
+STORE = "            for entry in request.entries:\n"
+COMMIT = "min(request.commit_index, index)"
+MATCH = "self.match_index = dict.fromkeys(self.peers, 0)"
+PUT = "self.entries[entry.index - self.snapshot.index - 1 :] = [entry]"
+RECOVER = "for record in saved:\n            self.load(record)"
+REWRITE = "[snapshot, HardState(self.term, self.voted_for), *self.log.entries]"
+
+NO_NO_OP = {'self.propose("")': "self.broadcast_append()"}
+EMPTY_HEARTBEATS = {
+    "            self.send(peer, AppendEntries(index, term, entries,": (
+        "            self.send(peer, AppendEntries(index, term, [], self.commit_index))\n"
+        "            if entries:\n"
+        "                self.send(peer, AppendEntries(index, term, entries,"
+    )
+}
+"""Two correct variations. The reference's own design happens to mask some mistakes."""
+
+ELECTIONS = {
+    "votes twice in a term": (rules.VOTE_ONCE, {CAN_VOTE: "True"}),
+    "does not record its own vote": (
+        rules.VOTE_ONCE,
+        {CAMPAIGN: 'self.save(HardState(self.term + 1, ""))'},
+    ),
+    "keeps its vote in a new term": (
+        rules.ELECTIONS,
+        {NEW_TERM: "self.save(HardState(message.term, self.voted_for))"},
+    ),
+    "forgets its vote on a heartbeat": (
+        rules.VOTE_ONCE,
+        {'= "follower", leader\n': '= "follower", leader\n        self.voted_for = ""\n'}
+        | NO_NO_OP,
+    ),
+    "has a fixed timeout": (
+        rules.ELECTIONS,
+        {"self.random.randrange(ELECTION_TICKS, 2 * ELECTION_TICKS)": "ELECTION_TICKS"},
+    ),
+    "never retries an election": (
+        rules.ELECTIONS,
+        {">= self.election_timeout:": '>= self.election_timeout and self.role == "follower":'},
+    ),
+    "keeps its timer running on a heartbeat": (
+        rules.HEARTBEATS,
+        {'"follower", leader\n        self.reset_election_timer()': '"follower", leader'},
+    ),
+    "sends only one heartbeat": (
+        rules.HEARTBEATS,
+        {"self.broadcast_append()\n            return": "return"},
+    ),
+    "takes half for a majority": (
+        rules.COUNT_VOTES,
+        {"(len(peers) + 1) // 2 + 1": "len(peers) // 2 + 1"},
+    ),
+    "counts a repeated vote twice": (
+        rules.COUNT_VOTES,
+        {"self.votes.add(voter)": "self.votes.add(len(self.votes))"},
+    ),
+    "counts a denied vote": (
+        rules.COUNT_VOTES,
+        {"RequestVoteReply(granted=True)": "RequestVoteReply()"},
+    ),
+    "keeps the votes of its last campaign": (
+        rules.COUNT_VOTES,
+        {'"candidate", "", set()': '"candidate", "", self.votes'},
+    ),
+    "counts a vote of an earlier term": (
+        rules.COUNT_VOTES,
+        {OLD_TERM: "if message.term < self.term and type(message.body) is not RequestVoteReply:"},
+    ),
+    "follows a leader of an earlier term": (
+        rules.OLDER_TERM,
+        {OLD_TERM: "if message.term < self.term and type(message.body) is not AppendEntries:"},
+    ),
+    "adopts a term without stepping down": (
+        rules.NEWER_TERM,
+        {'self.role, self.leader = "follower", ""': 'self.leader = ""'},
+    ),
+    "waits for a reply before it counts votes": (
+        rules.ELECTIONS,
+        {"self.count_vote(self.name)": "self.votes.add(self.name)"},
+    ),
+}
+REPLICATION = {
+    "votes for any log": (rules.UP_TO_DATE, {UP_TO_DATE: "True"}),
+    "votes for the longer log": (
+        rules.UP_TO_DATE,
+        {UP_TO_DATE: "request.last_index >= last.index"},
+    ),
+    "compares only the last terms": (
+        rules.UP_TO_DATE,
+        {UP_TO_DATE: "request.last_term >= last.term"},
+    ),
+    "checks the previous index but not its term": (
+        rules.CONSISTENCY_CHECK,
+        {CHECK: "elif index > self.log.last.index:"},
+    ),
+    "accepts a heartbeat without the consistency check": (
+        rules.FOLLOWER_COMMIT,
+        {CHECK: "elif request.entries and self.log.term_at(index) != request.previous_term:"}
+        | EMPTY_HEARTBEATS,
+    ),
+    "truncates its log on every request": (
+        rules.TRUNCATE,
+        {STORE: f"            del self.log.entries[index - self.log.snapshot.index :]\n{STORE}"},
+    ),
+    "never replaces an entry": (
+        rules.FOLLOWER_COMMIT,
+        {CONFLICT: "if entry.index > self.log.last.index:"},
+    ),
+    "keeps the entries after a conflict": (
+        rules.CONSISTENCY_CHECK,
+        {PUT: "i = entry.index - self.snapshot.index; self.entries[i - 1 : i] = [entry]"},
+    ),
+    "copies the leader's commit index": (rules.FOLLOWER_COMMIT, {COMMIT: "request.commit_index"}),
+    "commits up to the end of its own log": (
+        rules.FOLLOWER_COMMIT,
+        {COMMIT: "min(request.commit_index, self.log.last.index)"} | EMPTY_HEARTBEATS,
+    ),
+    "commits up to the end of its own log, and its heartbeats carry entries": (
+        rules.FOLLOWER_COMMIT,
+        {
+            COMMIT: "min(request.commit_index, self.log.last.index)",
+            "AppendEntriesReply(False, self.log.last.index)": "AppendEntriesReply(False, 0)",
+        }
+        | NO_NO_OP,
+    ),
+    "acknowledges its whole log": (
+        rules.LEADER_COMMIT,
+        {"AppendEntriesReply(True, index)": "AppendEntriesReply(True, self.log.last.index)"}
+        | NO_NO_OP,
+    ),
+    "commits an earlier term by counting": (
+        rules.OWN_TERM,
+        {" and self.log.term_at(index) == self.term:": ":"},
+    ),
+    "commits with one replica too few": (
+        rules.LEADER_COMMIT,
+        {"stored[self.quorum - 1]": "stored[max(0, self.quorum - 2)]"},
+    ),
+    "waits for all members": (rules.REPLICATE, {"stored[self.quorum - 1]": "stored[-1]"}),
+    "keeps the match indexes of its last term": (
+        rules.LEADER_COMMIT,
+        {MATCH: "self.match_index = dict.fromkeys(self.peers, 0) | self.match_index"},
+    ),
+    "counts an acknowledgment of an earlier term": (
+        rules.LEADER_COMMIT,
+        {OLD_TERM: "if message.term < self.term and type(message.body) is not AppendEntriesReply:"},
+    ),
+    "takes a reply for an acknowledgment of its latest entry": (
+        rules.LEADER_COMMIT,
+        {"max(self.match_index[peer], reply.index)": "self.log.last.index"},
+    ),
+    "never moves a next index back": (
+        rules.REPLICATE,
+        {"if next_index < self.next_index[peer]:": "if False:"},
+    ),
+    "does not forward commands": (rules.FORWARD, {"elif self.leader:": "elif False:"}),
+}
+PERSISTENCE = {
+    "ignores the saved records": (rules.PERSIST, {RECOVER: "pass"}),
+    "does not save a granted vote": (
+        rules.PERSIST,
+        {"self.save(HardState(self.term, voted_for=candidate))": "self.voted_for = candidate"},
+    ),
+    "does not save its own vote": (
+        rules.PERSIST,
+        {CAMPAIGN: 'self.save(HardState(self.term + 1, "")); self.voted_for = self.name'}
+        | NO_NO_OP,
+    ),
+    "does not save a term that it learns": (
+        rules.PERSIST,
+        {NEW_TERM: NEW_TERM.replace("save", "load")},
+    ),
+    "does not save the leader's entries": (rules.PERSIST, {"self.save(Entry(": "self.load(Entry("}),
+    "does not save a follower's entries": (rules.PERSIST, {"self.save(entry)": "self.load(entry)"}),
+    "recovers replaced entries": (
+        rules.PERSIST,
+        {RECOVER: f"{RECOVER}\n        self.log.entries = [r for r in saved if type(r) is Entry]"},
+    ),
+    "takes its saved log for committed": (
+        rules.PERSIST,
+        {"self.commit_index = self.log.snapshot.index": "self.commit_index = self.log.last.index"},
+    ),
+    "saves its whole log again for each entry": (
+        rules.PERSIST,
+        {"d.append(record)": "d += self.log.entries if type(record) is Entry else [record]"},
+    ),
+}
+SNAPSHOTS = {
+    "never sends a snapshot": (
+        rules.SNAPSHOTS,
+        {"self.send(peer, InstallSnapshot(snapshot))": "pass"},
+    ),
+    "discards the entries after its snapshot": (
+        rules.SNAPSHOTS,
+        {"self.after(snapshot.index) if agrees else []": "[]"},
+    ),
+    "keeps entries that conflict with a snapshot": (
+        rules.SNAPSHOTS,
+        {"self.after(snapshot.index) if agrees else []": "self.after(snapshot.index)"},
+    ),
+    "installs an old snapshot": (
+        rules.SNAPSHOTS,
+        {"if snapshot.index > self.commit_index:": "if True:"},
+    ),
+    "takes a compacted log for an empty one when it votes": (
+        rules.SNAPSHOTS,
+        {"= self.log.last\n": '= self.log.last if self.log.entries else Entry(0, 0, "")\n'},
+    ),
+    "saves a snapshot without the term": (
+        rules.SAVE_SNAPSHOT,
+        {REWRITE: "[snapshot, *self.log.entries]"},
+    ),
+    "saves a snapshot without the vote": (
+        rules.SAVE_SNAPSHOT,
+        {REWRITE: REWRITE.replace("self.voted_for", '""')},
+    ),
+    "saves a snapshot without the later entries": (
+        rules.SAVE_SNAPSHOT,
+        {REWRITE: "[snapshot, HardState(self.term, self.voted_for)]"},
+    ),
+    "does not save the leader's snapshot": (
+        rules.SAVE_SNAPSHOT,
+        {"                self.compact(snapshot)": "                self.load(snapshot)"},
+    ),
+}
+
+MISTAKES = {
+    name: Mistake(stage, rule, edits)
+    for stage, mistakes in {
+        "elections": ELECTIONS,
+        "replication": REPLICATION,
+        "persistence": PERSISTENCE,
+        "snapshots": SNAPSHOTS,
+    }.items()
+    for name, (rule, edits) in mistakes.items()
+}
