@@ -38,8 +38,8 @@ from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration, PacketView
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage import Stage
-from learnetcd.stage.typist import YOU
 from learnetcd.text import count
 
 if TYPE_CHECKING:

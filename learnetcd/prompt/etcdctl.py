@@ -39,7 +39,7 @@ from learnetcd.prompt.scheduler import Interrupted, Steps, Wait
 from learnetcd.prompt.streams import Terminal, Writer
 from learnetcd.prompt.syntax import UnsupportedError
 from learnetcd.simulator import world_queries
-from learnetcd.stage.typist import YOU
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 if TYPE_CHECKING:

@@ -8,21 +8,34 @@ from __future__ import annotations
 
 from learnetcd.prompt.shell import Shell
 from learnetcd.session.run_tree import History
-from learnetcd.simulator.decisions import TypeLine
+from learnetcd.simulator.decisions import Decision, TypeLine
+
+
+class Follower:
+    """The `Jobs` of a history in which the prompt has been used."""
+
+    def __init__(self) -> None:
+        """Start with a shell that has observed nothing."""
+        self.shell = Shell()
+
+    def wanted_decision(self, history: History) -> Decision | None:
+        """What a job does at the current step, such as renewing its lease."""
+        return shell_at(history, history.timeline.step).scheduler.wanted_decision()
 
 
 def shell_at(history: History, step: int) -> Shell:
     """Return the shell in its state at a step of the current branch."""
-    if history.shell is not None and history.shell.step > step:
-        history.shell = None
+    if isinstance(history.jobs, Follower) and history.jobs.shell.step > step:
+        history.jobs = None
     return shell_through(history, step)
 
 
 def shell_through(history: History, step: int) -> Shell:
     """Return a shell that has observed the current branch at least up to a step."""
-    timeline, shell = history.timeline, history.shell
-    if shell is None or not _is_on_current_branch(history, shell):
-        shell = history.shell = Shell()
+    follower = history.jobs
+    if not isinstance(follower, Follower) or not _is_on_current_branch(history, follower.shell):
+        follower = history.jobs = Follower()
+    timeline, shell = history.timeline, follower.shell
     shell.branch = timeline.branch
     world, decisions = None, timeline.decisions_between(shell.step, step)
     if not shell.line_steps and TypeLine not in map(type, decisions):  # nothing has been typed

@@ -22,7 +22,7 @@ from learnetcd.simulator.kubernetes.controllers import sync_deployment, sync_rep
 from learnetcd.simulator.kubernetes.narration import program_of
 from learnetcd.simulator.kubernetes.objects import NAMESPACE, ApiObject
 from learnetcd.simulator.language.kubernetes_commands import REPLICAS
-from learnetcd.stage.typist import YOU
+from learnetcd.simulator.language.scene_commands import YOU
 
 if TYPE_CHECKING:
     from learnetcd.prompt.interpreter import Context

@@ -16,7 +16,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
-from learnetcd.stage.typist import YOU
+from learnetcd.simulator.language.scene_commands import YOU
 
 
 class Echo(NamedTuple):

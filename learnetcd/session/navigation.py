@@ -327,11 +327,8 @@ class Navigation:
 
     def _job_decision(self) -> Decision | None:
         """What a job of the prompt does now, such as renewing its lease, unless steps lie ahead."""
-        if self._history.shell is None or self._steps_ahead:
-            return None
-        from learnetcd.prompt.follower import shell_at  # lazy: few runs need `ctl`
-
-        return shell_at(self._history, self._timeline.step).scheduler.wanted_decision()
+        jobs = self._history.jobs
+        return jobs.wanted_decision(self._history) if jobs and not self._steps_ahead else None
 
     def _next_due(self) -> tuple[int, Decision] | None:
         """The next decision and its time. A recorded user action is due immediately."""

@@ -18,14 +18,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import field, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple, Protocol
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.goals import GoalStatus
 from learnetcd.simulator.class_vote import ClassVote
-from learnetcd.simulator.decisions import Deliver, Drop, FireTimer
+from learnetcd.simulator.decisions import Decision, Deliver, Drop, FireTimer
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import library
 from learnetcd.simulator.language.scene_commands import SceneCommand
@@ -36,9 +36,6 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world_queries import LOCAL_WORK
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell import Shell
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -108,6 +105,13 @@ class BackgroundActivity(NamedTuple):
     """The ids of the background requests that have not been admitted yet."""
 
 
+class Jobs(Protocol):
+    """Clients that act by themselves while the user steps the cluster."""
+
+    def wanted_decision(self, history: History) -> Decision | None:
+        """What one of them does at the history's current step, if anything."""
+
+
 def start_history(setup: Setup, origin: Origin) -> History:
     """Start a history from a setup, and run its origin's commands."""
     timeline = Timeline(setup, InvariantChecker())
@@ -134,8 +138,8 @@ class History:
         """The steps up to this one only set the scene, so the stage makes no beats of them."""
         self.check_goal: Callable[[], GoalStatus] | None = None
         """In an exercise: grades the current branch."""
-        self.shell: Shell | None = None
-        """The shell behind the prompt, once a line has been typed. See `prompt.follower`."""
+        self.jobs: Jobs | None = None
+        """The prompt's background jobs, once it has been used. See `prompt.follower`."""
         self._times: dict[int, int] = {}
         self.narrator = TimelineNarrator(timeline)
         self._stops: dict[str, BranchStops] = {}

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 
-YOU = "You"
-
 IRREGULAR = {
     "You tries ": "You try ",
     "You's ": "Your ",

@@ -77,7 +77,7 @@ def test_completion_keeps_the_terminal(prompt):
 def test_a_replay_has_the_same_terminals(prompt):
     shown(prompt, "Ann$ watch x", "Ann$ ^Z", "Bob$ put x 1", "Ann$ fg")
     lines = prompt.lines()
-    prompt.session.history.shell = None
+    prompt.session.history.jobs = None
     assert prompt.lines() == lines
     prompt.session.undo()
     assert shown(prompt, "Ann$ fg")[1:] == ["PUT", "x", "1"]

@@ -62,6 +62,9 @@ FORMS = tuple(form for group in GROUPS.values() for form in group)
 CLIENT_VERBS = ("put", "post", "get", "delete", "watch", "v2", "v3", "kubectl")
 """The commands that can name their client."""
 
+YOU = "You"
+"""The client that stands for the user of the prompt."""
+
 NAMED_CLIENT = re.compile(rf"([A-Z][\w -]{{0,19}}): (?=(?:{'|'.join(CLIENT_VERBS)}) )")
 
 

@@ -6,6 +6,7 @@ from learnetcd.core.member.api_v3.v3_descriptions import describe_compare
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.rpcpb.kv import Compare, RequestOp, TxnRequest, TxnResponse
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Row, Text, Tone
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
@@ -19,7 +20,6 @@ from learnetcd.stage.pictures.keys.versions import (
     shorten,
     value_text,
 )
-from learnetcd.stage.typist import YOU
 from learnetcd.text import format_lease_id, text_to_bytes
 
 NOTE_WIDTH = 44

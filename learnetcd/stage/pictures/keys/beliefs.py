@@ -17,10 +17,10 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
 from learnetcd.stage.pictures.keys.versions import Version, Versions, latest_version
-from learnetcd.stage.typist import YOU
 
 LOCK_WORDS = (b"lock", b"leader", b"election")
 

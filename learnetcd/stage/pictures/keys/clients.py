@@ -12,6 +12,7 @@ from learnetcd.core.member.request import KeyRequest, WatchRequest
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.build_views.keyspace import client_nodes
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.pictures.keys.exchanges import Exchange, exchange_from_record
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -22,7 +23,6 @@ from learnetcd.stage.pictures.keys.versions import (
     v3_versions,
 )
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.stage.typist import YOU
 
 UNNAMED = "Client"
 LEADING_CLIENTS = 2
