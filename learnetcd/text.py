@@ -13,7 +13,7 @@ Left out: encoding detection. A file that is not UTF-8 is rejected with advice o
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import wraps
 from pathlib import Path
@@ -107,9 +107,20 @@ def format_lease_id(number: int) -> str:
     return f"{number:x}" if number >= 1 << 32 else str(number)
 
 
-def count(number: int, noun: str) -> str:
-    """Format a count with its noun: "1 seed", "2 seeds"."""
-    return f"{number:,} {noun}{'' if number == 1 else 's'}"
+def count(number: int, noun: str, plural: str = "") -> str:
+    """Format a count with its noun: "1 seed", "2 seeds". An irregular noun needs its `plural`."""
+    return f"{number:,} {noun if number == 1 else plural or noun + 's'}"
+
+
+def join_with_and(items: Iterable[str]) -> str:
+    """Join items as in a sentence: "S1, S2 and S3"."""
+    words = list(items)
+    return " and ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
+
+
+def shorten(text: str, length: int) -> str:
+    """Limit text to a number of characters, the last of which is then an ellipsis."""
+    return text if len(text) <= length else text[: max(0, length - 1)] + "…"
 
 
 def printable(text: str) -> str:

@@ -26,7 +26,7 @@ from learnetcd.data_files.entries import (
 from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text, Tile
-from learnetcd.stage.pictures.keys.versions import shorten
+from learnetcd.text import shorten
 
 LABEL_WIDTH = 10
 

@@ -26,6 +26,7 @@ from learnetcd.figures.svg import (
 )
 from learnetcd.session.symbols import arrival_text
 from learnetcd.session.views import ClusterView, PacketView
+from learnetcd.text import count
 
 
 def draw_messages(view: ClusterView, positions: dict[int, Point], *, has_labels: bool) -> Markup:
@@ -117,7 +118,7 @@ def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
     right = right_normal(start, end)
     lies_flat = abs(right[1]) > 0.7
     if lies_flat and width_of(label, SMALL) > abs(end[0] - start[0]):  # members would hide the rest
-        label = f"{len(sent)} message{'s' * (len(sent) > 1)}"
+        label = count(len(sent), "message")
     width = width_of(label, SMALL) + 8
     from_lane = 4 + 9 * abs(right[1]) + width / 2 * abs(right[0])
     at = (

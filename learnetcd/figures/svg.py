@@ -28,7 +28,7 @@ from functools import cache, lru_cache
 from html import escape
 from math import hypot
 
-from learnetcd.text import printable_lines
+from learnetcd.text import printable_lines, shorten
 
 COLOURS = {
     "paper": ("#fbfaf6", "#10151c"),
@@ -111,8 +111,7 @@ def width_of(words: str, size: float = SIZE) -> float:
 
 def truncate_to_width(words: str, width: float, size: float = SIZE) -> str:
     """Truncate text to a width, ending it with an ellipsis."""
-    room = int(width / width_of("x", size))
-    return words if len(words) <= room else words[: max(0, room - 1)] + "…"
+    return shorten(words, int(width / width_of("x", size)))
 
 
 # --- the elements of a picture --------------------------------------------------------------------

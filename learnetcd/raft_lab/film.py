@@ -8,9 +8,9 @@ from learnetcd import stage
 from learnetcd.raft_lab.cluster import Cluster, Packet, Step
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.member import INTERFACE, Member
-from learnetcd.raft_lab.progress import join
 from learnetcd.raft_lab.runner import Failure, replay
 from learnetcd.stage.model import MessageKind
+from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import Record
 from learnetcd.verification.tiny.drawing import MAX_TILES, MIDWAY, NOUNS, message_kind_and_label
 
@@ -88,7 +88,7 @@ class Camera:
         """Mark the end of the faults."""
         assert self.failure.goal
         self.absent, self.healed_at = self.failure.goal.absent.split(), len(self.shots)
-        down = f"{join(self.absent)} is down. " if self.absent else ""
+        down = f"{join_with_and(self.absent)} is down. " if self.absent else ""
         caption = f"{down}From now on, all clocks run and no message is lost."
         self.shots.append(Shot("heal", caption, self._frame(), label="healthy"))
 
@@ -100,7 +100,9 @@ class Camera:
         member, packet = self.cluster.members[step.event.member], step.event.packet
         has_won = member.role == "leader" != step.before.role
         label = f"{member.name} leads" if has_won else ""
-        caption = f"{member.name} {join([self._cause(step), *self._effects(member, step)])}."
+        caption = (
+            f"{member.name} {join_with_and([self._cause(step), *self._effects(member, step)])}."
+        )
         if step.event.is_crash and (vote := self._vote(member)) and vote != member.saved_vote:
             voter = member.name, member.term
             self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])

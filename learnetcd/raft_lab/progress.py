@@ -10,6 +10,7 @@ from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.cluster import Cluster, Event
 from learnetcd.raft_lab.member import Member
 from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import ELECTION_TICKS
 
 PROGRESS = "Progress"
@@ -76,7 +77,7 @@ class HealthyNetwork:
                 raise PropertyError(
                     PROGRESS,
                     f"{target.name} was given {COMMAND}, but after {PATIENCE_TICKS} ticks on a "
-                    f"healthy network, it is still not committed on {join(lagging())}.",
+                    f"healthy network, it is still not committed on {join_with_and(lagging())}.",
                     rules.REPLICATE if is_logged or target is leader else rules.FORWARD,
                 )
         return not self._wait_until(is_deposed, self.goal.quiet_ticks)
@@ -94,7 +95,7 @@ class HealthyNetwork:
     def _no_leader(self) -> PropertyError:
         waited = f"after {PATIENCE_TICKS} ticks on a healthy network"
         if not any(member.role == "leader" for member in self.members):
-            detail = f"{waited}, there is no leader among {join(self.names)}."
+            detail = f"{waited}, there is no leader among {join_with_and(self.names)}."
             return PropertyError(PROGRESS, detail, rules.ELECTIONS)
         views = "; ".join(
             f"{member.name} is a {member.role} in term {member.term} with leader={member.leader!r}"
@@ -125,8 +126,3 @@ class HealthyNetwork:
                 cluster.run(Event(cluster.next_id, "deliver", packet.receiver, packet))
         detail = f"the members exchanged {MAX_MESSAGES_PER_TICK} messages in one tick, without end."
         raise PropertyError(PROGRESS, detail, rules.REPLICATE)
-
-
-def join(names: list[str]) -> str:
-    """`m1, m2 and m3`."""
-    return " and ".join(filter(None, [", ".join(names[:-1]), *names[-1:]]))

@@ -26,6 +26,7 @@ from learnetcd.simulator.decisions import (
 )
 from learnetcd.simulator.formatting import message_name
 from learnetcd.simulator.world import World
+from learnetcd.text import count
 
 
 def choices(world: World, later_ms: int = 0) -> tuple[Choice, ...]:
@@ -50,8 +51,8 @@ def choice_text(world: World, decision: Decision) -> str:
             return f"{member_name(member)} {_timer_text(world, member)}"
         case Sync(member=member):
             disk, sync = world.disk(member), world.machine(member).sync
-            count = sync.written - disk.synced if sync else 0
-            return f"{member_name(member)} disk: sync {count} record{'s' * (count != 1)}"
+            records = sync.written - disk.synced if sync else 0
+            return f"{member_name(member)} disk: sync {count(records, 'record')}"
         case ApplyCommitted(member=member):
             task = world.machine(member).apply
             through = f" up to {task.number}" if task else ""

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from learnetcd.stage.board import Board, Card, CountdownRing, Row, Text
 from learnetcd.stage.model import Beat, Client, Frame
-from learnetcd.stage.pictures.keys.versions import shorten
+from learnetcd.text import shorten
 
 ROW_ID = "waiting"
 REQUEST_WIDTH = 40

@@ -19,6 +19,7 @@ from time import monotonic
 
 from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
+from learnetcd.text import count
 from learnetcd_lectures.lecture import AnswerPart, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.projector import build_screen, preview_next_screen, speaker_notes
@@ -278,7 +279,7 @@ class Presenter(Application):
         if notice or not isinstance(self.presentation.part, QuestionPart):
             return notice
         answers = sum(self.presentation.room.counts())
-        return f"{answers} answer{'s' * (answers != 1)}" if answers else ""
+        return count(answers, "answer") if answers else ""
 
     def apply_display_effects(self, key: Key) -> None:
         """Perform the display-only effects of one of the lecture's keys."""

@@ -6,11 +6,10 @@ import argparse
 import sys
 from pathlib import Path
 
-from learnetcd.text import printable_lines
+from learnetcd.text import count, printable_lines
 from learnetcd_lessons import certificate
 from learnetcd_lessons.assignments.sandbox import find_sandbox
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.terminal.messages import pluralize
 
 
 def run_certificate(args: argparse.Namespace) -> int:
@@ -20,7 +19,7 @@ def run_certificate(args: argparse.Namespace) -> int:
     passed = certificate.write(
         lessons_dir, args.name, out, lambda line: print(f"  {line}", flush=True)
     )
-    print(f"\nWrote a certificate for {pluralize(passed, 'solution')} to {out}")
+    print(f"\nWrote a certificate for {count(passed, 'solution')} to {out}")
     return 0
 
 
@@ -36,11 +35,11 @@ def run_verify(args: argparse.Namespace) -> int:
     for note in report.renamed:
         print(f"Warning: {note}")
     if not report.not_run:
-        print(f"The certificate is valid: {pluralize(report.checked, 'solution')} checked.")
+        print(f"The certificate is valid: {count(report.checked, 'solution')} checked.")
         return 0
     print(
-        f"Valid so far: {pluralize(report.checked, 'solution')} checked.\nNot checked: "
-        f"{pluralize(report.not_run, 'program')}. Without bubblewrap, programs run with your "
+        f"Valid so far: {count(report.checked, 'solution')} checked.\nNot checked: "
+        f"{count(report.not_run, 'program')}. Without bubblewrap, programs run with your "
         f"privileges.\nTo run them: learnetcd lesson verify --run-programs {args.file}"
     )
     return 1

@@ -15,6 +15,7 @@ from pathlib import Path
 from learnetcd.cli import HintingParser, help_options
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.progress import with_progress
+from learnetcd.text import count
 from learnetcd_lessons.assignments.command import (
     add_assign_arguments,
     add_results_arguments,
@@ -226,7 +227,7 @@ def show_chapter(number: int, argv: Sequence[str]) -> int:
 def run_start(args: argparse.Namespace) -> int:
     """Make a folder, and say where to begin."""
     written = folder.start(args.folder)
-    files = messages.pluralize(len(written), "file")
+    files = count(len(written), "file")
     print(f"Created {files} in {args.folder}." if written else f"{args.folder} is up to date.")
     number = int((Progress.read(args.folder).next_id() or "1").partition(".")[0])
     print(f"\n  cd {args.folder}")
@@ -423,10 +424,7 @@ def run_lint(args: argparse.Namespace) -> int:
         print(problem)
     if args.number is None:
         print(f"Rules whose code no chapter shows: {', '.join(rules_missing_from_chapters())}.")
-    print(
-        f"{messages.pluralize(len(checked), 'chapter')}, "
-        f"{messages.pluralize(len(problems), 'problem')}."
-    )
+    print(f"{count(len(checked), 'chapter')}, {count(len(problems), 'problem')}.")
     return 1 if problems else 0
 
 

@@ -17,7 +17,6 @@ from learnetcd.core.tracing.event import (
     Tracer,
     discard,
     join_member_names,
-    join_with_and,
     member_name,
 )
 from learnetcd.core.tracing.rule import Clause, Rule, Verdict
@@ -30,6 +29,5 @@ __all__ = [
     "Verdict",
     "discard",
     "join_member_names",
-    "join_with_and",
     "member_name",
 ]

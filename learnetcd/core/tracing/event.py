@@ -17,10 +17,11 @@ is the input being processed. The driver knows both, so events do not need to ca
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from typing import ClassVar
 
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import join_with_and
 
 
 def member_name(member: int) -> str:
@@ -30,11 +31,6 @@ def member_name(member: int) -> str:
     8e9e05c52164694d becomes S8e9e.
     """
     return f"S{member}" if member < 1 << 32 else f"S{member:016x}"[:5]
-
-
-def join_with_and(items: Sequence[str]) -> str:
-    """Join items as in a sentence: `a`, `a and b`, `a, b and c`."""
-    return " and ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
 
 
 def join_member_names(members: Iterable[int], name: Callable[[int], str] = member_name) -> str:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import ClassVar
 
 from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, join_with_and, member_name
+from learnetcd.core.tracing.event import TraceEvent, member_name
 from learnetcd.core.tracing.replication import describe_entries
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import count, join_with_and
 
 
 @fast_dataclass(slots=True)
@@ -169,7 +170,7 @@ class SnapshotTaken(TraceEvent):
     """The number of entries applied since the previous snapshot."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        entries = "1 entry" if self.entries == 1 else f"{self.entries:,} entries"
+        entries = count(self.entries, "entry", "entries")
         return f"{me} takes a snapshot at index {self.index}, after applying {entries}."
 
 

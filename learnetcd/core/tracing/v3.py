@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import ClassVar
 
 from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, join_with_and, member_name
+from learnetcd.core.tracing.event import TraceEvent, member_name
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.text import count, format_lease_id, printable
+from learnetcd.text import count, format_lease_id, join_with_and, printable
 
 MAX_KEYS = 8
 """The maximum number of keys listed in a sentence."""

@@ -18,6 +18,7 @@ from unicodedata import east_asian_width
 
 from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box
 from learnetcd.stage.board import Arrow, Board, Row, Text, Tile
+from learnetcd.text import shorten
 
 MARGIN, GUTTER = 18, 30
 AXIS_Y, ROWS_TOP = 46, 62
@@ -26,14 +27,14 @@ MAX_PITCH, RING_WIDTH = 128, 58
 MAX_CHARACTERS = 60
 
 
-def shorten(text: str) -> str:
+def short_label(text: str) -> str:
     """Limit a user's text, which has no bound, to one line."""
-    return text if len(text) <= MAX_CHARACTERS else text[: MAX_CHARACTERS - 1] + "…"
+    return shorten(text, MAX_CHARACTERS)
 
 
 def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
     """An upper estimate of the width of a line, since an image cannot measure its fonts."""
-    cells = sum(1 + (east_asian_width(character) in "WF") for character in shorten(text))
+    cells = sum(1 + (east_asian_width(character) in "WF") for character in short_label(text))
     return cells * size / 13 * (CHARACTER_WIDTH if is_code else 7.0)
 
 

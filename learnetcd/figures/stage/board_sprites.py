@@ -16,7 +16,7 @@ from learnetcd.figures.stage.board_layout import (
     BoardLayout,
     between,
     has_boxed_notes,
-    shorten,
+    short_label,
 )
 from learnetcd.figures.stage.board_routes import Point, Route, marker_x, place_labels, route_arrows
 from learnetcd.figures.stage.stage_layout import Box
@@ -120,9 +120,9 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
         box = between(left, AXIS_Y - 14, right, bottom)
         yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
     for title, at in titles:
-        markup = text(0, 0, shorten(title), DIM, font_weight=700, text_anchor="start")
+        markup = text(0, 0, short_label(title), DIM, font_weight=700, text_anchor="start")
         yield f"title of group {title}", Sprite(Level.AXIS, markup, at)
-    name = text(0, 0, shorten(board.axis), DIM, text_anchor="end")
+    name = text(0, 0, short_label(board.axis), DIM, text_anchor="end")
     yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_Y + 4))
     for column, label in enumerate(board.columns):
         if label:
@@ -130,7 +130,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
                 band.style == "tinted" and band.first <= column <= band.last for band in board.bands
             )
             ink, weight = (INK, 700) if is_present else (DIM, 400)
-            markup = text(0, 0, shorten(label), ink, font_size=14, font_weight=weight)
+            markup = text(0, 0, short_label(label), ink, font_size=14, font_weight=weight)
             at = Box(sum(layout.span(column, column)) / 2, AXIS_Y + 4)
             repeats = board.columns[:column].count(label)
             yield f"column {label} {repeats}", Sprite(Level.AXIS, markup, at)
@@ -140,14 +140,17 @@ def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Mar
     for band in board.bands:
         if band.label:
             color = {"tinted": COMMITTED, "hatched": DIM, "framed": ENTRY}[band.style]
-            yield band.id, text(0, 0, shorten(band.label), color, font_weight=700)
+            yield band.id, text(0, 0, short_label(band.label), color, font_weight=700)
     for marker in board.markers:
         if marker.label:
-            yield marker.id, text(0, 0, shorten(marker.label), TONES[marker.tone], font_weight=700)
+            yield (
+                marker.id,
+                text(0, 0, short_label(marker.label), TONES[marker.tone], font_weight=700),
+            )
     for arrow in board.arrows:
         if box := boxes.get(arrow.id):
             color = TONES[arrow.tone]
-            label = text(0, 0, shorten(arrow.label), color, font_family=MONO, font_weight=700)
+            label = text(0, 0, short_label(arrow.label), color, font_family=MONO, font_weight=700)
             yield arrow.id, Markup(draw_rectangle(box, box.height / 2, WHITE, color) + label)
 
 
@@ -230,13 +233,13 @@ def draw_row_header(row: Row, box: Box) -> Markup:
     if row.is_code:
         font["font_family"] = MONO
     if row.card is None:
-        return text(box.width / 2, 0, shorten(row.label), INK, text_anchor="end", **font)
+        return text(box.width / 2, 0, short_label(row.label), INK, text_anchor="end", **font)
     card, left = row.card, 12 - box.width / 2
     top = -LINE_HEIGHT * len(card.lines) / 2
     frame = draw_rectangle(box, 8, WHITE, TONES[card.tone])
     parts = [
         element("g", frame, stroke_width=3 if card.tone == "bad" else 2),
-        text(left, top - 1, shorten(row.label), INK, text_anchor="start", **font),
+        text(left, top - 1, short_label(row.label), INK, text_anchor="start", **font),
         draw_lines(card.lines, left, top + LINE_HEIGHT),
     ]
     if card.ring:
@@ -253,7 +256,7 @@ def draw_countdown_ring(ring: CountdownRing) -> Markup:
         stroke_dasharray=f"{length * max(0, ring.fraction):.1f} {length:.1f}",
     )  # fmt: skip
     track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)
-    return Markup(track + arc + text(0, 0, shorten(ring.text), color, font_weight=700))
+    return Markup(track + arc + text(0, 0, short_label(ring.text), color, font_weight=700))
 
 
 def draw_notes(row: Row, box: Box) -> Markup:
@@ -282,7 +285,7 @@ def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
         if line.tone == "bad":
             font["font_weight"] = 700
         y = top + LINE_HEIGHT * number
-        parts.append(text(left, y, shorten(line.text), TONES[line.tone], **font))
+        parts.append(text(left, y, short_label(line.text), TONES[line.tone], **font))
     return Markup("".join(parts))
 
 
@@ -294,7 +297,9 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
     frame = element(
         "g", draw_rectangle(box, 7, fill, color), stroke_width=2, stroke_dasharray=dashes
     )
-    return Markup(frame + text(0, 0, shorten(tile.text), ink, font_family=MONO, font_weight=700))
+    return Markup(
+        frame + text(0, 0, short_label(tile.text), ink, font_family=MONO, font_weight=700)
+    )
 
 
 def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:

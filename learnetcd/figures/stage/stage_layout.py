@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from learnetcd.stage import CLIENT, Frame, Message
+from learnetcd.text import shorten
 
 CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""
@@ -143,4 +144,4 @@ def shorten_to_width(text: str, width: float) -> str:
     max_length, words = max(2, int(width / CHARACTER_WIDTH)), text.split()
     if len(text) > max_length and len(words) == 3:
         text = f"{words[0]} {words[2]}"
-    return text if len(text) <= max_length else text[: max_length - 1] + "…"
+    return shorten(text, max_length)

@@ -21,7 +21,7 @@ from learnetcd.simulator.world import World
 from learnetcd.stage import labels
 from learnetcd.stage.board import Row, Text, Tile
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import count, printable
+from learnetcd.text import count, printable, shorten
 
 TILE_LENGTH, LINE_LENGTH = 10, 22
 """The characters that fit on a tile of one column, and on a line of a card."""
@@ -34,8 +34,7 @@ RECENT_REQUESTS = 20
 
 def fit(text: str, length: int = TILE_LENGTH) -> str:
     """Return user text as one line of at most this length."""
-    text = printable(text)
-    return text if len(text) <= length else text[: length - 1] + "…"
+    return shorten(printable(text), length)
 
 
 def entry_label(entry: Entry) -> str:

@@ -111,7 +111,7 @@ def draw(situation: BeatContext) -> Board:
     chart = Chart(situation)
     now = chart.columns.now
     keys = sorted(chart.changes)
-    rows = [Row(f"key {key}", wording.shorten(key[1]), is_code=True) for key in keys]
+    rows = [Row(f"key {key}", wording.short_label(key[1]), is_code=True) for key in keys]
     values = [tile for key in keys for tile in _value_tiles(chart, key)]
     bars: list[Tile] = []
     lines: list[Line] = []

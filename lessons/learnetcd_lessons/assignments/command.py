@@ -12,7 +12,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.progress import draw, with_progress
-from learnetcd.text import printable
+from learnetcd.text import count, printable
 from learnetcd_lessons.assignments import handout, results, services
 from learnetcd_lessons.assignments.assignment import (
     Assignment,
@@ -23,7 +23,6 @@ from learnetcd_lessons.assignments.assignment import (
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.terminal.messages import pluralize
 
 BAR_WIDTH = 30
 
@@ -81,11 +80,11 @@ def run_assign(args: argparse.Namespace) -> int:
     if out.is_file():
         raise UserError(f"{out} is a file. Name a folder with --output.")
     handouts = handout.write_handouts(assignment, out / "students")
-    count = len(list(with_progress("Writing", handouts, len(assignment.students))))
+    written = len(list(with_progress("Writing", handouts, len(assignment.students))))
     services.write_autograder(args.file, out / "autograder.zip")
     total = sum(assignment.points.values())
-    print(f"{assignment.title}: {pluralize(len(assignment.points), 'exercise')}, {total:g} points.")
-    print(f"  {out}/students/        {pluralize(count, 'folder')}: give each student their own")
+    print(f"{assignment.title}: {count(len(assignment.points), 'exercise')}, {total:g} points.")
+    print(f"  {out}/students/        {count(written, 'folder')}: give each student their own")
     print(f"  {out}/autograder.zip   for Gradescope; it contains the seed")
     if public := [id_ for id_ in assignment.points if id_ not in TOPICS and handout.is_sheet(id_)]:
         print(
@@ -172,7 +171,7 @@ def summarize_class(reports: list[results.Report], assignment: Assignment, is_wh
     mean = sum(report.total for report in reports) / len(reports)
     flagged = sum(bool(report.all_flags) for report in reports)
     summary = (
-        f"Graded {pluralize(len(reports), 'submission')}: a mean of {mean:.1f} out of "
+        f"Graded {count(len(reports), 'submission')}: a mean of {mean:.1f} out of "
         f"{sum(assignment.points.values()):g} points, {flagged} flagged."
     )
     graded = {report.student for report in reports}

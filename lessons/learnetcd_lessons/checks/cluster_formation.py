@@ -26,6 +26,7 @@ from learnetcd.server.bootstrap import preflight
 from learnetcd.server.options.configuration import is_ip_address, is_loopback, read_settings
 from learnetcd.server.options.environment_file import from_environment_file
 from learnetcd.server.options.settings import Settings
+from learnetcd.text import join_with_and
 
 WILDCARD_ADDRESSES = {"0.0.0.0", "::"}  # compared, not listened on
 
@@ -205,9 +206,3 @@ def diagnose_host(host: Host, largest: Sequence[Host], hosts: Iterable[Host]) ->
 
 
 # --- words ----------------------------------------------------------------------------------------
-
-
-def join_with_and(names: Iterable[str]) -> str:
-    """`a`, `a and b`, `a, b and c`."""
-    *first, last = names
-    return f"{', '.join(first)} and {last}" if first else last

@@ -11,7 +11,7 @@ from textwrap import wrap
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.reader_text import reader_text
-from learnetcd.text import read_text
+from learnetcd.text import count, read_text, shorten
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -97,7 +97,7 @@ def format_overview(progress: Progress | None) -> str:
 def format_compact_overview(progress: Progress | None) -> str:
     """The whole course on a small screen: progress in each chapter, and the four paths."""
     cells = [
-        f"{chapter.number:>2} {truncate(chapter.title, 27):<27} "
+        f"{chapter.number:>2} {shorten(chapter.title, 27):<27} "
         f"{progress_symbols(chapter, progress):<8}"
         for chapter in chapters()
     ]
@@ -165,16 +165,6 @@ def progress_symbols(chapter: Chapter, progress: Progress | None) -> str:
     )
 
 
-def pluralize(number: int, noun: str) -> str:
-    """A number of things: `1 fault`, `2 faults`."""
-    return f"{number} {noun}{'' if number == 1 else 's'}"
-
-
-def truncate(text: str, length: int) -> str:
-    """Truncate a text that is too long."""
-    return text if len(text) <= length else f"{text[: length - 1]}…"
-
-
 def exercise_kind(id_: str) -> str:
     """The kind of an exercise, in a word or two."""
     return "quiz" if id_.endswith("quiz") else KINDS[type(exercise_by_id(id_)[1])]
@@ -191,7 +181,7 @@ def progress_note(state: ExerciseProgress) -> str:
     if state.first_score:
         notes.append(f"first try: {state.first_score}")
     if state.hints:
-        notes.append("1 hint" if state.hints == 1 else f"{state.hints} hints")
+        notes.append(count(state.hints, "hint"))
     return f"  ({', '.join(notes)})" if notes else ""
 
 

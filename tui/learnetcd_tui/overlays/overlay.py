@@ -27,6 +27,7 @@ from collections.abc import Sequence
 from typing import Protocol
 
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import count
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 
 
@@ -60,7 +61,7 @@ def draw_frame(
     frame = [draw_border("┌", title, "title", "┐", inner)]
     for line in lines:
         frame.append(Line("│ ", "rule").append(line.fit(inner)).add(" │", "rule"))
-    more = f"   ↓ {below} more line{'s' * (below > 1)}" if below else ""
+    more = f"   ↓ {count(below, 'more line')}" if below else ""
     frame.append(draw_border("└", hint + more, "key", "┘", inner))
     return [Line()] * above + [Line(" " * left).append(line) for line in frame]
 

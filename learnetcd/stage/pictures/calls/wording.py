@@ -11,30 +11,32 @@ from learnetcd.stage.board import Card, Text, Tone
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import printable
+from learnetcd.text import printable, shorten
 
 
-def shorten(text: str, limit: int = 10) -> str:
+def short_label(text: str) -> str:
     """Limit a key or a value."""
-    return printable(text if len(text) <= limit else f"{text[: limit - 1]}…")
+    return printable(shorten(text, 10))
 
 
 def state_text(key: str, value: State) -> str:
     """A key with its value: `x=1`, `no x`."""
     if isinstance(value, Present):
-        return shorten(key)
-    return f"no {shorten(key)}" if value is None else f"{shorten(key)}={shorten(value)}"
+        return short_label(key)
+    return f"no {short_label(key)}" if value is None else f"{short_label(key)}={short_label(value)}"
 
 
 def call_text(call: Call) -> str:
     """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
     if call.request is None:
-        return shorten(" ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2]))
+        return short_label(
+            " ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2])
+        )
     if call.is_read and call.response:
         return f"got {state_text(call.key, call.response.found)}"
     if call.request.method is Method.PUT:
         return f"put {state_text(call.key, call.request.value)}"
-    return f"{call.request.method.value.lower()} {shorten(call.key)}"
+    return f"{call.request.method.value.lower()} {short_label(call.key)}"
 
 
 def describe_member_fault(world: World, member: int) -> str:

@@ -17,10 +17,9 @@ from learnetcd.stage.pictures.keys.versions import (
     Version,
     latest_version,
     revision_of,
-    shorten,
     value_text,
 )
-from learnetcd.text import format_lease_id, text_to_bytes
+from learnetcd.text import format_lease_id, shorten, text_to_bytes
 
 NOTE_WIDTH = 44
 MAX_ARROWS = 3

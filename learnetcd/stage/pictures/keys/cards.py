@@ -14,9 +14,8 @@ from learnetcd.stage.pictures.keys.versions import (
     Version,
     key_text,
     latest_version,
-    shorten,
 )
-from learnetcd.text import count, format_lease_id
+from learnetcd.text import count, format_lease_id, shorten
 
 LINE_WIDTH = 26
 

@@ -21,13 +21,12 @@ from learnetcd.stage.pictures.keys.versions import (
     Version,
     key_of_path,
     key_text,
-    shorten,
     value_text,
     version_of_event,
     version_of_kv,
     version_of_node,
 )
-from learnetcd.text import printable, text_to_bytes
+from learnetcd.text import printable, shorten, text_to_bytes
 
 REQUEST_WIDTH = 40
 

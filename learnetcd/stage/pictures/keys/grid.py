@@ -26,10 +26,9 @@ from learnetcd.stage.pictures.keys.versions import (
     key_text,
     latest_version,
     revision_of,
-    shorten,
     value_text,
 )
-from learnetcd.text import count
+from learnetcd.text import count, shorten
 
 MAX_COLUMNS = 7
 MAX_ROWS = 4

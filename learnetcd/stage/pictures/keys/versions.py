@@ -20,18 +20,13 @@ from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import bytes_to_text, count, printable, text_to_bytes
+from learnetcd.text import bytes_to_text, count, printable, shorten, text_to_bytes
 
 SCAN_LIMIT = 50
 """No search looks at more keys, versions or requests than this, however large the run is."""
 
 VALUE_WIDTH = 10
 KEY_WIDTH = 14
-
-
-def shorten(text: str, width: int) -> str:
-    """Cut text to a width, with an ellipsis."""
-    return text if len(text) <= width else f"{text[: width - 1]}…"
 
 
 def key_text(key: bytes) -> str:

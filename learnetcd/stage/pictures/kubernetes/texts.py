@@ -8,8 +8,7 @@ from typing import NamedTuple
 from learnetcd.core.kubernetes.keys import parse_key
 from learnetcd.core.kubernetes.objects import flatten, to_readable
 from learnetcd.core.kubernetes.values import Encrypted, decode
-from learnetcd.stage.pictures.keys.versions import shorten
-from learnetcd.text import printable
+from learnetcd.text import printable, shorten
 
 TILE_LENGTH = 10
 LABEL_LENGTH = 22
