@@ -1,7 +1,15 @@
-"""A client's card: one line for what it last learned, and one for whether that is still true."""
+"""A client's card: one line for what it last learned, and one for whether that is still true.
+
+    has web=a                 thinks it has lock        wrote web=a+b
+    stale since revision 3    token 2                   ✓ acknowledged
+
+A card has room for one topic. Each function in `TOPICS` describes one, or returns no lines if it
+does not apply, and the first that applies gets the card. `beliefs` works out the facts.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
@@ -10,21 +18,20 @@ from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown, ttl_countdown
-from learnetcd.stage.pictures.keys.versions import (
-    Version,
-    key_text,
-    latest_version,
-)
+from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
 from learnetcd.text import count, format_lease_id, shorten
 
 LINE_WIDTH = 26
+MAX_KEYS = 4
+"""How many of a client's keys are compared with the store."""
+ACKNOWLEDGED = Text("✓ acknowledged", "good")
 
 
 def build_client_card(run: Run, client: Client) -> Card:
     """Draw a client's belief. The card is red if any line of it is."""
     if not client.exchanges:
         return Card()
-    lines = _lock_lines(run, client) or _lease_lines(run, client) or _key_lines(run, client)
+    lines = next(filter(None, (topic(run, client) for topic in TOPICS)), [])
     return Card(
         tuple(replace(line, text=shorten(line.text, LINE_WIDTH)) for line in lines),
         "bad" if any(line.tone == "bad" for line in lines) else "plain",
@@ -32,15 +39,14 @@ def build_client_card(run: Run, client: Client) -> Card:
     )
 
 
-def _monospace_text(text: str) -> Text:
-    return Text(text, style="code")
+# --- topics ---------------------------------------------------------------------------------------
 
 
-def _lock_lines(run: Run, client: Client) -> list[Text]:
+def _lock(run: Run, client: Client) -> list[Text]:
     lock = beliefs.last_acquired_lock(run.store, client)
     if lock is None:
         return []
-    token = _monospace_text(f"token {lock.version.revision}")
+    token = _code(f"token {lock.version.revision}")
     if not lock.is_held:
         return [Text("lost the lock" if lock.knows_of_loss else "thinks it has lock", "bad"), token]
     if lock.is_waiting:
@@ -48,120 +54,154 @@ def _lock_lines(run: Run, client: Client) -> list[Text]:
     return [Text("holds the lock", "good"), token]
 
 
-def _lease_lines(run: Run, client: Client) -> list[Text]:
+def _lease(run: Run, client: Client) -> list[Text]:
     lease = beliefs.assumed_lease_id(client)
     if not lease or client.watch or client.exchanges[-1].seen:
         return []
-    name, leases = f"lease {shorten(format_lease_id(lease), 6)}", run.store.member.v3.store.leases
+    belief = _code(f"has lease {shorten(format_lease_id(lease), 6)}")
+    leases = run.store.member.v3.store.leases
     if lease not in leases:
-        return [_monospace_text(f"has {name}"), Text("but it has ended", "bad")]
+        return [belief, Text("but it has ended", "bad")]
     keys = leases.key_count(lease)
     attached = f"tied to {key_text(leases.keys_of(lease)[0])}" if keys == 1 else count(keys, "key")
-    return [
-        _monospace_text(f"has {name}"),
-        Text(attached, "good") if keys else Text("no keys", "muted"),
+    return [belief, Text(attached, "good") if keys else Text("no keys", "muted")]
+
+
+def _lost_update(run: Run, client: Client) -> list[Text]:
+    update = beliefs.find_lost_update(run.store, client)
+    if update is None:
+        return []
+    missed = Text(f"never saw {run.store.unit} {update.lost.revision}", "bad")
+    return [_code(f"had read {update.read}"), missed]
+
+
+def _watch(run: Run, client: Client) -> list[Text]:
+    watch = client.watch
+    if watch is None:
+        return []
+    versions = beliefs.knowledge(client.exchanges).values()
+    known = [version for version in versions if watch.keys and version.key in watch.keys]
+    if stale := _stale_versions(run, known):
+        return stale
+    verb = "watches" if watch.record.watches else "wants" if watch.is_compacted else "watched"
+    belief, status = _known_versions(run, _newest(known)) or [
+        _code(f"{verb} {range_text(watch.keys)}"),
+        Text("no events yet", "muted"),
     ]
+    if known and watch.record.watches and (lost := beliefs.find_rolled_back_revision(run, client)):
+        return [belief, Text(f"but {run.store.unit} {lost} is gone", "bad")]
+    return [belief, _missed_events(run, watch) or status]
 
 
-def _key_lines(run: Run, client: Client) -> list[Text]:
-    store, last = run.store, client.exchanges[-1]
-    if update := beliefs.find_lost_update(store, client):
-        missed = Text(f"never saw {store.unit} {update.lost.revision}", "bad")
-        return [_monospace_text(f"had read {update.read}"), missed]
-    if client.watch:
-        return _watcher_lines(run, client, client.watch)
+def _read(run: Run, client: Client) -> list[Text]:
+    last = client.exchanges[-1]
     if last.kind == "read" and last.requested_revision and last.is_done:
-        at = Text(f"as of {store.unit} {last.requested_revision}", "muted")
-        return [_monospace_text(_format_versions("read", list(last.seen)) or "read no keys"), at]
-    if last.seen and not last.written:
-        return _known_version_lines(run, list(last.seen))
-    if last.is_done and (lines := _result_lines(run, last)):
-        return lines
-    # The request has told it nothing, so the client still believes what it did before.
-    knowledge = beliefs.knowledge(client.exchanges)
-    compares = last.message.compare[:4] if isinstance(last.message, TxnRequest) else ()
-    if compared := [knowledge[compare.key] for compare in compares if compare.key in knowledge]:
-        return _known_version_lines(run, compared)
-    if last.record.outcome == "refused" and not (last.kind == "read" and knowledge):
-        return [Text("request rejected", "bad")]
-    known = _newest_versions(list(knowledge.values()))
+        as_of = Text(f"as of {run.store.unit} {last.requested_revision}", "muted")
+        return [_code(_format_versions("read", last.seen) or "read no keys"), as_of]
+    return [] if last.written else _known_versions(run, last.seen)
+
+
+def _result(run: Run, client: Client) -> list[Text]:
+    """The result of a successful request that read nothing."""
+    last = client.exchanges[-1]
+    if not last.is_done:
+        return []
+    if last.written:
+        return _written_versions(run, last.written)
+    if isinstance(last.response, DeleteRangeResponse):
+        return [_code(f"deleted {count(last.response.deleted, 'key')}"), ACKNOWLEDGED]
+    if isinstance(last.message, CompactionRequest):
+        return [_code(f"compacted at {last.message.revision}"), ACKNOWLEDGED]
+    if last.kind == "read":
+        return [Text("found no keys", "muted")]
+    return [_code(last.text), ACKNOWLEDGED] if last.kind == "other" else []
+
+
+def _comparison(run: Run, client: Client) -> list[Text]:
+    """The belief behind a transaction that is pending or has failed."""
+    message, known = client.exchanges[-1].message, beliefs.knowledge(client.exchanges)
+    compares = message.compare[:MAX_KEYS] if isinstance(message, TxnRequest) else ()
+    return _known_versions(run, [known[each.key] for each in compares if each.key in known])
+
+
+def _rejection(run: Run, client: Client) -> list[Text]:
+    last = client.exchanges[-1]
+    keeps_belief = last.kind == "read" and beliefs.knowledge(client.exchanges)
+    is_news = last.record.outcome == "refused" and not keeps_belief
+    return [Text("request rejected", "bad")] if is_news else []
+
+
+def _earlier_belief(run: Run, client: Client) -> list[Text]:
+    """The last request has told the client nothing, so it believes what it did before."""
+    known = _newest(list(beliefs.knowledge(client.exchanges).values()))
     if known and not any(known[-1] in exchange.seen for exchange in client.exchanges):
-        return _write_lines(run, known)
-    return _known_version_lines(run, known)
+        return _written_versions(run, known)
+    return _known_versions(run, known)
 
 
-def _newest_versions(versions: list[Version]) -> list[Version]:
-    return [version for version in versions if version.revision == versions[-1].revision]
+TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
+    *(_lock, _lease, _lost_update, _watch),  # these outlast a request
+    *(_read, _result, _comparison, _rejection),  # these describe the last request
+    _earlier_belief,
+)
 
 
-def _known_version_lines(run: Run, known: list[Version]) -> list[Text]:
-    store = run.store
-    if stale := [
-        (since, v) for v in known[-4:] if (since := beliefs.superseding_revision(store, v))
-    ]:
-        since, version = min(stale, key=lambda pair: pair[0])
-        return [_monospace_text(f"has {version}"), Text(f"stale since {store.unit} {since}", "bad")]
+# --- lines ----------------------------------------------------------------------------------------
+
+
+def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
     if not known:
         return []
     revision = max(version.revision for version in known)
-    return [
-        _monospace_text(_format_versions("has", known)),
-        Text(f"from {store.unit} {revision}", "muted"),
+    origin = Text(f"from {run.store.unit} {revision}", "muted")
+    return _stale_versions(run, known) or [_code(_format_versions("has", known)), origin]
+
+
+def _stale_versions(run: Run, known: Sequence[Version]) -> list[Text]:
+    """Describe the version that has been stale for the longest, if any is."""
+    stale = [
+        (since, version)
+        for version in known[-MAX_KEYS:]
+        if (since := beliefs.superseding_revision(run.store, version))
     ]
+    if not stale:
+        return []
+    since, version = min(stale, key=lambda pair: pair[0])
+    return [_code(f"has {version}"), Text(f"stale since {run.store.unit} {since}", "bad")]
 
 
-def _watcher_lines(run: Run, client: Client, watch: Exchange) -> list[Text]:
-    versions = beliefs.knowledge(client.exchanges).values()
-    known = [version for version in versions if watch.keys and version.key in watch.keys]
-    stale = [version for version in known[-4:] if beliefs.superseding_revision(run.store, version)]
-    lines = _known_version_lines(run, stale or _newest_versions(known))
-    if stale:
-        return lines
-    if lines and (lost := beliefs.find_rolled_back_revision(run, client)) and watch.record.watches:
-        return [lines[0], Text(f"but {run.store.unit} {lost} is gone", "bad")]
-    verb = "watches" if watch.record.watches else "wants" if watch.is_compacted else "watched"
-    lines = lines or [
-        _monospace_text(f"{verb} {range_text(watch.keys)}"),
-        Text("no events yet", "muted"),
-    ]
-    if watch.is_compacted:
-        return [lines[0], Text("must read again", "bad")]
-    if revision := beliefs.first_unreported_revision(run.store, watch):
-        return [lines[0], Text(f"unaware of {run.store.unit} {revision}", "bad")]
-    return lines
-
-
-def _result_lines(run: Run, exchange: Exchange) -> list[Text]:
-    """The result of a successful request that read nothing."""
-    done = Text("✓ acknowledged", "good")
-    if exchange.written:
-        return _write_lines(run, list(exchange.written))
-    if isinstance(exchange.response, DeleteRangeResponse):
-        return [_monospace_text(f"deleted {count(exchange.response.deleted, 'key')}"), done]
-    if isinstance(exchange.message, CompactionRequest):
-        return [_monospace_text(f"compacted at {exchange.message.revision}"), done]
-    if exchange.kind == "read":
-        return [Text("found no keys", "muted")]
-    return [_monospace_text(exchange.text), done] if exchange.kind == "other" else []
-
-
-def _write_lines(run: Run, written: list[Version]) -> list[Text]:
+def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
     version = written[-1]
     is_delete = version.value is None
-    what = _monospace_text(
+    belief = _code(
         f"deleted {key_text(version.key)}" if is_delete else _format_versions("wrote", written)
     )
     if other := beliefs.find_overwriting_client(run, version):
-        return [what, Text(f"lost: {other.name} overwrote it", "bad")]
+        return [belief, Text(f"lost: {other.name} overwrote it", "bad")]
     now = latest_version(run.store, version.key)
     if now and now.is_expiry and now.revision > version.revision:
-        return [what, Text("but it has expired", "bad")]
+        return [belief, Text("but it has expired", "bad")]
     if since := beliefs.superseding_revision(run.store, version):
-        return [what, Text(f"replaced at {run.store.unit} {since}", "muted")]
-    return [what, Text("✓ acknowledged", "good")]
+        return [belief, Text(f"replaced at {run.store.unit} {since}", "muted")]
+    return [belief, ACKNOWLEDGED]
 
 
-def _format_versions(verb: str, versions: list[Version]) -> str:
+def _missed_events(run: Run, watch: Exchange) -> Text | None:
+    if watch.is_compacted:
+        return Text("must read again", "bad")
+    revision = beliefs.first_unreported_revision(run.store, watch)
+    return Text(f"unaware of {run.store.unit} {revision}", "bad") if revision else None
+
+
+def _newest(versions: Sequence[Version]) -> list[Version]:
+    return [version for version in versions if version.revision == versions[-1].revision]
+
+
+def _format_versions(verb: str, versions: Sequence[Version]) -> str:
     """`has a=1, b=2`, or `has 5 keys` if they do not fit."""
-    text = f"{verb} {', '.join(map(str, versions[:4]))}" if versions else ""
+    text = f"{verb} {', '.join(map(str, versions[:MAX_KEYS]))}" if versions else ""
     return f"{verb} {len(versions)} keys" if versions[1:] and len(text) > LINE_WIDTH else text
+
+
+def _code(text: str) -> Text:
+    return Text(text, style="code")
