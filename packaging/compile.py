@@ -50,7 +50,7 @@ core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
 etcd/v3/frames  etcd/v3/header_blocks  etcd/v3/headers  etcd/v3/http2*  etcd/v3/pieces
 server/http/task_pool  server/v3/callers  server/v3/grpc_connection  server/v3/handlers
-server/v3/direct_calls  server/v3/http_stream  server/v3/large_reads  server/v3/member_requests
+server/v3/http_stream  server/v3/large_reads  server/v3/member_requests
 simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk
 simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_disk
 simulator/histories/linearizability  simulator/machine  simulator/world_queries  simulator/network

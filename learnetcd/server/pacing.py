@@ -2,7 +2,7 @@
 
     for piece in pieces:
         send(piece)
-        await pace()
+        await yield_if_slice_expired()
 
 trio runs every ready task once before it looks at timers and sockets again. If 100 tasks each did
 10 ms of work between their checkpoints, a heartbeat would wait a second. So all tasks that call

@@ -293,7 +293,6 @@ def assemble(
     v3_service = Service(
         v3_api.handlers, facts.meters, max_message_bytes, keepalive_from_settings(settings)
     )
-    v3_service.direct_calls = v3_api.direct_calls
     clients_server.connect_http2 = partial(connect_grpc_client, v3_service)
     if settings.enable_grpc_gateway:
         gateway = Gateway(v3_service, clients_server, facts.origins, explainer)
@@ -420,7 +419,6 @@ async def run_components(
         nursery.start_soon(attributes.monitor_cluster_version, driver, server.peers)
         nursery.start_soon(leadership.report_leaders, driver)
         nursery.start_soon(server.v3_api.end_streams_without_leader)
-        nursery.start_soon(server.v3_api.direct_calls.end_overdue_calls)
         nursery.start_soon(keep_compacting, driver, server.settings)
         nursery.start_soon(serve_clients, server, started)
         if server.ports.metrics:

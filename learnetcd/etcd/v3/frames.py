@@ -28,13 +28,6 @@ def frame_message(message: bytes) -> bytes:
     return HEAD.pack(0, len(message)) + message
 
 
-def only_message(data: bytes) -> bytes | None:
-    """Return the message if `data` is exactly one uncompressed frame, and None otherwise."""
-    if len(data) < HEAD.size or HEAD.unpack_from(data) != (0, len(data) - HEAD.size):
-        return None
-    return data[HEAD.size :]
-
-
 def too_large_status(length: int, max_bytes: int = MAX_MESSAGE_BYTES) -> Status:
     """Build the error for an oversized message."""
     message = f"grpc: received message larger than max ({length} vs. {max_bytes})"

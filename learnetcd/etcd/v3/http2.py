@@ -236,11 +236,6 @@ class Http2:
         self._streams[stream_id].has_headers = True
         self._send_block(stream_id, 0, NO_TABLE + encode_headers(headers))
 
-    def can_send(self, stream_id: int, size: int) -> bool:
-        """Whether `send_data` would send this many bytes at once."""
-        stream = self._streams[stream_id]
-        return size <= min(frames.MAX_PAYLOAD, stream.windows.sendable, self._windows.sendable)
-
     def send_data(self, stream_id: int, data: bytes) -> int:
         """Send as much as fits into the windows and one frame, and return that size."""
         stream = self._streams[stream_id]

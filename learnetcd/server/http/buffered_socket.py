@@ -49,8 +49,6 @@ class BufferedSocket:
         self.sent_at = server.now
         """When sending last began or made progress, on the server's clock."""
         self.is_reading = False
-        self.is_blocked = False
-        """Whether the socket has refused bytes that are still unsent."""
         self._server = server
         self._on_data = on_data
         self._on_lost = on_lost
@@ -132,7 +130,6 @@ class BufferedSocket:
         self.sent_at = self._server.now
         self.send_now()
         if self._unsent:
-            self.is_blocked = True
             self._server.nursery.start_soon(self._send_rest)
         else:
             self._after_sending()
@@ -147,7 +144,7 @@ class BufferedSocket:
         self._after_sending()
 
     def _after_sending(self) -> None:
-        self._is_sending = self.is_blocked = False
+        self._is_sending = False
         self._wake_writers()
         if self._shuts_down:
             self.shut_down()

@@ -4,8 +4,8 @@
     call 3 ---> the same task <-------------------------+
     call 5 ---> a new task, if the first is still busy
 
-Starting and ending a task and its cancel scope takes a tenth of the time of a short gRPC call.
-Waking an idle task is much cheaper.
+Starting and ending a task and its cancel scope would take about a quarter of the time of a short
+gRPC call. Waking an idle task is much cheaper.
 
 A cancelled scope cannot be reset, so the task of a cancelled call exits with that call.
 """

@@ -251,7 +251,6 @@ class HeldCluster:
         server = servers.assemble(settings, data, ports, slot.gates, record, startup)
         server.clients_server.connect = partial(CapturingConnection, self.capture)
         server.v3_service.handlers = with_capture(server.v3_service.handlers, self.capture)
-        server.v3_service.direct_calls = None  # they would bypass the capture
         return server
 
     def _mark_ready(self, slot: MemberSlot) -> None:

@@ -10,7 +10,7 @@
 | topic | modules, in reading order |
 |---|---|
 | a call | `call` `service` `grpc_call` `keepalive` `grpc_connection` |
-| | `direct_calls` `http_stream` `gateway` `capture` |
+| | `http_stream` `gateway` `capture` |
 | its response | `member_requests` `callers` `accounts` `auth_status` `leases` |
 | | `watch` `member_watch` |
 | | `lock_waiters` `lock_service` `members` `large_reads` `maintenance` `health` `handlers` |

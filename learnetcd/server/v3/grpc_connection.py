@@ -5,8 +5,7 @@
     bytes <--- Http2 <-----------------------------------------------------+
 
 `Http2` implements the protocol, turning received bytes into events and our responses into bytes.
-This module dispatches each call to its handler, and any other request to an `HttpStream`. The most
-common calls take a shortcut: see `direct_calls`.
+This module dispatches each call to its handler, and any other request to an `HttpStream`.
 
 A response waits for both the client's flow control window and the socket, so a client that does not
 read costs us at most one buffered chunk. Responses that wait take turns.
@@ -51,7 +50,6 @@ from learnetcd.server.http.connection import HEADER_TIMEOUT_S, LINGER_S, WRITE_T
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.pacing import yield_if_slice_expired
 from learnetcd.server.v3.call import Handler, run_handler
-from learnetcd.server.v3.direct_calls import DirectCall
 from learnetcd.server.v3.grpc_call import GrpcCall
 from learnetcd.server.v3.http_stream import HttpStream
 from learnetcd.server.v3.keepalive import PingCount
@@ -79,9 +77,8 @@ class GrpcConnection:
         self._server = server
         self.certificate_name = certificate_name
         self.workers = server.slow_workers
-        self.max_message_bytes = service.max_message_bytes
         self._http2 = Http2()
-        self.calls: dict[int, GrpcCall | DirectCall] = {}
+        self.calls: dict[int, GrpcCall] = {}
         """Keyed by stream ID."""
         self._requests: dict[int, HttpStream] = {}
         """The streams that are not gRPC calls."""
@@ -189,53 +186,41 @@ class GrpcConnection:
             elif self._server.is_stopping:
                 raise RpcError(errors.STOPPED)
             else:
-                self._begin_call(opened, path, seconds)
+                self._start_handler(opened, path, seconds)
         except RpcError as error:
             self._finish(stream_id, error.status)
 
-    def _begin_call(self, opened: StreamOpened, path: str, seconds: float) -> None:
-        direct, counts = self._service.direct_calls, self._service.counts[path]
-        counts.started += 1
-        now = trio.current_time()
-        if direct is not None and direct.accepts(opened):
-            call = DirectCall(direct, self, opened, METHODS[path], counts, now, now + seconds)
-            self.calls[opened.stream_id] = call
-        else:
-            self.start_task(opened, now, now + seconds)
-
-    def start_task(
-        self, opened: StreamOpened, began: float, deadline: float, handler: Handler | None = None
-    ) -> GrpcCall:
-        """Run a call's usual handler, or the given one, in a task."""
-        stream_id, headers, path = opened.stream_id, opened.headers, opened.headers[":path"]
-        counts = self._service.counts[path]
-        call = GrpcCall(self, stream_id, METHODS[path], headers, self.max_message_bytes, counts)
+    def _start_handler(self, opened: StreamOpened, path: str, seconds: float) -> None:
+        service, stream_id, headers = self._service, opened.stream_id, opened.headers
+        method, counts = METHODS[path], service.counts[path]
+        call = GrpcCall(self, stream_id, method, headers, service.max_message_bytes, counts)
         call.has_client_finished = opened.is_last
-        job = partial(self._respond, call, handler or self._service.handlers[path], began)
-        call.scope = self._server.tasks.start_soon(job, max(deadline - trio.current_time(), 0))
+        job = partial(self._respond, call, service.handlers[path])
+        call.scope = self._server.tasks.start_soon(job, seconds)
         self.calls[stream_id] = call
-        return call
 
-    async def _respond(self, call: GrpcCall, handler: Handler, began: float) -> None:
+    async def _respond(self, call: GrpcCall, handler: Handler) -> None:
         """Run a call's handler until it finishes, the client leaves or the deadline passes."""
         status = None
+        began = trio.current_time()
+        call.counts.started += 1
         try:
             status = await run_handler(call.method.path, self._handle(call, handler))
         finally:  # the call may also be cancelled a moment after the handler was done
             if call.scope.cancel_called:
                 status = call.ended_by
             call.counts.record_end(status, trio.current_time() - began)
-            self.finish_call(call.stream_id, status)
+            self._finish_call(call, status)
 
     async def _handle(self, call: GrpcCall, handler: Handler) -> None:
         response = await handler(call)
         if response is not None:
             await call.write(response)
 
-    def finish_call(self, stream_id: int, status: Status | None) -> None:
+    def _finish_call(self, call: GrpcCall, status: Status | None) -> None:
         """Remove a call, and send its status if the client is still there."""
-        del self.calls[stream_id]
-        self._finish(stream_id, status or errors.STOPPED)
+        del self.calls[call.stream_id]
+        self._finish(call.stream_id, status or errors.STOPPED)
         self.flush()
         self._end_if_idle()
 
@@ -245,7 +230,7 @@ class GrpcConnection:
             self._pings.reset_strikes()
 
     def _cancel_calls(self, status: Status | None = None) -> None:
-        for call in list(self.calls.values()):
+        for call in self.calls.values():
             call.end(status)
 
     # -- plain HTTP requests ------------------------------------------------------------------
@@ -311,16 +296,6 @@ class GrpcConnection:
             if self._written >= CHUNK_BYTES:
                 self.flush()
                 await trio.lowlevel.cancel_shielded_checkpoint()  # other tasks get their turn
-
-    def write_now(self, stream_id: int, data: bytes) -> bool:
-        """Write all of `data` if that needs no waiting, and return whether it was written."""
-        transport = self.transport
-        if transport.is_blocked or transport.unsent_bytes >= CHUNK_BYTES:
-            return False
-        if not self._http2.can_send(stream_id, len(data)):
-            return False
-        self._http2.send_data(stream_id, data)
-        return True
 
     async def _wait_for_window(self, *, has_had_turn: bool) -> None:
         if has_had_turn:  # the other waiting calls queue first

@@ -38,7 +38,6 @@ from learnetcd.server.v3.accounts import AccountService
 from learnetcd.server.v3.auth_status import auth_status
 from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.v3.callers import Authenticator
-from learnetcd.server.v3.direct_calls import DirectCalls
 from learnetcd.server.v3.health import check_health, watch_health
 from learnetcd.server.v3.large_reads import LargeReadExecutor
 from learnetcd.server.v3.leases import keep_alive, time_to_live
@@ -99,7 +98,6 @@ class V3Api:
         self._callers = Authenticator(driver, client_cert_auth=facts.client_certificates_count)
         accounts = AccountService(driver, self._callers, facts.passwords, workers)
         self._large_reads = LargeReadExecutor(driver)
-        self.direct_calls = DirectCalls(driver)
         self._streams_requiring_leader: set[Call] = set()
         """Streams that must end if the leader is lost."""
         handlers: dict[str, Handler] = {

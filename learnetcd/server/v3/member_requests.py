@@ -1,7 +1,7 @@
 """Submitting a v3 request to the member and returning its response or error.
 
-    await ask(driver, PutRequest(b"a", b"1"))       PutResponse(header=...)
-    await ask(driver, PutRequest())                 Refused: "etcdserver: key is not provided"
+    await execute(driver, PutRequest(b"a", b"1"))   PutResponse(header=...)
+    await execute(driver, PutRequest())             RpcError: "etcdserver: key is not provided"
 
 Requests take the same path as v2 requests, through the same driver and its gates.
 """
@@ -45,7 +45,7 @@ def count_failure(meters: Meters, message: Message) -> None:
 
 
 def unwrap_response(response: MemberResponse) -> Message:
-    """Return the response message in an `MemberResponse`, raising `RpcError` if there is none."""
+    """Return the response message in a `MemberResponse`, raising `RpcError` if there is none."""
     if isinstance(response, V3MemberResponse) and response.response is not None:
         return response.response
     raise RpcError(failure_status(response))

@@ -6,7 +6,6 @@ from learnetcd.etcd.api.meters import CallCounts, Meters
 from learnetcd.etcd.v3.frames import MAX_MESSAGE_BYTES
 from learnetcd.etcd.v3.services import METHODS, Streaming
 from learnetcd.server.v3.call import Handler
-from learnetcd.server.v3.direct_calls import DirectCalls
 from learnetcd.server.v3.keepalive import Keepalive
 
 GRPC_TYPES = {
@@ -32,8 +31,6 @@ class Service:
         self.handlers = handlers
         self.max_message_bytes = max_message_bytes
         self.keepalive = keepalive or Keepalive()
-        self.direct_calls: DirectCalls | None = None
-        """The shortcut for short gRPC calls, or None if every call must go to its handler."""
         self.counts = {path: CallCounts() for path in METHODS}
         for path, counts in self.counts.items():
             meters.calls[path, GRPC_TYPES[METHODS[path].streaming]] = counts

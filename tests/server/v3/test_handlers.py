@@ -1,4 +1,4 @@
-"""A call behaves the same with and without the shortcut. Both run on a real member."""
+"""gRPC calls about keys, from the socket to a real member and back."""
 
 from functools import partial
 
@@ -20,28 +20,24 @@ from tests.server.in_process import eventually
 from tests.server.test_member_driver import DrivenMember, knows_a_leader
 from tests.server.v3.grpc_clients import PUT, RANGE, GrpcInProcess
 
-both_ways = pytest.mark.parametrize("is_direct", [True, False], ids=["direct", "task"])
-
 
 class MemberInProcess(GrpcInProcess):
-    def __init__(self, nursery, is_direct, **settings):
+    def __init__(self, nursery, **settings):
         super().__init__(nursery)
         self.member = DrivenMember(MemoryFiles(), **settings)
         self.driver = self.member.driver
         api = V3Api(self.driver, None, ServerInfo("infra0", 1), self.http.slow_workers, 600)
         self.service = Service(api.handlers, self.driver.meters)
-        self.service.direct_calls = api.direct_calls if is_direct else None
         self.http.connect_http2 = partial(GrpcConnection, self.service)
-        nursery.start_soon(api.direct_calls.end_overdue_calls)
 
     def waiting(self):
         return len(self.driver.member.waiting)
 
 
-def run(test, is_direct, **settings):
+def run(test, **settings):
     async def main():
         async with trio.open_nursery() as nursery:
-            server, begun = MemberInProcess(nursery, is_direct, **settings), trio.Event()
+            server, begun = MemberInProcess(nursery, **settings), trio.Event()
             nursery.start_soon(server.driver.run, begun)
             await begun.wait()
             await server.driver.wait_until(knows_a_leader)
@@ -68,17 +64,7 @@ async def call(client, path, request, **headers):
     return messages, Code(int(trailers["grpc-status"]))
 
 
-def test_short_calls_do_not_reach_a_handler():
-    async def test(server, client):
-        server.service.handlers |= {PUT: None, RANGE: None}
-        assert (await call(client, PUT, PutRequest(b"a", b"1"), grpc_timeout="9M"))[1] is Code.OK
-        assert (await call(client, RANGE, RangeRequest(b"a"), hasleader="true"))[1] is Code.OK
-
-    run(test, is_direct=True)
-
-
-@both_ways
-def test_a_put_is_read_back_and_counted(is_direct):
+def test_a_put_is_read_back_and_counted():
     async def test(server, client):
         put = PutRequest(b"a", b"1")
         (written,), _ = await call(client, PUT, put)
@@ -90,10 +76,9 @@ def test_a_put_is_read_back_and_counted(is_direct):
         assert (counts.received_bytes, counts.sent_bytes) == (len(put.encode()), len(written))
         assert counts.handled == {Code.OK: 1}
 
-    run(test, is_direct)
+    run(test)
 
 
-@both_ways
 @pytest.mark.parametrize(
     ("request_", "code"),
     [
@@ -104,18 +89,17 @@ def test_a_put_is_read_back_and_counted(is_direct):
     ],
     ids=["no key", "no lease", "malformed", "too large"],
 )
-def test_a_bad_request_gets_its_error(is_direct, request_, code):
+def test_a_bad_request_gets_its_error(request_, code):
     async def test(server, _):
         server.service.max_message_bytes = 100
         assert await call(await server.connect(), PUT, request_) == ([], code)
         assert server.service.counts[PUT].handled == {code: 1}
         assert server.driver.meters.failed_proposals == 0
 
-    run(test, is_direct)
+    run(test)
 
 
-@both_ways
-def test_each_call_ends_at_its_own_deadline(is_direct):
+def test_each_call_ends_at_its_own_deadline():
     async def test(server, client):
         server.member.gates.synced.hold()
         patient = await send(client, PUT, PutRequest(b"a"), grpc_timeout="9M")
@@ -128,22 +112,20 @@ def test_each_call_ends_at_its_own_deadline(is_direct):
         server.member.gates.synced.release()
         assert (await client.read_response(patient))[1]["grpc-status"] == "0"
 
-    run(test, is_direct, request_timeout_ms=600_000)
+    run(test, request_timeout_ms=600_000)
 
 
-@both_ways
-def test_a_request_that_times_out_in_the_member_is_unavailable(is_direct):
+def test_a_request_that_times_out_in_the_member_is_unavailable():
     async def test(server, client):
         server.member.gates.synced.hold()
         assert await call(client, PUT, PutRequest(b"a")) == ([], Code.UNAVAILABLE)
         assert server.driver.meters.failed_proposals == 1
 
-    run(test, is_direct, request_timeout_ms=50)
+    run(test, request_timeout_ms=50)
 
 
-@both_ways
 @pytest.mark.parametrize("how", ["reset", "disconnect", "shutdown"])
-def test_the_member_forgets_an_abandoned_request(is_direct, how):
+def test_the_member_forgets_an_abandoned_request(how):
     async def test(server, client):
         server.member.gates.synced.hold()
         stream_id = await send(client, PUT, PutRequest(b"a"))
@@ -161,11 +143,10 @@ def test_the_member_forgets_an_abandoned_request(is_direct, how):
         assert RequestCancelled in server.member.input_types()
         assert (server.waiting(), server.driver.meters.failed_proposals) == (0, 1)
 
-    run(test, is_direct, request_timeout_ms=600_000)
+    run(test, request_timeout_ms=600_000)
 
 
-@both_ways
-def test_a_response_waits_for_the_window(is_direct):
+def test_a_response_waits_for_the_window():
     async def test(server, client):
         await call(client, PUT, PutRequest(b"a", b"x" * 1000))
         client.events.clear()
@@ -182,19 +163,18 @@ def test_a_response_waits_for_the_window(is_direct):
         counts = server.service.counts[RANGE]
         assert (counts.started, counts.sent, counts.handled) == (1, 1, {Code.OK: 1})
 
-    run(test, is_direct)
+    run(test)
 
 
-@both_ways
 @pytest.mark.parametrize("step_work", [3, 2000], ids=["in a thread", "in one step"])
-def test_a_large_read_is_complete(is_direct, step_work):
+def test_a_large_read_is_complete(step_work):
     async def test(server, client):
         for number in range(10):
             await call(client, PUT, PutRequest(b"k%d" % number, b"x" * 10_000))
         (read,), _ = await call(client, RANGE, RangeRequest(b"k", b"l"))
         assert [len(kv.value) for kv in RangeResponse.decode(read).kvs] == [10_000] * 10
 
-    run(test, is_direct, step_work=step_work)
+    run(test, step_work=step_work)
 
 
 def test_authentication_applies_to_a_call_that_began_before_it_was_enabled():
@@ -207,4 +187,4 @@ def test_authentication_applies_to_a_call_that_began_before_it_was_enabled():
         messages, trailers = await client.read_response(stream_id)
         assert (messages, trailers["grpc-message"]) == ([], "etcdserver: user name is empty")
 
-    run(test, is_direct=True)
+    run(test)
