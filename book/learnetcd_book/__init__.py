@@ -17,5 +17,5 @@ events and claims), `api_reference`, `frames` (recorded runs that a reader can s
 
 `site` adds Python to the pages, using `scene_pages`, `playground_page`, `python_runtime`,
 `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`, `exercises_in_page`,
-`no_sockets`, `startup`, `precompile` and `dataclass_cache` run in Pyodide.
+`no_sockets`, `startup` and `precompile` run in Pyodide.
 """

@@ -15,8 +15,6 @@ from importlib import import_module
 from importlib.util import MAGIC_NUMBER, cache_from_source, source_hash
 from zipfile import ZIP_DEFLATED, ZipFile
 
-from learnetcd_book import dataclass_cache
-
 UNCHECKED_HASH, CHECKED_HASH = 0b01, 0b11
 """The flags of a file of bytecode that say whether Python compares it with its source (PEP 552)."""
 
@@ -32,7 +30,6 @@ COMMON_REQUESTS: tuple[dict[str, object], ...] = (
 
 def add_bytecode(standard_library: str, source: str) -> None:
     """Extend these two archives."""
-    dataclass_cache.install()
     rehearse_visit()
     # The standard library never changes, and is imported without unpacking it, by other rules.
     with ZipFile(standard_library, "a", ZIP_DEFLATED) as archive:
@@ -42,11 +39,10 @@ def add_bytecode(standard_library: str, source: str) -> None:
         for name in list(imported_files(archive)):
             bytecode = compile_to_pyc(archive.read(name), name, CHECKED_HASH)
             archive.writestr(cache_from_source(name), bytecode)
-        archive.writestr(dataclass_cache.PATH, marshal.dumps(dataclass_cache.code_by_source))
 
 
 def rehearse_visit() -> None:
-    """Do what readers commonly do, to import the modules and generate the methods that it needs."""
+    """Do what readers commonly do, to import the modules that it needs."""
     import_module("learnetcd_book.startup")
     import_module("learnetcd_book.exercises_in_page")
     page = import_module("learnetcd_book.in_page")

@@ -5,21 +5,15 @@
 
 from __future__ import annotations
 
-import gc
 import random
 import sys
-from importlib import import_module
 
-from learnetcd_book import dataclass_cache
+from learnetcd.garbage_collection import import_at_startup
 
 
 def import_page() -> None:
     """Import what every page needs."""
-    dataclass_cache.install()
-    gc.disable()  # imports leave almost no garbage
-    import_module("learnetcd_book.in_page")
-    gc.freeze()  # later collections need not visit the modules either
-    gc.enable()
+    import_at_startup("learnetcd_book.in_page")
 
 
 def resume() -> None:

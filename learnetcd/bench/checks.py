@@ -20,8 +20,9 @@ from argparse import Namespace
 from collections.abc import Iterator
 
 from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.garbage_collection import tune_for_search
 from learnetcd.simulator.setup import FILES, Setup
-from learnetcd.verification.model.model_checker import Search, reduce_gc_frequency
+from learnetcd.verification.model.model_checker import Search
 from learnetcd.verification.model.moves import Bounds
 from learnetcd.verification.model.start_states import StartState, start_states
 from learnetcd.verification.random_runs.swarm import run as run_plan
@@ -45,7 +46,7 @@ GROWTH_DEPTH = 9
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
     print("Measuring; this takes about a minute.\n")
-    reduce_gc_frequency()
+    tune_for_search()
     figures = [*measure_state_growth(), *measure_rates(), measure_swarm_rate()]
     print_table(figures)
     return 0

@@ -20,7 +20,7 @@ from learnetcd.cli import streams
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.cli.parser import build_parser
 from learnetcd.errors import UserError
-from learnetcd.imports import import_at_startup
+from learnetcd.garbage_collection import import_at_startup
 from learnetcd.old_names.command_line import with_current_names
 from learnetcd.resource_limits import exhaustion_message
 from learnetcd.text import printable_lines, user_path

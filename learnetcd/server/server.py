@@ -47,6 +47,7 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.peer.handshake import LocalIdentity
 from learnetcd.etcd.v3.frames import REQUEST_OVERHEAD
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.garbage_collection import tune_for_server
 from learnetcd.net.http_client import HttpClient
 from learnetcd.net.tls import Tls
 from learnetcd.server import server_log
@@ -55,7 +56,6 @@ from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.clock import Clock
 from learnetcd.server.data_directory import MemberData, create_data, is_first_start, open_data
 from learnetcd.server.failures import log_failed_request
-from learnetcd.server.garbage import keep_collections_short
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.explain_header import ExplainMiddleware
 from learnetcd.server.http.server import (
@@ -161,7 +161,7 @@ async def serve(
     """
     raise_file_limit()
     sys.setswitchinterval(THREAD_SWITCH_S)
-    keep_collections_short()
+    tune_for_server()
     files = files or RealFiles()
     settings = prepare_tls(settings)
     # Do this before opening our ports, or members that start together would wait for each other.

@@ -18,7 +18,7 @@ def test_the_same_states_are_counted_every_time():
 def test_the_table_shows_transitions_events_and_growth(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):
-    monkeypatch.setattr(checks, "reduce_gc_frequency", lambda: None)  # that is for whole processes
+    monkeypatch.setattr(checks, "tune_for_search", lambda: None)  # that is for whole processes
     monkeypatch.setattr(checks.measure_rates, "__defaults__", (0.2,))
     monkeypatch.setattr(checks.measure_swarm_rate, "__defaults__", (1,))
     monkeypatch.setattr(checks.measure_state_growth, "__defaults__", (4,))

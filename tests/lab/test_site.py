@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from learnetcd.bench import site as bench
 from learnetcd.playground.sliders import open_cluster
-from learnetcd_book import code_editor, dataclass_cache, frames, notebook_lab, python_runtime
+from learnetcd_book import code_editor, frames, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
@@ -203,7 +203,6 @@ def test_a_step_while_python_opens_the_run_is_kept(site: str, page: Page):
 def test_the_modules_of_a_page_come_with_their_bytecode(folder: Path):
     for archive, name in (
         ("learnetcd.zip", "learnetcd/core/raft/__pycache__/log.cpython-314.pyc"),
-        ("learnetcd.zip", dataclass_cache.PATH),
         ("python_stdlib.zip", "dataclasses.pyc"),
     ):
         with ZipFile(folder / "_static" / "python" / archive) as packed:

@@ -7,8 +7,8 @@ from sample_views import cut_leader_picture
 from screen_helpers import still_app
 
 from learnetcd.controller.keys import KEYS
+from learnetcd.garbage_collection import TUI_THRESHOLD, collect_and_freeze
 from learnetcd_tui.measure import SCRIPT, key_event, time_first_frame
-from learnetcd_tui.shell import GC_THRESHOLD
 
 
 def test_only_changed_lines_are_redrawn():
@@ -58,7 +58,7 @@ def test_long_lived_objects_are_frozen_for_the_garbage_collector():
             await pilot.pause()
             before = gc.get_freeze_count()
             app.kept_forever = [[number] for number in range(1000)]
-            app.collect_garbage()
+            collect_and_freeze()
             return before, gc.get_freeze_count()
 
     try:
@@ -76,7 +76,7 @@ def test_the_garbage_collector_is_less_eager_only_while_the_tui_runs():
             return gc.get_threshold()[0]
 
     before = gc.get_threshold()
-    assert asyncio.run(threshold_while_running()) == GC_THRESHOLD
+    assert asyncio.run(threshold_while_running()) == TUI_THRESHOLD
     assert gc.get_threshold() == before
 
 

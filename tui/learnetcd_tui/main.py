@@ -26,7 +26,7 @@ from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
 from learnetcd.data_files.paths import DataPaths, locate
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.imports import import_at_startup
+from learnetcd.garbage_collection import import_at_startup
 from learnetcd.progress import show_elapsed
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import SCENE_API, Session

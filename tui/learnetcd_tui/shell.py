@@ -8,7 +8,6 @@ While the cluster runs, a timer advances it by some milliseconds and then draws 
 from __future__ import annotations
 
 import asyncio
-import gc
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache
@@ -21,6 +20,7 @@ from textual import events
 from textual.app import App, ComposeResult
 from textual.screen import Screen
 
+from learnetcd import garbage_collection
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.contents import CONTENTS
@@ -55,14 +55,6 @@ TERMINAL, BROWSER = 2, 1
 
 STAGE_FOCUS = ("next", "guide", "quiz", "explain")
 """The stage shows these itself. Any other pane opens in Inspect."""
-
-GC_INTERVAL_S = 1.0
-"""The seconds between garbage collections."""
-
-GC_THRESHOLD = 50_000
-"""The number of new objects that start a collection in between. Python's default is lower, and
-would start several during one key press.
-"""
 
 
 class Board(Screen[None]):
@@ -135,7 +127,7 @@ class Shell(App[int]):
         self.needs_redraw = False
         """Whether the display is out of date because the terminal isn't accepting output."""
         self.last_frame = monotonic()
-        self.usual_gc_threshold = gc.get_threshold()[0]
+        self.restore_garbage_collection: Callable[[], None] = lambda: None
         self.loop: asyncio.AbstractEventLoop | None = None
         self.recovery_file: Path | None = None
         """The recovery file for an unsaved run, after a signal or a second Ctrl+C."""
@@ -153,19 +145,19 @@ class Shell(App[int]):
         for pane in self.panes:
             pane.ascii = self.ascii_only
         self.set_interval(1 / FRAMES_PER_SECOND, self.on_frame)
-        self.set_interval(GC_INTERVAL_S, self.collect_garbage)
-        gc.set_threshold(GC_THRESHOLD)
+        self.set_interval(garbage_collection.TUI_INTERVAL_S, garbage_collection.collect_and_freeze)
+        self.restore_garbage_collection = garbage_collection.tune_for_tui()
         self.loop = asyncio.get_running_loop()
         self.draw()
         self.call_after_refresh(self.lessons)  # preload them for F1
         self.call_after_refresh(Session.scenes)  # preload them for S
         self.call_after_refresh(import_module, FIGURES_MODULE)  # preload it for p
         self.call_after_refresh(import_module, CONSOLE_MODULE)  # preload it for $
-        self.call_after_refresh(gc.freeze)  # everything so far is long-lived; see `collect_garbage`
+        self.call_after_refresh(garbage_collection.freeze)  # everything so far is long-lived
 
     def on_unmount(self) -> None:
         """Restore the garbage collector's setting, since our timer has stopped."""
-        gc.set_threshold(self.usual_gc_threshold)
+        self.restore_garbage_collection()
 
     @property
     def is_stage_shown(self) -> bool:
@@ -268,15 +260,6 @@ class Shell(App[int]):
         Textual blocks once thirty frames are queued, which would stall the cluster too.
         """
         return not select([], [BROWSER if self.is_web else TERMINAL], [], 0)[1]
-
-    def collect_garbage(self) -> None:
-        """Collect garbage among new objects, and exempt the rest from later collections.
-
-        Otherwise, the collector would periodically scan the run's entire history, which is never
-        garbage. With a million objects, that would delay a key press by 100 ms.
-        """
-        gc.collect()
-        gc.freeze()
 
     def make_screencast(self, session: Session, last: int) -> str:
         """Record the steps up to `last`, using a copy so that the session doesn't move."""

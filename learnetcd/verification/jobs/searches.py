@@ -12,19 +12,20 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from learnetcd.garbage_collection import tune_for_search
 from learnetcd.simulator.setup import Setup
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.file import StudentCode
 from learnetcd.verification.jobs.pool import UNMODIFIED, Report, cpu_seconds
 from learnetcd.verification.jobs.runner import SPREAD
-from learnetcd.verification.model.model_checker import Search, reduce_gc_frequency
+from learnetcd.verification.model.model_checker import Search
 from learnetcd.verification.model.moves import Bounds
 from learnetcd.verification.model.start_states import scene_start_state, start_states
 
 
 def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
     """Search until an invariant is violated, no state is left, or time is up."""
-    reduce_gc_frequency()
+    tune_for_search()
     strategy, rule, members, depth, seconds, seed, *scene = args
     broken = () if rule == UNMODIFIED else (rule,)
     setup = Setup(members=tuple(range(1, int(members) + 1)), broken_rules=broken)

@@ -38,7 +38,6 @@ Source: explicit-state model checking (Spin, TLC, Stateright); partial orders, G
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, fields
 from operator import itemgetter
@@ -108,15 +107,6 @@ class Counterexample:
     setup: Setup
     decisions: tuple[Decision, ...]
     violation: Violation
-
-
-def reduce_gc_frequency() -> None:
-    """Make garbage collection less frequent, in a process that is dedicated to searching.
-
-    Each collection scans thousands of live worlds, which by default takes a third of the run time.
-    Deferring it costs on the order of ten megabytes.
-    """
-    gc.set_threshold(100_000, 50, 50)
 
 
 class Search:
