@@ -382,7 +382,9 @@ def test_only_the_modules_that_assemble_a_server_import_its_v3_api():
         and not found.path.startswith("learnetcd/server/v3/")
         and f"{found.imported}.".startswith("learnetcd.server.v3.")
     }
-    assert importers == {"learnetcd/server/server.py", "learnetcd/server/stepped/held_cluster.py"}
+    assert importers == {
+        f"learnetcd/server/{name}.py" for name in ("assembly", "server", "stepped/held_cluster")
+    }
 
 
 def test_pure_packages_import_no_time_randomness_or_io():

@@ -21,6 +21,7 @@ from learnetcd.core.raft.overrides import NO_OVERRIDES, Overrides
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import exhaustion_message
 from learnetcd.server import server_log
+from learnetcd.server.assembly import Server
 from learnetcd.server.bootstrap.discovery import ClusterFullError
 from learnetcd.server.data_directory import should_run_as_proxy
 from learnetcd.server.failures import unwrap_exception_group
@@ -31,7 +32,8 @@ from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.options.help import help_text
 from learnetcd.server.options.setting_sources import FlagUsageError
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import Server, exit_with_signal, serve_blocking
+from learnetcd.server.server import serve_blocking
+from learnetcd.server.shutdown import exit_with_signal
 from learnetcd.server.transport.peers import MemberRemovedError
 from learnetcd.text import printable_lines, read_text
 

@@ -80,6 +80,13 @@ def is_first_start(files: Files, settings: Settings) -> bool:
     return is_new(files, Directory(settings.data_dir, settings.wal_dir))
 
 
+def open_or_create_data(files: Files, settings: Settings, cluster: Cluster | None) -> MemberData:
+    """Open the member's data directory, or create it on the first start."""
+    if cluster is None:
+        return open_data(files, settings)
+    return create_data(files, settings, cluster)
+
+
 def open_data(files: Files, settings: Settings) -> MemberData:
     """Open the data directory of an existing member."""
     storage, stored = open_storage(files, settings.data_dir, wal_dir=settings.wal_dir)

@@ -54,7 +54,7 @@ from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.reader import HttpReader
 from learnetcd.server.http.responder import Responder, Stream
 from learnetcd.server.http.server import HttpServer
-from learnetcd.server.server import listen_at
+from learnetcd.server.ports import listen_at
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd_lectures.addresses import ADVICE, WILDCARDS, check_host, http_url
 from learnetcd_lectures.room import Room

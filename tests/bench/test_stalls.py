@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.bench import servers, stalls
 from learnetcd.core.wire.rpcpb.kv import PutRequest
-from learnetcd.server.server import STEP_WORK
+from learnetcd.server.options.raft_config import STEP_WORK
 from tests.processes import OURS, Process
 from tests.server.replay_helpers import replay_member
 

@@ -21,7 +21,7 @@ from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.net.http_client import HttpClient, NotConnectedError
 from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, run_on_simulated_cluster
 from learnetcd.recipes.lock import locked
-from learnetcd.server import server
+from learnetcd.server.options.raft_config import TIMEOUT_MS
 from learnetcd.server.options.settings import Settings
 from learnetcd.simulator.decisions import Crash, Pause, Resume
 from tests.processes import OURS, Process
@@ -143,7 +143,7 @@ def test_handshake_timeout_counts_as_not_connected():
 
 
 def test_client_timeout_exceeds_the_server_timeout():
-    assert server.TIMEOUT_MS + 2 * Settings().election_timeout_ms < 1000 * RESPONSE_TIMEOUT_S
+    assert TIMEOUT_MS + 2 * Settings().election_timeout_ms < 1000 * RESPONSE_TIMEOUT_S
 
 
 @pytest.mark.parametrize(

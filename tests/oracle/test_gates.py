@@ -4,8 +4,8 @@ from pathlib import Path
 
 import trio
 
+from learnetcd.server.assembly import Server
 from learnetcd.server.gates import Gates
-from learnetcd.server.server import Server
 from tests.processes import environment
 from tests.server.test_server import with_server
 

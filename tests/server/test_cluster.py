@@ -19,11 +19,13 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.server import server as servers
 from learnetcd.server import server_log
+from learnetcd.server.assembly import assemble
 from learnetcd.server.bootstrap import attributes, preflight
 from learnetcd.server.bootstrap.preflight import find_cluster
-from learnetcd.server.data_directory import is_first_start
+from learnetcd.server.data_directory import is_first_start, open_or_create_data
 from learnetcd.server.observe.recording import record_nothing
 from learnetcd.server.options.settings import InitialMember, Settings
+from learnetcd.server.ports import open_ports
 from tests.processes import TIMEOUT_S, free_url
 from tests.server.in_process import eventually
 
@@ -75,10 +77,10 @@ class Cluster:
             self.scopes[index] = scope
             is_first = is_first_start(files, settings)
             cluster = await find_cluster(settings) if is_first else None
-            ports = servers.open_ports(settings, opened)
-            data = servers.open_or_create_data(files, settings, cluster)
+            ports = open_ports(settings, opened)
+            data = open_or_create_data(files, settings, cluster)
             opened.callback(data.storage.close)
-            server = servers.assemble(settings, data, ports, None, record_nothing)
+            server = assemble(settings, data, ports, None, record_nothing)
             self.servers[index] = server
             await servers.run(server, servers.ignore_start)
 

@@ -11,11 +11,11 @@ import trio
 
 from learnetcd.etcd.api.trace_json import describe_event
 from learnetcd.net.http_client import HttpClient
-from learnetcd.server import server as servers
+from learnetcd.server import assembly
+from learnetcd.server.assembly import Server
 from learnetcd.server.http.capture import redact_passwords
 from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.secure.passwords import Bcrypt
-from learnetcd.server.server import Server
 from learnetcd.session.real.member_status import status_of
 from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
@@ -133,7 +133,7 @@ def test_no_client_waits_while_the_password_of_another_is_checked(tmp_path: Path
         def matches(self, password: str, stored_hash: str) -> bool:
             return may_end.wait(20)
 
-    monkeypatch.setattr(servers, "Bcrypt", lambda _: Slow(cost=4))
+    monkeypatch.setattr(assembly, "Bcrypt", lambda _: Slow(cost=4))
 
     async def test(auth: AuthClient) -> None:
         await auth.enable_auth()

@@ -13,10 +13,12 @@ from learnetcd.core.member.inputs import Input, RequestSubmitted, WallClockRead,
 from learnetcd.core.member.request import ClusterRequest
 from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.net.http_client import HttpClient
+from learnetcd.server.assembly import Server
 from learnetcd.server.gates import Gates
 from learnetcd.server.observe.trace_stream import Formatters
+from learnetcd.server.options.raft_config import build_raft_config
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import Server, build_raft_config, serve
+from learnetcd.server.server import serve
 from tests.core.raft.network import Host, add, stored_state
 from tests.processes import TIMEOUT_S, free_url
 

@@ -46,7 +46,7 @@ from learnetcd.server.local.local_member import (
     local_members,
 )
 from learnetcd.server.options.flag_values import InvalidValueError, read_url
-from learnetcd.server.server import exit_with_signal
+from learnetcd.server.shutdown import exit_with_signal
 
 SIZE = 3
 NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", *"abc")

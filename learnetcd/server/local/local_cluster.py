@@ -49,7 +49,7 @@ from learnetcd.server.local.local_member import (
     require_free_ports,
 )
 from learnetcd.server.secure import certificates
-from learnetcd.server.server import exit_with_signal
+from learnetcd.server.shutdown import exit_with_signal
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 DEFAULT_SIZE = 3

@@ -20,7 +20,7 @@ from typing import Protocol, TypeVar
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.server.server import raise_file_limit
+from learnetcd.server.ports import raise_file_limit
 
 Result = TypeVar("Result")
 

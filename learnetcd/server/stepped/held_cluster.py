@@ -55,16 +55,17 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.scan import SEGMENT_BYTES
 from learnetcd.etcd.peer import messages
-from learnetcd.server import server as servers
+from learnetcd.server.assembly import Server, StartupValues, assemble
 from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.clock import Clock
-from learnetcd.server.data_directory import is_first_start
+from learnetcd.server.data_directory import is_first_start, open_or_create_data
 from learnetcd.server.gates import Gate, Gates, WaitingAction
 from learnetcd.server.http.capture import Capture, CapturingConnection
 from learnetcd.server.observe.log_tail import LogTail
 from learnetcd.server.observe.recording import MemberStart
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import Server, StartupValues
+from learnetcd.server.ports import open_ports
+from learnetcd.server.server import run_components
 from learnetcd.server.stepped.held_tasks import RunningTask, list_task_tree
 from learnetcd.server.v2proxy import proxy as proxies
 from learnetcd.server.v2proxy.proxy import Proxy
@@ -220,7 +221,7 @@ class HeldCluster:
         try:
             with slot.scope, ExitStack() as opened:
                 server = slot.server = self._build_server(slot, opened)
-                await servers.run_components(server, lambda _: self._mark_ready(slot), begun)
+                await run_components(server, lambda _: self._mark_ready(slot), begun)
                 slot.failure = server.driver.failure
         except* Exception as errors:
             slot.failure = errors.exceptions[0]
@@ -231,10 +232,10 @@ class HeldCluster:
 
     def _build_server(self, slot: MemberSlot, opened: ExitStack) -> Server:
         settings = slot.settings
-        ports = servers.open_ports(settings, opened)
+        ports = open_ports(settings, opened)
         is_first = is_first_start(self._files, settings)
         cluster = self._build_cluster(slot.member_id) if is_first else None
-        data = servers.open_or_create_data(self._files, settings, cluster)
+        data = open_or_create_data(self._files, settings, cluster)
         opened.callback(data.storage.close)
         startup = StartupValues(
             slot.clock,
@@ -248,7 +249,7 @@ class HeldCluster:
         def record(start: MemberStart) -> Callable[[Input], None]:
             return lambda input: self.observer(slot.member_id, input)
 
-        server = servers.assemble(settings, data, ports, slot.gates, record, startup)
+        server = assemble(settings, data, ports, slot.gates, record, startup)
         server.clients_server.connect = partial(CapturingConnection, self.capture)
         server.v3_service.handlers = with_capture(server.v3_service.handlers, self.capture)
         return server

@@ -47,8 +47,9 @@ from learnetcd.server.http.responder import Responder, Stream
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.options.settings import Settings
+from learnetcd.server.ports import CLIENT_PORT, listen_at, raise_file_limit
 from learnetcd.server.secure.tls_settings import client_tls_files, peer_tls_files, prepare_tls
-from learnetcd.server.server import CLIENT_PORT, STOP_SIGNALS, listen_at, raise_file_limit
+from learnetcd.server.shutdown import STOP_SIGNALS
 from learnetcd.server.v2proxy.director import Director, initial_peer_urls
 from learnetcd.server.v2proxy.upstream import Upstream, UpstreamPool
 

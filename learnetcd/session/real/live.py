@@ -32,7 +32,7 @@ from pathlib import Path
 from learnetcd.core.member.member import Member
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import TemporaryFolder
-from learnetcd.server.server import build_raft_config
+from learnetcd.server.options.raft_config import build_raft_config
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.server.stepped.held_folder import load_or_create_settings, proxy_settings

@@ -15,7 +15,8 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.server import server_log
 from learnetcd.server.options.configuration import read_settings
-from learnetcd.server.server import exit_with_signal, ignore_start, serve_blocking
+from learnetcd.server.server import ignore_start, serve_blocking
+from learnetcd.server.shutdown import exit_with_signal
 from learnetcd.verification.fault_injection.faulty_files import FaultyFiles
 
 

@@ -8,9 +8,9 @@ from urllib.parse import quote
 import trio
 
 from learnetcd.core.tracing import discard
+from learnetcd.server.assembly import Server
 from learnetcd.server.gates import Gates
 from learnetcd.server.http import explain_header
-from learnetcd.server.server import Server
 from tests.processes import TIMEOUT_S
 from tests.server.in_process import eventually
 from tests.server.test_server import connect, with_server

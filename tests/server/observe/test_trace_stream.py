@@ -16,6 +16,7 @@ from learnetcd.core.tracing.storage import LogSynced
 from learnetcd.etcd.api.http import HttpRequest
 from learnetcd.etcd.api.trace_json import TracedEvent, describe_event
 from learnetcd.net.http_client import HttpClient
+from learnetcd.server.assembly import Server
 from learnetcd.server.observe import trace_stream
 from learnetcd.server.observe.trace_stream import (
     MAX_UNSENT_EVENTS,
@@ -25,7 +26,6 @@ from learnetcd.server.observe.trace_stream import (
     reject_browser_request,
 )
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import Server
 from learnetcd.session.real.member_status import status_of
 from tests.processes import TIMEOUT_S
 from tests.server.in_process import eventually

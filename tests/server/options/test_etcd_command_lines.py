@@ -12,7 +12,7 @@ import pytest
 
 from learnetcd.server.options.setting_sources import FlagUsageError
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import PEER_PORT, listen_at
+from learnetcd.server.ports import PEER_PORT, listen_at
 from tests.processes import OURS, TIMEOUT_S, Process, free_ports, url_of
 from tests.server.secured_server import file
 from tests.server.settings_helpers import settings_of

@@ -8,6 +8,7 @@ import trio
 from learnetcd.core.wire.rpcpb.errors import COMPACTED, RpcError
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
 from learnetcd.errors import UserError
+from learnetcd.server.assembly import Server
 from learnetcd.server.options.retention import (
     HOUR_MS,
     PeriodicRetention,
@@ -15,7 +16,6 @@ from learnetcd.server.options.retention import (
     retention_from_settings,
 )
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.server import Server
 from learnetcd.server.v3.member_requests import execute
 from tests.processes import TIMEOUT_S
 from tests.server.test_server import with_server
