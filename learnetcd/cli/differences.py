@@ -7,7 +7,7 @@
 
 Each difference is documented in the source, in a docstring paragraph or comment that begins with
 `Differs:`. This module collects those notes, along with the enclosing module, class or function.
-With `--markdown`, it prints the contents of `docs/differences.md`.
+With `--markdown`, it prints the list that the site's manual shows.
 """
 
 from __future__ import annotations
@@ -38,28 +38,7 @@ FOLDERS = {
     "student_code": "Your own code in a member (`student_code/`)",
     "verification": "Checks (`verification/`)",
 }
-"""The chapters of `docs/differences.md`."""
-
-INTRODUCTION = """\
-# Differences from etcd 3.4
-
-learnetcd implements etcd's v2 and v3 APIs, and works with etcd's clients, data directories and
-members. This page lists the deliberate differences and their reasons. The most noticeable are:
-
-- The v2 API is enabled without `--enable-v2`.
-- learnetcd refuses to start with a corrupt WAL, and reports the file and offset. etcd silently
-  truncates the WAL after some kinds of corruption (zeros before valid records, a missing last
-  file), which loses acknowledged writes.
-- learnetcd rejects HTTP requests with ambiguous framing (a length together with chunks, folded
-  headers). etcd accepts them.
-- The v2 proxy retries only reads on another member. etcd's proxy also retries writes, which may
-  then be applied twice.
-- Any invalid flag value stops startup with exit status 2. etcd checks a few of them later.
-
-`learnetcd differences WORD` prints the entries that mention a word.
-
-<!-- Generated from the `Differs:` notes in the sources. After changing a note, run:
-learnetcd differences --markdown > docs/differences.md -->"""
+"""The sections of the Markdown list."""
 
 _NOTE_START = re.compile(r"(?<!`)\bDiffers: ")
 _NOTE_END = re.compile(r"\s(?=(?:Source|Left out|Read next|Raises): )")
@@ -129,9 +108,9 @@ def find_enclosing_symbol(tree: ast.Module, line: int) -> str:
 
 
 def markdown() -> str:
-    """Return the text of `docs/differences.md`."""
+    """Return all differences, with a section for each package."""
     found = list(differences())
-    lines = [INTRODUCTION]
+    lines = []
     for folder, title in FOLDERS.items():
         lines.append(f"\n## {title}\n")
         lines += [
@@ -139,7 +118,7 @@ def markdown() -> str:
             for difference in found
             if difference.symbol.startswith(f"learnetcd.{folder}.")
         ]
-    return "\n".join(lines) + "\n"
+    return "\n".join(lines).lstrip() + "\n"
 
 
 def markdown_item(difference: Difference) -> str:

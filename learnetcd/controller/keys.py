@@ -1,8 +1,8 @@
 """The key table: each key's name, action, help text and prompt.
 
 The TUI's bindings, footer, help and command palette, the `--narrate` commands, the notebook's
-buttons and the table in `docs/using-the-screen.md` are all generated from this table. This ensures
-that every key appears in the help and every action has a key.
+buttons and the site's manual are all generated from this table. This ensures that every key appears
+in the help and every action has a key.
 """
 
 from __future__ import annotations

@@ -6,7 +6,12 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.cli.differences import differences
+from learnetcd.controller.keys import GROUPS, KEYS
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
+from learnetcd.simulator.invariants.checker import catalogue
+from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd_book.manual import command_reference, contents
 from learnetcd_book.manual.pages import adapt_links, manual_pages
 from learnetcd_book.workspace import Workspace
@@ -30,6 +35,21 @@ def test_a_page_that_no_part_lists_is_still_in_the_menu(root: Path):
     assert pages["manual/new-topic.md"].endswith("# A new topic\n")
     assert "\nnew-topic\n" in pages["manual/more.md"]
     assert "manual/more" in pages["lists/manual_menu.md"]
+
+
+def test_the_pages_list_everything_that_the_code_has():
+    pages = manual_pages(ROOT)
+    for form in (*scene_commands.FORMS, *conditions.FORMS):
+        row = f"| `{form.example}` | {form.meaning} |".replace("1|23", "1\\|23")
+        assert row in pages["manual/scenes.md"].splitlines()
+    for key in (key for key in KEYS if key.group in GROUPS):
+        assert f"| `{key.label}` | {key.help} |" in pages["manual/using-the-screen.md"]
+    for each in catalogue():
+        row = f"| {each.id} | {each.title} | {each.sentence} | {each.citation} |"
+        assert row in pages["manual/verification.md"]
+    for name in BROKEN_RULES:
+        assert f"| `{name}` | " in pages["manual/verification.md"]
+    assert pages["manual/differences.md"].count("\n- `") == len(list(differences()))
 
 
 def test_a_picture_is_copied_byte_for_byte(root: Path, tmp_path: Path):

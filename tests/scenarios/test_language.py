@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.language import conditions, scene_commands
+from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.library import scene_names, scene_text
 from learnetcd.simulator.language.scene_file import InvalidSceneError, parse, parse_header, render
 from learnetcd.simulator.language.scene_runner import SceneRunner, play, play_unchecked
@@ -13,7 +13,6 @@ from learnetcd.simulator.setup import EXAMPLES, Setup
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.world import World
-from tests.paths import ROOT
 
 HEAD = "claim: It is so.\ncites: Raft §5\ntopic: elections\n"
 
@@ -129,14 +128,6 @@ def test_settle_reports_the_ongoing_traffic_when_it_gives_up():
         UserError, match=r"never settled \(S1 is still sending to S3: AppendEntries t1 "
     ):
         runner.execute(scene_commands.parse("settle"), StepSize.MESSAGE)
-
-
-@pytest.mark.parametrize(
-    "form", [*scene_commands.FORMS, *conditions.FORMS], ids=lambda form: form.example
-)
-def test_the_scene_docs_list_every_command_and_condition(form):
-    row = f"| `{form.example}` | {form.meaning} |".replace("1|23", "1\\|23")
-    assert row in (ROOT / "docs" / "scenes.md").read_text(encoding="utf-8").splitlines()
 
 
 # --- the head and the body ----------------------------------------------------------------------

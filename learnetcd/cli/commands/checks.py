@@ -48,7 +48,7 @@ def add_differences_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--markdown",
         action="store_true",
-        help=("print them all as Markdown, for docs/differences.md"),
+        help=("print them all as Markdown"),
     )
 
 
