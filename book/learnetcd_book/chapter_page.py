@@ -36,7 +36,7 @@ from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations
-from learnetcd_lessons.grading.grader import open_scene_command
+from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, outputs

@@ -23,7 +23,7 @@ from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.content.transcripts import transcripts
-from learnetcd_lessons.grading.grader import open_scene_command
+from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal.pages import played
 

@@ -28,8 +28,8 @@ from tempfile import TemporaryDirectory
 from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import printable, read_text
+from learnetcd_lessons.assignments.runner import check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
-from learnetcd_lessons.assignments.submission import check_exercises
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import format_score, grade_answers
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
@@ -45,7 +45,8 @@ from learnetcd_lessons.content.chapter import (
     title_of,
 )
 from learnetcd_lessons.grading import folder
-from learnetcd_lessons.grading.grader import RECORDING_SUFFIX, grade
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 
 FILE = "certificate.html"

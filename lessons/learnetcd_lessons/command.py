@@ -47,7 +47,8 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.film_command import run_film
 from learnetcd_lessons.grading import folder, member_file
-from learnetcd_lessons.grading.grader import RECORDING_SUFFIX, grade
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.search.command import run_search, with_literal_words
 from learnetcd_lessons.terminal import file_watch, menu, messages, placement, sections

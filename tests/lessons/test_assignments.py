@@ -15,7 +15,7 @@ from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, read_assignment
 from learnetcd_lessons.assignments.handout import personal_questions
 from learnetcd_lessons.assignments.originality import review_program
-from learnetcd_lessons.assignments.results import earned_share
+from learnetcd_lessons.assignments.scoring import earned_share
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.checks.verdict import ExerciseResult

@@ -18,7 +18,7 @@ from learnetcd_lessons.checks.clients import (
 from learnetcd_lessons.checks.exercise import ClientScenario
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
-from learnetcd_lessons.grading.grader import grade_run, grade_run_file
+from learnetcd_lessons.grading.run_grader import grade_run, grade_run_file
 
 ETCD, READY = "profile etcd-3.5", "elect S1; settle"
 

@@ -12,7 +12,8 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right, R
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.grading.grader import describe_setup_change, grade
+from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.grading.run_grader import describe_setup_change
 from learnetcd_lessons.grading.spreadsheet import write_csv
 
 VOTES = chapter_by_number(3)

@@ -18,8 +18,8 @@ from learnetcd_lessons.content.chapter import (
     read_chapter,
 )
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.grading.grader import grade_quizzes
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.grading.sheet_grader import grade_quizzes
 from learnetcd_lessons.terminal.messages import appendix_text
 
 VOTES, DISK = chapter_by_number(3), chapter_by_number(6)

@@ -14,7 +14,7 @@ from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapters, is_scene_exercise
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.grading.grader import initial_run
+from learnetcd_lessons.grading.run_grader import initial_run
 
 UNMISTAKABLE = re.compile(
     r"\b(?:v[23] [a-z]+|kubectl|controller|apiserver) S\d\b(?!')"

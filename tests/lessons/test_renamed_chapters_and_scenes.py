@@ -14,7 +14,7 @@ from learnetcd.stage import Stage
 from learnetcd_book import redirects
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading import folder, folder_merge
-from learnetcd_lessons.grading.grader import open_scene_command
+from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.notebook import file_name
 

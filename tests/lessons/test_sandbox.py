@@ -13,8 +13,8 @@ from learnetcd.cli import main
 from learnetcd_lessons.assignments import predictions
 from learnetcd_lessons.assignments.assignment import read_assignment
 from learnetcd_lessons.assignments.handout import personal_questions
+from learnetcd_lessons.assignments.runner import check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
-from learnetcd_lessons.assignments.submission import check_exercises
 from learnetcd_lessons.content.chapter import exercise_by_id, label_of
 from learnetcd_lessons.grading import answer_sheet, folder
 

@@ -23,7 +23,7 @@ from learnetcd_book import exercises_in_page, in_page
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
-from learnetcd_lessons.grading import answer_sheet, folder, grader
+from learnetcd_lessons.grading import answer_sheet, folder, grader, sheet_grader
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import cell_source, cells
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -285,7 +285,7 @@ def test_a_sheet_from_before_a_new_quiz_still_counts(current_folder: Path):
     Lesson(3).quiz("split", "A")
     path, quizzes = folder.path_of(current_folder, "3.quiz"), chapter_by_number(3).quizzes
     longer = replace(CHAPTER, quizzes=(*quizzes, replace(quizzes[0], name="added")))
-    verdict = grader.grade_quizzes(longer, path)
+    verdict = sheet_grader.grade_quizzes(longer, path)
     assert verdict.score == grader.grade(current_folder, "3.quiz").score
     assert f"Question {len(quizzes) + 1} is new, and still open" in verdict.sentence
 

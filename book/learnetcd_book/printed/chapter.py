@@ -23,7 +23,7 @@ from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
-from learnetcd_lessons.grading.grader import open_scene_command
+from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import cells, notebook
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import outputs

@@ -1,7 +1,9 @@
 """Assignments: hand out exercises for credit, and grade what a class submits.
 
-    hw1.toml ---> a folder for each student ---> submissions ---> a sandbox ---> points
+    hw1.toml --handout--> a folder for each student
+    what comes back --submission--> a copy --runner--> verdicts --scoring--> points --results--> CSV
 
 Modules, in reading order: `assignment`, `predictions`, `handout`, `student_check`, `services`,
-`sandbox`, `originality`, `submission_process`, `submission`, `results`, `command`.
+`submission`, `sandbox`, `originality`, `submission_process`, `runner`, `scoring`, `results`,
+`command`.
 """

@@ -13,7 +13,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.progress import draw, with_progress
 from learnetcd.text import count, printable
-from learnetcd_lessons.assignments import handout, results, services
+from learnetcd_lessons.assignments import handout, results, scoring, services
 from learnetcd_lessons.assignments.assignment import (
     Assignment,
     exercise_label,
@@ -107,7 +107,7 @@ def run_results(args: argparse.Namespace) -> int:
         raise UserError(f"Cannot write {args.gradescope}: its folder does not exist.")
     reports = grade_class(args, select_sandbox(args), assignment)
     if assignment:
-        reports = results.flag_duplicates(reports)
+        reports = scoring.flag_duplicates(reports)
     if args.gradescope:
         text = json.dumps(results.gradescope_results(reports[0]), indent=1)
         folder.write(args.gradescope, f"{text}\n")
@@ -143,13 +143,13 @@ def select_sandbox(args: argparse.Namespace) -> Sandbox:
 
 def grade_class(
     args: argparse.Namespace, sandbox: Sandbox, assignment: Assignment | None
-) -> list[results.Report]:
+) -> list[scoring.Report]:
     """Grade several folders at a time, and return their reports in the given order."""
 
-    def grade_folder(path: Path) -> tuple[Path, results.Report]:
-        return path, results.grade_submission(path, sandbox, assignment, args.student)
+    def grade_folder(path: Path) -> tuple[Path, scoring.Report]:
+        return path, scoring.grade_submission(path, sandbox, assignment, args.student)
 
-    paths, reports = list(dict.fromkeys(args.folders)), dict[Path, results.Report]()
+    paths, reports = list(dict.fromkeys(args.folders)), dict[Path, scoring.Report]()
     try:
         draw_bar(0, len(paths))
         with ThreadPool(args.jobs or os.cpu_count()) as pool:
@@ -166,7 +166,7 @@ def draw_bar(done: int, total: int) -> None:
     draw(f"Grading [{'#' * (BAR_WIDTH * done // total):<{BAR_WIDTH}}] {done} of {total}")
 
 
-def summarize_class(reports: list[results.Report], assignment: Assignment, is_whole: bool) -> str:
+def summarize_class(reports: list[scoring.Report], assignment: Assignment, is_whole: bool) -> str:
     """Return the mean, the number of flagged submissions and the students who sent nothing."""
     mean = sum(report.total for report in reports) / len(reports)
     flagged = sum(bool(report.all_flags) for report in reports)

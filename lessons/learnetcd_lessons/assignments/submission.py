@@ -1,43 +1,26 @@
-"""A submission: a folder from someone else, which is copied and then graded in the sandbox.
-
-    with staged_copy(Path("hw1-ann")) as copy:
-        check_exercises(sandbox, copy, ["3.2", "3.3"])["3.3"].result.passed
+"""Find the work in a submitted folder, copy it for grading, and decide whose it is.
 
 The original is never changed. The copy leaves out links, which could point to the teacher's files.
 """
 
 from __future__ import annotations
 
-import json
 import os
-import secrets
 import shutil
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.assignments import submission_process
-from learnetcd_lessons.assignments.sandbox import Sandbox
-from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.assignments import handout
+from learnetcd_lessons.assignments.assignment import Assignment
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
 
 SUFFIXES = (".json", ".py", ".recording", ".txt")
 MAX_FILE_BYTES = 4 << 20
 MAX_TOTAL_BYTES = 64 << 20
 MAX_DEPTH = 4
-STARTUP_S = 120
-"""The time allowed for loading the course, on a machine that is busy with other submissions."""
-
-
-@dataclass(frozen=True, slots=True)
-class CheckedExercise:
-    """The result of one exercise, and the reasons for a teacher to look at its file."""
-
-    result: ExerciseResult
-    flags: tuple[str, ...] = ()
 
 
 def find_lessons_folder(submitted: Path) -> Path:
@@ -80,45 +63,20 @@ def gradable_files(folder: Path, depth: int) -> Iterator[Path]:
             yield path
 
 
-def check_exercises(
-    sandbox: Sandbox,
-    copy: Path,
-    ids: Sequence[str],
-    fault_seed: str = "",
-    reviews_programs: bool = True,
-) -> dict[str, CheckedExercise]:
-    """Grade exercises in the sandbox. Each gets a result, whatever the submission does."""
-    checked = dict[str, CheckedExercise]()
-    while remaining := [id_ for id_ in ids if id_ not in checked]:
-        job = submission_process.Job(
-            str(copy),
-            remaining,
-            secrets.token_hex(16),
-            fault_seed,
-            reviews_programs,
-            bool(sandbox.command),
-            sandbox.fallback_user,
-        )
-        timeout_s = STARTUP_S + sum(submission_process.time_limits_s(id_)[1] for id_ in remaining)
-        process = sandbox.run_python(
-            ["-m", submission_process.__name__], copy, timeout_s, json.dumps(asdict(job)).encode()
-        )
-        checked |= dict(parse_reports(process.printed, job.token))
-        if fatal := next((id_ for id_ in remaining if id_ not in checked), None):
-            stopped = ExerciseResult(False, "The grading process ended during this exercise.")
-            last_line = process.printed.strip().rpartition("\n")[2]
-            reason = "" if job.token in last_line else last_line[:200]
-            checked[fatal] = CheckedExercise(stopped, (f"grader stopped {reason}".strip(),))
-    return checked
-
-
-def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercise]]:
-    """Read the lines that start with the token, which the student's code is not given."""
-    for line in output.split("\n"):
-        if line.startswith(token):
-            try:
-                report = json.loads(line.removeprefix(token))
-                result = ExerciseResult(**report["result"])
-                yield report["id"], CheckedExercise(result, tuple(report["flags"]))
-            except (ValueError, TypeError, KeyError):
-                return  # the process was killed in the middle of the line
+def identify_student(
+    copy: Path, assignment: Assignment | None, label: str
+) -> tuple[str, tuple[str, ...]]:
+    """Decide whose questions apply. The folder's own claim counts last, since it can be copied."""
+    if assignment is None or not assignment.seed:
+        return (assignment.find_student(label) if assignment else "") or label, ()
+    claimed = ""
+    with suppress(UserError):
+        claimed = own.student if (own := handout.read_handout(copy)) else ""
+    if claimed in assignment.students and claimed in map(assignment.find_student, label.split()):
+        return claimed, ()  # on Gradescope, the label lists all members of a group
+    if student := assignment.find_student(label):
+        is_foreign = claimed not in ("", student)
+        return student, (f"contains the handout of {claimed[:100]}",) if is_foreign else ()
+    if claimed in assignment.students:
+        return claimed, (f"{label} names no student; graded as {claimed}",)
+    return label, (f"{label} names no student",)

@@ -18,7 +18,7 @@ from learnetcd.simulator.language.scene_runner import start_scene, with_broken_r
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.grading.grader import grade_final_state, initial_run
+from learnetcd_lessons.grading.run_grader import grade_final_state, initial_run
 
 WRITE = re.compile(r"(v[23] )?put S\d+ (\S+=\S+)")
 LEADER = "{leader}"

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass
+from pathlib import Path
 from typing import Any
+
+from learnetcd.errors import UserError
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,3 +34,10 @@ class ExerciseResult:
 def mismatch(call: str, result: object, expected: object) -> str:
     """Return feedback on a function: its input, its result and the expected result."""
     return f"Wrong result.\n  Input:    {call}\n  Returned: {result!r}\n  Expected: {expected!r}"
+
+
+def result_from_error(path: Path, error: UserError) -> ExerciseResult:
+    """The result for a file that cannot be judged; it names the file once."""
+    message = str(error).replace(str(path), path.name)
+    is_named = message.startswith(path.name)
+    return ExerciseResult(False, message if is_named else f"{path.name}: {message}")

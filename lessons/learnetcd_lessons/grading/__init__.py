@@ -1,6 +1,6 @@
 """Grading: from the files in a learner's folder to saved results.
 
 Modules, in reading order: `state_table`, `command_summary`, `answer_sheet`, `explanations`,
-`grader`, `exercise_goal`, `grader_process`, `folder`, `progress`, `folder_merge`, `member_file`,
-`spreadsheet`.
+`grader`, `sheet_grader`, `run_grader`, `exercise_goal`, `grader_process`, `folder`, `progress`,
+`folder_merge`, `member_file`, `spreadsheet`.
 """

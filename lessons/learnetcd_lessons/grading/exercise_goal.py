@@ -10,7 +10,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.grading.grader import grade_run
+from learnetcd_lessons.grading.run_grader import grade_run
 
 
 class ExerciseGoal:

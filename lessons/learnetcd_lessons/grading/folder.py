@@ -56,6 +56,7 @@ TITLED_FOLDERS = "titled_folders"
 """Another field. Folders without it name their subfolders by `Chapter.old_slug`."""
 NO_PROGRESS = f'{{"{EDITION}": 2, "{TITLED_FOLDERS}": true}}\n'
 QUIZ_FILE = "quiz.txt"
+RECORDING_SUFFIX = ".recording"
 SCENE_INSTRUCTIONS = """\
 Write one command per line below, such as: etcdctl put x 1, crash S1, partition 1|23, sleep 2.
 `learnetcd lesson commands` lists the commands. To work in the TUI instead: learnetcd lesson {}
@@ -292,3 +293,10 @@ def quiz_file_text(chapter: Chapter) -> str:
     retired = [quiz.name for quiz in chapter.quizzes if chapter.is_retired(quiz)]
     sheet = answer_sheet.format_quiz_sheet(chapter.quizzes, retired)
     return f"{top}# learnetcd lesson check {chapter.number}\n\n{sheet}"
+
+
+def open_scene_command(chapter: Chapter, scene: str, folder: Path | None = None) -> str:
+    """The command that opens a scene; a chapter's own scenes are files in the learner's folder."""
+    is_chapter_scene = scene in chapter.scene_names()
+    path = f"{subfolder_name(folder, chapter)}/scenes/{scene}.txt" if is_chapter_scene else scene
+    return f"learnetcd tui --scene {path}"

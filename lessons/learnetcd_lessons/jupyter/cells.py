@@ -50,9 +50,10 @@ from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations, folder, member_file
-from learnetcd_lessons.grading.grader import feedback_with_reasons, grade, grade_exercise, grade_run
+from learnetcd_lessons.grading.grader import grade, grade_exercise
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.grading.run_grader import feedback_with_reasons, grade_run
 from learnetcd_lessons.jupyter import cell_source, prediction, workspace
 from learnetcd_lessons.jupyter.rule_comparison import strip
 from learnetcd_lessons.terminal import messages, pages

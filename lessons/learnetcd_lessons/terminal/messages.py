@@ -43,11 +43,11 @@ from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.folder import (
     QUIZ_FILE,
     file_name,
+    open_scene_command,
     path_of,
     strip_task_comment,
     subfolder_name,
 )
-from learnetcd_lessons.grading.grader import open_scene_command
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 from learnetcd_lessons.terminal.output import Output, outputs
 from learnetcd_lessons.terminal.wrap import WIDTH, wrap_feedback, wrap_prose

@@ -42,7 +42,7 @@ from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_id, exer
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
-from learnetcd_lessons.grading.grader import RECORDING_SUFFIX
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import part_text, title_with_note
 from learnetcd_tui.guide import AnswerResult, Guide, Page

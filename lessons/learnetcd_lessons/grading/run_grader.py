@@ -1,0 +1,201 @@
+"""Grade a run: whether a learner's commands reach the goal, or violate the invariant.
+
+The run may come from a file, the TUI or a notebook. It must keep the exercise's setup and rules.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.errors import UserError
+from learnetcd.simulator.decisions import SetRule
+from learnetcd.simulator.invariants import catalogue, name_of, title_of
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.setup import HOLD_PROPOSALS
+from learnetcd.text import count
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
+from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
+from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run
+from learnetcd_lessons.checks.typed_commands import read_run
+from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
+from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+
+
+def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
+    """Grade the commands in the file and the adjacent recording, and return the better result.
+
+    The recording is a run saved in the TUI, under the same name with the extension `.recording`.
+    """
+    recording = path.with_suffix(RECORDING_SUFFIX)
+    verdicts = [grade_run_file(chapter, exercise, path)]
+    if recording.is_file():
+        verdicts.append(grade_run_file(chapter, exercise, recording))
+    # Prefer passing to failing, fewer commands to more, and a recording to an unchanged stub.
+    return min(
+        reversed(verdicts),
+        key=lambda result: (not result.passed, result.acts or 0 if result.passed else 0),
+    )
+
+
+def grade_run_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
+    """Grade one run. A failure names the rules that blocked progress."""
+    try:
+        run = read_run(path, exercise.hidden_rule)
+    except CommandFailedError as error:
+        verdict = grade_run(chapter, exercise, error.run)
+        return verdict if verdict.passed else result_from_error(path, error)
+    except UserError as error:
+        return result_from_error(path, error)
+    verdict = replace(grade_run(chapter, exercise, run), printed=run.printed)
+    if verdict.passed or not run.decisions:
+        return verdict
+    feedback = feedback_with_reasons(verdict, run)
+    if not exercise.hidden_rule:  # the TUI would reveal it
+        if run.scene is None and path.suffix != RECORDING_SUFFIX:  # the file is not a scene
+            path = path.with_name(f"{path.stem}.attempt{RECORDING_SUFFIX}")
+            run.save(path, exercise.title)
+        feedback += f"\n{open_in_tui_command(path)}"
+    return replace(verdict, sentence=feedback)
+
+
+def feedback_with_reasons(verdict: ExerciseResult, run: Run) -> str:
+    """Return the feedback, adding commands that had no effect and, on failure, rejections."""
+    rejections = [] if verdict.passed else run.recent_rejections()
+    heading = [REJECTIONS_HEADING] if rejections else []
+    return "\n".join([verdict.sentence, *run.remarks, *heading, *rejections])
+
+
+def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
+    """Grade a run from a file, the TUI or a notebook. It passes once it has reached the goal."""
+    start_run = matching_initial_run(chapter, exercise, run)
+    if changed := describe_setup_change(run, start_run):
+        return ExerciseResult(False, changed, run.command_count - start_run.command_count)
+    result = grade_final_state(exercise, run, start_run)
+    if result.passed:
+        return result
+    so_far = Run(run.setup, start_run.decisions)
+    so_far.scene = run.scene
+    for stop in sorted(run.stops):
+        if len(start_run.decisions) < stop < len(run.decisions):
+            so_far.extend(run.decisions[len(so_far.decisions) : stop])
+            if (earlier := grade_final_state(exercise, so_far, start_run)).passed:
+                return earlier
+    return result
+
+
+def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> ExerciseResult:
+    """Grade a run as it is at its end. `start_run` is the part that the exercise provided."""
+    run.start_step, command_count = (
+        start_run.world.step,
+        run.command_count - start_run.command_count,
+    )
+    if isinstance(exercise, MakeIt):
+        missing = check_disabled_rules(run, "") or exercise.goal(run)
+    else:
+        missing = check_disabled_rules(run, exercise.disabled_rule) or check_invariant_violated(
+            exercise, run, command_count
+        )
+    if missing:
+        return ExerciseResult(False, missing, command_count)
+    feedback = f"You reached the goal with {count(command_count, 'command')}."
+    if exercise.hidden_rule:
+        feedback = f"{reveal_hidden_rule(exercise.hidden_rule, run)}\n{feedback}"
+    return ExerciseResult(True, feedback, command_count)
+
+
+def reveal_hidden_rule(rule: str, run: Run) -> str:
+    """Reveal the hidden rule, once the learner has exposed its absence."""
+    violation = run.checker.violations[0]
+    description = BROKEN_RULES[rule].sentence
+    return (
+        f"You violated {violation.title}. {violation}.\nThe missing rule is {rule}. {description}"
+    )
+
+
+@cache
+def initial_run(
+    chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None, api: str = ""
+) -> Run:
+    """Return the run up to where the learner takes over. Its commands are not counted."""
+    stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
+    stub = replace(stub, setup=replace(stub.setup, api=api or stub.setup.api))
+    if seed is not None:
+        stub = replace(stub, setup=replace(stub.setup, seed=seed))
+    return Run.from_scene(stub, exercise.hidden_rule)
+
+
+def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Run:
+    """Return the exercise's start as the learner's run has it, or else as the stub has it.
+
+    The learner may change the seed, and a file from an earlier version may start with v2 requests.
+    """
+    for api in ("", run.setup.api):
+        with suppress(UserError):  # the start commands fail with this seed or API
+            start_run = initial_run(chapter, exercise, run.setup.seed, api)
+            if run.decisions[: len(start_run.decisions)] == start_run.decisions:
+                return start_run
+    return initial_run(chapter, exercise)
+
+
+def describe_setup_change(actual: Run, expected: Run) -> str:
+    """Describe how a run's start differs from the exercise's."""
+    setup = actual.setup
+    if HOLD_PROPOSALS not in expected.setup.knobs:  # the TUI adds it to the runs that it opens
+        setup = replace(
+            setup, knobs=tuple(setting for setting in setup.knobs if setting != HOLD_PROPOSALS)
+        )
+    for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
+        if getattr(setup, name) != getattr(expected.setup, name):
+            return f"Keep the exercise's setup: you changed its {name.replace('_', ' ')}."
+    if actual.decisions[: len(expected.decisions)] != expected.decisions:
+        return "Keep the exercise's setup: you changed its 'start' commands."
+    return ""
+
+
+def check_disabled_rules(run: Run, allowed: str) -> str:
+    """Return a message if a rule that must stay enabled was disabled."""
+    switched = {*run.setup.broken_rules}
+    switched |= {d.rule for d in run.decisions_of_type(SetRule) if not d.on}
+    wrong = sorted(switched - {allowed})
+    return f"The rule {wrong[0]} must stay on." if wrong else ""
+
+
+def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) -> str:
+    """Return a message if the invariant still holds, or took too many commands to violate."""
+    if exercise.is_rule_hidden and not run.violated_invariants():
+        return f"All {len(catalogue())} invariants still hold. Try another fault."
+    if name_of(exercise.invariant) not in run.violated_invariants() and not exercise.is_rule_hidden:
+        others = ", ".join(map(title_of, run.violated_invariants()))
+        also = f" Other invariants violated: {others}." if others else ""
+        description = next(
+            invariant.sentence
+            for invariant in catalogue()
+            if invariant.name == name_of(exercise.invariant)
+        )
+        name = title_of(exercise.invariant).capitalize()
+        return (
+            f"{name} still holds after {count(command_count, 'command')}. The invariant says: "
+            f"{description}{also}"
+        )
+    if command_count > exercise.max_commands:
+        return (
+            f"You violated it, but with {command_count} commands; {exercise.max_commands} are "
+            "enough."
+        )
+    if also_violated := find_violation_with_all_rules(run):
+        return (
+            f"These commands also break a correct build: they violate {also_violated} even with "
+            "all rules on. Find a failure that the missing rule would have prevented."
+        )
+    return ""
+
+
+def open_in_tui_command(path: Path) -> str:
+    """Return the command that opens a learner's scene or recording in the TUI."""
+    kind = "recording" if path.suffix == RECORDING_SUFFIX else "scene"
+    return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"

@@ -1,0 +1,112 @@
+"""Grade an answer sheet: the predictions of an exercise, or the quizzes of a chapter."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+from learnetcd.text import read_text
+from learnetcd_lessons.checks.exercise import Predict, Right
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import QUIZ, Chapter
+from learnetcd_lessons.grading import answer_sheet, explanations
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX, open_scene_command
+
+
+def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> ExerciseResult:
+    """Play the run of each answered question."""
+    text, count = read_text(path, "answer"), len(exercise.rounds)
+    released = chapter.released.rounds.get(exercise.name) or count
+    new, excused = new_questions(chapter.id_of(exercise), text, count)
+    omitted = {*answer_sheet.questions_added_since_release(text, released, count), *excused}
+    sizes = [len(round_.options) for round_ in exercise.rounds]
+    given = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
+    right, unanswered, wrong = 0, list[str](), list[str]()
+    for number, (answer, round_) in enumerate(zip(given, exercise.rounds, strict=True), 1):
+        if answer is None:
+            unanswered += [] if number in omitted else [str(number)]
+            continue
+        run, asked_at = answer_sheet.play_round(round_)
+        correct = answer_sheet.correct_option_index(round_, run.world)
+        if answer == correct:
+            right += 1
+            continue
+        decided_at = answer_sheet.deciding_step(round_.options[correct], run, asked_at)
+        narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
+        file = path.with_name(f"{path.stem}.question-{number}{RECORDING_SUFFIX}")
+        run.save(file, f"{exercise.title} ({number})")
+        watch = f"learnetcd tui --recording {path.parent.name}/{file.name} --step {asked_at}"
+        feedback = (
+            f"Question {number}: incorrect. "
+            f"{explanations.explain_prediction(round_, answer, correct)}"
+        )
+        wrong.append(f"{feedback}\n{narration}\nWatch it: {watch}")
+    blocks = {n: answer_sheet.format_prediction(n, exercise.rounds[n - 1]) for n in new}
+    return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
+
+
+def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
+    """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
+    text, quizzes = read_text(path, "answer"), chapter.quizzes
+    released = len(chapter.released.quizzes) or len(quizzes)
+    new, excused = new_questions(f"{chapter.number}.{QUIZ}", text, len(quizzes))
+    omitted = {*answer_sheet.questions_added_since_release(text, released, len(quizzes)), *excused}
+    if not answer_sheet.is_first_edition(text):  # where every question counted
+        omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
+    given = answer_sheet.parse_answers(
+        text, [len(quiz.options) for quiz in quizzes], {*omitted, *new}
+    )
+    right, unanswered, wrong = 0, list[str](), list[str]()
+    for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):
+        match None if answer is None else answer_sheet.shuffled_options(quiz)[answer]:
+            case None:
+                unanswered += [] if number in omitted else [str(number)]
+            case Right():
+                right += 1
+            case option:
+                wrong.append(
+                    f"Question {number}: incorrect. {explanations.explain_quiz(quiz, option)}\n"
+                    "Watch it: "
+                    f"{open_scene_command(chapter, option.refuted_by, path.parent.parent)}"
+                )
+    blocks = {
+        n: answer_sheet.quiz_text(n, quizzes[n - 1]) for n in new if not quizzes[n - 1].optional
+    }
+    return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
+
+
+def new_questions(id_: str, text: str, count: int) -> tuple[list[int], list[int]]:
+    """Return the questions added since a sheet was created, and those that it can pass without."""
+    if answer_sheet.is_first_edition(text):
+        return [], []
+    released = answer_sheet.SECOND_EDITION.get(id_, 0)
+    new = [number for number in answer_sheet.missing_questions(text, count) if number > released]
+    return new, new if released else []
+
+
+def append_new_questions(result: ExerciseResult, blocks: dict[int, str]) -> ExerciseResult:
+    """Add the text of the questions that are newer than the sheet to its feedback."""
+    notes = [
+        f"Question {number} is new, and still open. Add its answer line to your sheet:\n\n{block}"
+        for number, block in blocks.items()
+    ]
+    return replace(result, sentence="\n\n".join([result.sentence, *map(str.rstrip, notes)]))
+
+
+def sheet_result(right: int, unanswered: list[str], wrong: list[str]) -> ExerciseResult:
+    """Return the result for a sheet of questions."""
+    count = right + len(unanswered) + len(wrong)
+    sentences = [*wrong]
+    if unanswered:
+        sentences.append(f"Unanswered questions: {', '.join(unanswered)}.")
+    if not count:
+        return ExerciseResult(False, "No question has been answered yet.")
+    success_message = (
+        "Your answer is correct." if count == 1 else f"All {count} answers are correct."
+    )
+    return ExerciseResult(
+        right == count,
+        "\n\n".join(sentences) or success_message,
+        score=f"{right} of {count}",
+        unanswered=len(unanswered),
+    )
