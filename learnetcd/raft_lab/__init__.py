@@ -1,4 +1,8 @@
-"""The tests of the Raft lab, in which a student writes the tiny edition's `raft.py`.
+"""The Raft lab of chapter 18, in which a student writes the tiny edition's `raft.py`.
+
+This package has the tests of each stage, and explains a failure as text and as a film. The
+instructions are in `lessons/learnetcd_lessons/chapters/the_tiny_edition/`, and `learnetcd lesson
+check` gets here through `learnetcd_lessons.checks.lab`.
 
 A run is a list of events: this member times out, that message arrives. The tests call only what
 `member.py` calls, so any correct design passes. Because a run needs no clock and no tasks, a

@@ -1,7 +1,6 @@
 """A failure as a film: each event of the shrunk run becomes one beat on the stage."""
 
 from dataclasses import dataclass, replace
-from itertools import combinations
 from typing import Any
 
 from learnetcd import stage
@@ -9,15 +8,13 @@ from learnetcd.raft_lab.cluster import Cluster, Packet, Step
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.runner import Failure, replay
-from learnetcd.stage.model import MessageKind
 from learnetcd.text import join_with_and
 from learnetcd.tiny.raft import Record
-from learnetcd.verification.tiny.drawing import MAX_TILES, MIDWAY, NOUNS, message_kind_and_label
+from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, departure
 
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
 MAX_RECORDS = 3
-MESSAGE_NOUNS: dict[MessageKind, str] = {**NOUNS, "heartbeat": "a heartbeat"}
 
 
 @dataclass(frozen=True)
@@ -72,7 +69,7 @@ class Camera:
 
     def __init__(self, cluster: Cluster, failure: Failure) -> None:
         self.cluster, self.failure = cluster, failure
-        self.ids = {name: number for number, name in enumerate(cluster.names, start=1)}
+        self.animation = Animation(cluster.names)
         self.absent: list[str] = []
         self.healed_at = 0
         self.arrived: set[Packet] = set()
@@ -125,54 +122,29 @@ class Camera:
         last_delivery = {
             shot.step.event.packet: number for number, shot in enumerate(self.shots) if shot.step
         }
-        beats: list[stage.Beat] = []
         resting: list[Packet] = []
         for number, shot in enumerate(self.shots):
             received = shot.step.event.packet if shot.step else None
             sent = shot.step.sent if shot.step else []
             resting = [packet for packet in resting if last_delivery[packet] > number]
-            flights = []
-            if received:
-                end = 0.5 if sent else 1
-                flights.append(stage.Flight(self._draw(received), 0, end, MIDWAY, 1, "arrives"))
+            flights = [arrival(self._draw(received), 0.5 if sent else 1)] if received else []
             for packet in sent:
                 is_lost = packet not in last_delivery and not 0 < self.healed_at < number
-                departs, drawn = 0.5 if received else 0, self._draw(packet)
-                flights.append(
-                    stage.Flight(drawn, departs, 1, 0, MIDWAY, "lost" if is_lost else "travels")
-                )
-            flights += [
-                stage.Flight(self._draw(packet), 0, 1, MIDWAY, MIDWAY, "travels")
-                for packet in resting
-                if packet != received
-            ]
+                flights.append(departure(self._draw(packet), is_lost, 0.5 if received else 0))
             resting += [packet for packet in sent if packet in last_delivery]
-            after = replace(shot.frame, step=number, messages=tuple(map(self._draw, resting)))
-            before = beats[-1].after if beats else after
-            beat = stage.Beat(
-                first=max(1, number),
-                last=number,
-                kind=shot.kind,
-                caption=shot.caption,
-                why=shot.why,
-                citation="",
-                label=shot.label,
-                focus=(self.ids[shot.step.event.member],) if shot.step else (),
-                waited_ms=0,
-                before=before,
-                ready=before,
-                after=after,
-                flights=tuple(flights),
+            frame = replace(shot.frame, messages=tuple(map(self._draw, resting)))
+            name = shot.step.event.member if shot.step else ""
+            self.animation.add(
+                shot.kind, shot.caption, frame, *flights, why=shot.why, label=shot.label, focus=name
             )
-            beats.append(beat)
-        return beats
+        return self.animation.beats
 
     def _cause(self, step: Step) -> str:
         event = step.event
         if event.packet:
             drawn = self._draw(event.packet)
             message: Any = self.cluster.messages[event.packet]
-            noun = MESSAGE_NOUNS.get(drawn.kind)
+            noun = NOUNS.get(drawn.kind)
             if drawn.kind == "entry":
                 first, last = message.body.entries[0].index, message.body.entries[-1].index
                 noun = f"entry {first}" if first == last else f"entries {first} to {last}"
@@ -210,10 +182,8 @@ class Camera:
             effects.append(f"{verb} term {member.term}")
         if removed := [entry for entry in before.entries if not member.holds(entry)]:
             effects.append(f"drops its entries from index {removed[0].index}")
-        if (
-            member.commit_index
-            > self.shots[-1].frame.members[self.ids[member.name] - 1].commit_index
-        ):
+        drawn = self.shots[-1].frame.members[self.cluster.names.index(member.name)]
+        if member.commit_index > drawn.commit_index:
             effects.append(f"commits index {member.commit_index}")
         return effects
 
@@ -241,59 +211,14 @@ class Camera:
         return votes[-1] if len(votes) > self.forgotten_votes.get(voter, 0) else ""
 
     def _draw(self, packet: Packet) -> stage.Message:
-        message = self.cluster.messages[packet]
-        try:
-            kind, label = message_kind_and_label(message)
-        except (AttributeError, TypeError):  # the student has changed its fields
-            kind, label = "other", packet.kind
-        ends = self.ids[packet.sender], self.ids[packet.receiver]
-        id_ = f"{ends[0]}-{ends[1]}-{packet.cause}{packet.kind}-{packet.number}"
-        return stage.Message(id_, kind, *ends, label, str(message.body), message.term, MIDWAY)
+        key = f"{packet.cause}{packet.kind}-{packet.number}"
+        return self.animation.message(self.cluster.messages[packet], key)
 
     def _frame(self) -> stage.Frame:
-        members = self.cluster.members.values()
-        last = max(member.last.index for member in members)
-        first = max(1, last - MAX_TILES + 1)
-        return stage.Frame(
-            step=0,
-            now_ms=0,
-            members=tuple(self._draw_member(member, first) for member in members),
-            links=tuple(
-                stage.Link(a, b, True, True) for a, b in combinations(self.ids.values(), 2)
-            ),
-            groups=(),
-            messages=(),
-            clients=(),
-            meters=(),
-            first_index=first,
-            last_index=last,
-            violation="",
-        )
+        return self.animation.frame(list(map(self._draw_member, self.cluster.members.values())))
 
-    def _draw_member(self, member: Member, first_index: int) -> stage.Member:
-        is_up = member.name not in self.absent
-        tiles = tuple(
-            stage.Tile(
-                entry.index,
-                entry.term,
-                str(entry.command or "no-op"),
-                "committed" if entry.index <= member.commit_index else "disk",
-            )
-            for entry in member.entries
-            if entry.index >= first_index
-        )
-        return stage.Member(
-            id=self.ids[member.name],
-            name=member.name,
-            role=member.role if is_up else "down",
-            term=member.term,
-            up=is_up,
-            paused=False,
-            voted_for=self.ids.get(self._vote(member), 0),
-            timer=None,
-            timer_ms=None,
-            log=tiles,
-            last_index=member.last.index,
-            commit_index=member.commit_index,
-            snapshot_index=member.snapshot.index,
+    def _draw_member(self, member: Member) -> stage.Member:
+        role = "down" if member.name in self.absent else member.role
+        return self.animation.member(
+            member.name, role, member.term, self._vote(member), member, member.commit_index
         )

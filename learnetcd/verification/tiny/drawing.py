@@ -1,10 +1,18 @@
-"""How the tiny edition's messages and entries appear on the stage."""
+"""How a run of the tiny edition appears on the stage.
+
+The harness (`stage.py`) and the Raft lab (`learnetcd.raft_lab.film`) choose the steps and word the
+captions. An `Animation` draws the members and messages, and connects the frames into beats.
+"""
 
 import json
-from typing import Any
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from itertools import combinations
+from typing import Any, Protocol
 
-from learnetcd.stage.model import MessageKind
-from learnetcd.tiny.raft import Entry, Message
+from learnetcd import stage
+from learnetcd.stage.model import EntryState, MessageKind
+from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 MAX_TILES = 12
 MIDWAY = 0.5
@@ -15,10 +23,149 @@ NOUNS: dict[MessageKind, str] = {
     "ballot": "a vote",
     "crossed-ballot": "a vote rejection",
     "entry": "entries",
+    "heartbeat": "a heartbeat",
     "ack": "an acknowledgment",
     "reject": "a rejection",
     "snapshot": "a snapshot",
 }
+
+
+class LogView(Protocol):
+    """What the stage shows of a log."""
+
+    @property
+    def entries(self) -> Sequence[Entry]:
+        """The entries after the snapshot."""
+
+    @property
+    def snapshot(self) -> Snapshot:
+        """What replaces the earlier entries."""
+
+
+class Animation:
+    """The beats of one run."""
+
+    def __init__(self, names: Sequence[str]) -> None:
+        self.ids = {name: number for number, name in enumerate(names, start=1)}
+        self.beats: list[stage.Beat] = []
+
+    def add(
+        self,
+        kind: str,
+        caption: str,
+        frame: stage.Frame,
+        *flights: stage.Flight,
+        why: str,
+        label: str,
+        focus: str,
+    ) -> None:
+        """Append a beat that leads to a frame. The messages without a flight stay in place."""
+        after = replace(frame, step=len(self.beats))
+        before = self.beats[-1].after if self.beats else after
+        moving = {flight.message.id for flight in flights}
+        resting = (
+            stage.Flight(message, 0, 1, MIDWAY, MIDWAY, "travels")
+            for message in after.messages
+            if message.id not in moving
+        )
+        beat = stage.Beat(
+            first=max(1, after.step),
+            last=after.step,
+            kind=kind,
+            caption=caption,
+            why=why,
+            citation="",
+            label=label,
+            focus=(self.ids[focus],) if focus else (),
+            waited_ms=after.now_ms - before.now_ms,
+            before=before,
+            ready=before,
+            after=after,
+            flights=(*flights, *resting),
+        )
+        self.beats.append(beat)
+
+    def frame(
+        self,
+        members: Sequence[stage.Member],
+        messages: Iterable[stage.Message] = (),
+        meters: Iterable[stage.Meter] = (),
+        now_ms: int = 0,
+    ) -> stage.Frame:
+        """Draw the cluster, with only the end of the logs."""
+        last = max(member.last_index for member in members)
+        first = max(1, last - MAX_TILES + 1)
+        return stage.Frame(
+            step=0,
+            now_ms=now_ms,
+            members=tuple(
+                replace(member, log=tuple(tile for tile in member.log if tile.index >= first))
+                for member in members
+            ),
+            links=tuple(
+                stage.Link(a, b, True, True) for a, b in combinations(self.ids.values(), 2)
+            ),
+            groups=(),
+            messages=tuple(messages),
+            clients=(),
+            meters=tuple(meters),
+            first_index=first,
+            last_index=last,
+            violation="",
+        )
+
+    def member(
+        self,
+        name: str,
+        role: str,
+        term: int,
+        voted_for: str,
+        log: LogView,
+        commit_index: int,
+        is_saved: Callable[[Entry], bool] = lambda _: True,
+    ) -> stage.Member:
+        """Draw a member, without its timer. Its role may be "down"."""
+
+        def tile(entry: Entry) -> stage.Tile:
+            state: EntryState = "disk" if is_saved(entry) else "memory"
+            state = "committed" if entry.index <= commit_index else state
+            return stage.Tile(entry.index, entry.term, command_text(entry.command), state)
+
+        return stage.Member(
+            id=self.ids[name],
+            name=name,
+            role=role,
+            term=term,
+            up=role != "down",
+            paused=False,
+            voted_for=self.ids.get(voted_for, 0),
+            timer=None,
+            timer_ms=None,
+            log=tuple(map(tile, log.entries)),
+            last_index=(log.entries[-1] if log.entries else log.snapshot).index,
+            commit_index=commit_index,
+            snapshot_index=log.snapshot.index,
+        )
+
+    def message(self, message: Message, key: str) -> stage.Message:
+        """Draw a message at rest. The key tells it from the others on its link."""
+        try:
+            kind, label = message_kind_and_label(message)
+        except (AttributeError, TypeError):  # a student has changed its fields
+            kind, label = "other", type(message.body).__name__
+        ends = self.ids[message.sender], self.ids[message.receiver]
+        id_ = f"{ends[0]}-{ends[1]}-{key}"
+        return stage.Message(id_, kind, *ends, label, str(message.body), message.term, MIDWAY)
+
+
+def departure(message: stage.Message, is_lost: bool, starts: float = 0) -> stage.Flight:
+    """The flight from the sender onto the link, which `starts` after this share of the beat."""
+    return stage.Flight(message, starts, 1, 0, MIDWAY, "lost" if is_lost else "travels")
+
+
+def arrival(message: stage.Message, ends: float = 1) -> stage.Flight:
+    """The flight from the link to the receiver, which `ends` after this share of the beat."""
+    return stage.Flight(message, 0, ends, MIDWAY, 1, "arrives")
 
 
 def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
@@ -41,14 +188,10 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
             return "other", name
 
 
-def entry_text(entry: Entry) -> str:
-    """`entry 2, x=1`."""
-    return f"entry {entry.index}, {command_text(entry.command)}"
-
-
-def command_text(command: str) -> str:
-    """`x=1`, or `no-op`."""
-    if not command.startswith("["):  # the lab's commands are plain text
-        return command or "no-op"
-    _, _, key, value, *_ = json.loads(command)
+def command_text(command: object) -> str:
+    """`x=1`, or `no-op`. The lab's commands are plain text, and a student's may be anything."""
+    try:
+        [_, _, key, value, *_] = json.loads(str(command))
+    except (ValueError, TypeError):
+        return str(command or "no-op")
     return f"{key}={value}"

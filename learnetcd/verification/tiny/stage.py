@@ -5,36 +5,27 @@ after a crash. Heartbeats and their replies are left out.
 """
 
 from dataclasses import replace
-from itertools import combinations
 
 import trio
 
 from learnetcd import stage
 from learnetcd.tiny.raft import Entry, Message, Raft
 from learnetcd.verification.tiny.cluster import NAMES, Cluster, Step, simulate
-from learnetcd.verification.tiny.drawing import (
-    MAX_TILES,
-    MIDWAY,
-    NOUNS,
-    command_text,
-    entry_text,
-    message_kind_and_label,
-)
+from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, command_text, departure
 from learnetcd.verification.tiny.editions import Edition
 from learnetcd.verification.tiny.invariants import QUORUM, Invariants, ViolationError
 
-IDS = {name: number for number, name in enumerate(NAMES, start=1)}
-LINKS = tuple(stage.Link(a, b, True, True) for a, b in combinations(IDS.values(), 2))
 MAX_BEATS = 200
 
 
 def record(edition: Edition, seed: int) -> list[stage.Beat]:
     """Run the scenario and return its beats. A violation ends it early."""
-    beats: list[stage.Beat] = []
+    animation = Animation(NAMES)
+    beats = animation.beats
 
     async def scenario(cluster: Cluster) -> None:
         await cluster.start()
-        cluster.observers += [Recorder(cluster, beats), Invariants(cluster)]
+        cluster.observers += [Recorder(cluster, animation), Invariants(cluster)]
         if await cluster.wait_until(cluster.leader):
             await trio.sleep(0.25)
             await cluster.request(cluster.leader() or NAMES[0], "PUT", "x", "1")
@@ -53,10 +44,10 @@ def record(edition: Edition, seed: int) -> list[stage.Beat]:
 
 
 class Recorder:
-    """An observer of a cluster that appends beats to a list."""
+    """An observer of a cluster that adds beats to an animation."""
 
-    def __init__(self, cluster: Cluster, beats: list[stage.Beat]) -> None:
-        self.cluster, self.beats = cluster, beats
+    def __init__(self, cluster: Cluster, animation: Animation) -> None:
+        self.cluster, self.animation, self.beats = cluster, animation, animation.beats
         self.rafts = {name: member.raft for name, member in cluster.members.items()}
         self.in_flight: list[tuple[Message, stage.Message]] = []
         self.got_heartbeat: dict[str, bool] = {}
@@ -93,27 +84,26 @@ class Recorder:
     def send(self, step: Step) -> None:
         """Move a message onto its link. The messages of one broadcast share a beat."""
         message = step.subject
-        kind, label = message_kind_and_label(message)
+        drawn = self.animation.message(message, f"{len(self.beats)}-0")
+        kind = drawn.kind
         if kind == "heartbeat" or (kind == "ack" and self.got_heartbeat.get(step.name)):
             return
-        ends = IDS[message.sender], IDS[message.receiver]
-        id_ = f"{ends[0]}-{ends[1]}-{len(self.beats)}-0"
-        drawn = stage.Message(id_, kind, *ends, label, str(message.body), message.term, MIDWAY)
         is_lost = message.receiver not in self.cluster.members
         if not is_lost:
             self.in_flight.append((message, drawn))
-        flights = [stage.Flight(drawn, 0, 1, 0, MIDWAY, "lost" if is_lost else "travels")]
+        flights = [departure(drawn, is_lost)]
         last = self.beats[-1]
-        if (last.kind, last.focus) == ("sends", ends[:1]):
+        if (last.kind, last.focus) == ("sends", (drawn.sender,)):
             earlier = [flight for flight in last.flights if flight.start == 0]
             if all(
-                flight.message.kind == kind and flight.message.receiver != ends[1]
+                flight.message.kind == kind and flight.message.receiver != drawn.receiver
                 for flight in earlier
             ):
                 flights = [*earlier, *flights]
                 self.beats.pop()
         receivers = " and ".join(NAMES[flight.message.receiver - 1] for flight in flights)
-        self.add(step, f"{step.name} sends {NOUNS.get(kind, label)} to {receivers}.", *flights)
+        noun = NOUNS.get(kind, drawn.label)
+        self.add(step, f"{step.name} sends {noun} to {receivers}.", *flights)
 
     def receive(self, step: Step) -> None:
         """Move a message from its link to the receiver."""
@@ -122,106 +112,64 @@ class Recorder:
         if drawn:
             self.in_flight.remove((step.subject, drawn))
             noun = NOUNS.get(drawn.kind, drawn.label)
-            flight = stage.Flight(drawn, 0, 1, MIDWAY, 1, "arrives")
+            flight = arrival(drawn)
             self.add(step, f"{step.name} receives {noun} from {step.subject.sender}.", flight)
 
     def add(self, step: Step, caption: str, *flights: stage.Flight, label: str = "") -> None:
         """Append a beat that leads from the last frame to the cluster as it is now."""
-        after = self.frame()
-        before = self.beats[-1].after if self.beats else after
-        ready = before
         is_timeout = step.subject == "candidate"
-        if is_timeout:
-            members = (
+        kind = "timeout" if is_timeout else step.verb
+        why = f"The trace hook reported: {str(step).strip()}" if step.name else ""
+        frame = self.frame()
+        self.animation.add(kind, caption, frame, *flights, why=why, label=label, focus=step.name)
+        if is_timeout:  # the timers run down first
+            beat = self.beats[-1]
+            members = tuple(
                 replace(old, timer=0.0 if old.name == step.name else new.timer)
-                for old, new in zip(before.members, after.members, strict=True)
+                for old, new in zip(beat.before.members, frame.members, strict=True)
             )
-            ready = replace(before, members=tuple(members))
-        moving = {flight.message.id for flight in flights}
-        resting = (
-            stage.Flight(message, 0, 1, MIDWAY, MIDWAY, "travels")
-            for message in after.messages
-            if message.id not in moving
-        )
-        beat = stage.Beat(
-            first=max(1, after.step),
-            last=after.step,
-            kind="timeout" if is_timeout else step.verb,
-            caption=caption,
-            why=f"The trace hook reported: {str(step).strip()}" if step.name else "",
-            citation="",
-            label=label,
-            focus=(IDS[step.name],) if step.name else (),
-            waited_ms=after.now_ms - before.now_ms,
-            before=before,
-            ready=ready,
-            after=after,
-            flights=(*flights, *resting),
-        )
-        self.beats.append(beat)
+            self.beats[-1] = replace(beat, ready=replace(beat.before, members=members))
 
     def frame(self) -> stage.Frame:
         """The cluster as it is now."""
-        last = max(raft.log.last.index for raft in self.rafts.values())
-        first = max(1, last - MAX_TILES + 1)
         running = [self.rafts[name] for name in NAMES if name in self.cluster.members]
-        return stage.Frame(
-            step=len(self.beats),
-            now_ms=round(1000 * trio.current_time()),
-            members=tuple(self.member(self.rafts[name], first) for name in NAMES),
-            links=LINKS,
-            groups=(),
-            messages=tuple(drawn for _, drawn in self.in_flight),
-            clients=(),
-            meters=tuple(meter(raft) for raft in running if raft.role != "follower"),
-            first_index=first,
-            last_index=last,
-            violation="",
+        return self.animation.frame(
+            [self.member(self.rafts[name]) for name in NAMES],
+            (drawn for _, drawn in self.in_flight),
+            (meter(raft, self.animation.ids) for raft in running if raft.role != "follower"),
+            round(1000 * trio.current_time()),
         )
 
-    def member(self, raft: Raft, first_index: int) -> stage.Member:
+    def member(self, raft: Raft) -> stage.Member:
         """One member, with its election timer and its log."""
-        is_up = raft.name in self.cluster.members
-        has_timer = is_up and raft.role != "leader"
-        ticks_left = raft.election_timeout - raft.election_elapsed
-        tick_ms = 1000 * self.cluster.edition.member.TICK_SECONDS
-        return stage.Member(
-            id=IDS[raft.name],
-            name=raft.name,
-            role=raft.role if is_up else "down",
-            term=raft.term,
-            up=is_up,
-            paused=False,
-            voted_for=IDS.get(raft.voted_for, 0),
-            timer=ticks_left / raft.election_timeout if has_timer else None,
-            timer_ms=round(ticks_left * tick_ms) if has_timer else None,
-            log=tuple(
-                self.tile(raft, entry) for entry in raft.log.entries if entry.index >= first_index
-            ),
-            last_index=raft.log.last.index,
-            commit_index=raft.commit_index,
-            snapshot_index=raft.log.snapshot.index,
+        role = raft.role if raft.name in self.cluster.members else "down"
+        disk = self.cluster.disks[raft.name].log
+        member = self.animation.member(
+            *(raft.name, role, raft.term, raft.voted_for, raft.log, raft.commit_index),
+            is_saved=lambda entry: disk.term_at(entry.index) == entry.term,
         )
-
-    def tile(self, raft: Raft, entry: Entry) -> stage.Tile:
-        """One entry of a member's log."""
-        tile = stage.Tile(entry.index, entry.term, command_text(entry.command), "memory")
-        if entry.index <= raft.commit_index:
-            return replace(tile, state="committed")
-        is_saved = self.cluster.disks[raft.name].log.term_at(entry.index) == entry.term
-        return replace(tile, state="disk") if is_saved else tile
+        if role in ("down", "leader"):
+            return member
+        ticks_left = raft.election_timeout - raft.election_elapsed
+        ms_left = round(ticks_left * 1000 * self.cluster.edition.member.TICK_SECONDS)
+        return replace(member, timer=ticks_left / raft.election_timeout, timer_ms=ms_left)
 
 
-def meter(raft: Raft) -> stage.Meter:
+def meter(raft: Raft, ids: dict[str, int]) -> stage.Meter:
     """A candidate's votes, or the replicas of a leader's last entry."""
     index, size = raft.log.last.index, len(NAMES)
     is_leader = raft.role == "leader"
     holders = {peer for peer, match in raft.match_index.items() if match >= index}
-    others = sorted(IDS[name] for name in (holders if is_leader else raft.votes) - {raft.name})
-    yes = (IDS[raft.name], *others)
+    others = sorted(ids[name] for name in (holders if is_leader else raft.votes) - {raft.name})
+    yes = (ids[raft.name], *others)
     if not is_leader:
         text = f"{len(yes)} of {size} votes: needs {QUORUM}"
         return stage.Meter("votes", yes[0], size, QUORUM, yes, (), False, text)
     reached = raft.commit_index >= index
     text = f"entry {index} is on {len(yes)} of {size}: {'' if reached else 'not '}committed"
     return stage.Meter("commit", yes[0], size, QUORUM, yes, (), reached, text, index)
+
+
+def entry_text(entry: Entry) -> str:
+    """`entry 2, x=1`."""
+    return f"entry {entry.index}, {command_text(entry.command)}"
