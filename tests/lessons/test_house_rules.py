@@ -130,7 +130,7 @@ def test_a_chapter_completed_in_the_first_edition_stays_complete(
 ):
     new = replace(VOTES.exercises[0], name="new", optional=False)
     grown = replace(VOTES, exercises=(*VOTES.exercises, new))
-    monkeypatch.setattr("learnetcd_lessons.content.chapter.chapters", lambda: (grown,))
+    monkeypatch.setattr("learnetcd_lessons.content.chapter.catalog.chapters", lambda: (grown,))
     folder.write(tmp_path / folder.PROGRESS_FILE, saved_progress)
     progress = Progress.read(tmp_path)
     for id_ in first_edition_ids(grown):

@@ -1,40 +1,17 @@
-"""Chapters, each a folder with a text, exercises and quizzes.
-
-    chapters/leader_election/
-        lesson.md           the text, with cells of code                        see `lesson`
-        exercises.py        CHAPTER = read_chapter(__name__, ...)               see `exercise`
-        grant_vote/         the files of one exercise
-            solution.py     our solution
-            second.py       another good one, shown after success
-            right/*.py      other ways that must pass
-            wrong/*.py      mistakes: functions unlike ours, and the sentence that each must get
-        scenes/             scenes that only this chapter uses
-
-The chapter's number and title, and the order in which exercises are presented, are read from
-`lesson.md`. The misconceptions and claims that a chapter discusses are collected from its text and
-quizzes.
-
-An exercise's *ID*, such as 3.2, never changes, because learners' files refer to it. Readers see its
-*label*, which is the same, unless the chapter has been rearranged: then the labels are 1.a, 1.b and
-so on, in reading order. Commands accept both.
-
-Left out: any chapter order other than numerical.
-"""
+"""One chapter: its text, exercises, sample attempts and scenes, read from its folder on demand."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, fields
 from functools import cache
-from importlib import import_module
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from importlib.util import find_spec
-from math import inf
 from string import ascii_lowercase
 
-from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.errors import unknown_name_error
 from learnetcd.old_names.moved import old_chapter_name
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.simulator.language import library
@@ -51,29 +28,27 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Statement,
     Wrong,
-    with_default_api,
 )
 from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter.catalog import chapters
+from learnetcd_lessons.content.chapter.programs import (
+    ASSEMBLED,
+    LAB_FILE,
+    MEMBER_FILE,
+    SOLUTION,
+    assemble_member,
+    tiny_edition_files,
+)
 from learnetcd_lessons.content.first_edition import (
     FirstEditionChapter,
     first_edition_chapter,
     is_builtin_chapter,
 )
-from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
 
-HEADING = re.compile(r"^# (\d+) (.+)$", re.M)
 EXERCISE_DIRECTIVE = re.compile(r"^```\{(?:exercise|quiz)\} (\w+)$", re.M)
 KEY_TERMS = "## Key terms"
 EXPECTED_FEEDBACK = re.compile(r"^# gets: (.+)$", re.M)
 """In an incorrect solution: an excerpt of the expected feedback."""
-SOLUTION = "solution.py"
-ASSEMBLED = (SOLUTION, "second.py")
-"""The solutions of a whole member, each assembled from the parts' files of that name."""
-MEMBER_FILE = "raft.py"
-"""The file of a learner's whole member."""
-LAB_FOLDER = "mine"
-"""The learner's copy of the tiny edition, in the folder of the chapter."""
-LAB_FILE = f"{LAB_FOLDER}/raft.py"
 WITHHELD_COMMAND = re.compile(r"^# then: (.+)$", re.M)
 """In `near.txt`: the final, withheld command."""
 
@@ -225,7 +200,11 @@ class Chapter:
         """Return the label that readers see: `3.2`, or `1.a` in a lettered chapter."""
         if not self.is_lettered:
             return self.id_of(exercise)
-        return f"{self.number}.{ascii_lowercase[ids_of(self).index(self.id_of(exercise))]}"
+        return f"{self.number}.{ascii_lowercase[self.exercises_in_reading_order().index(exercise)]}"
+
+    def exercises_in_reading_order(self) -> list[Exercise]:
+        """Return the exercises as the text presents them, followed by the retired ones."""
+        return sorted(self.exercises, key=lambda exercise: position_in_text(self.package, exercise))
 
     def file_of(self, exercise: Exercise) -> str:
         """The name of its file by number, `2_split_vote.txt`. See also `folder.file_name`."""
@@ -359,58 +338,10 @@ def exercise_names_in_text(package: str) -> tuple[str, ...]:
     )
 
 
-def read_chapter(
-    module: str,
-    *,
-    summary: str,
-    exercises: tuple[Exercise, ...],
-    quizzes: tuple[Quiz, ...],
-    statements: tuple[Statement, ...] = (),
-    is_lettered: bool = False,
-) -> Chapter:
-    """Build a chapter from the values in its `exercises.py` and the adjacent `lesson.md`."""
-    package = module.rpartition(".")[0]
-    text = files(package).joinpath("lesson.md").read_text(encoding="utf-8")
-    heading = HEADING.search(text)
-    if heading is None:
-        raise UserError(f"{package}: lesson.md needs a heading such as '# 3 Leader election'.")
-    first_edition, names = first_edition_chapter(package), exercise_names_in_text(package)
-    numbers = {name: number for number, name in enumerate(first_edition.exercises, 1)}
-
-    def position_in_text(item: Exercise | Quiz) -> int:
-        return names.index(item.name) if item.name in names else len(names)
-
-    def exercise_order(exercise: Exercise) -> tuple[float, int]:
-        return exercise.number or numbers.get(exercise.name, inf), position_in_text(exercise)
-
-    def quiz_order(quiz: Quiz) -> float:
-        if first_edition.quizzes:  # new quizzes follow the released ones, in the order given
-            return (
-                first_edition.quizzes.index(quiz.name)
-                if quiz.name in first_edition.quizzes
-                else inf
-            )
-        return position_in_text(quiz)
-
-    if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning
-        exercises = tuple(map(_with_default_api, exercises))
-    return Chapter(
-        number=int(heading[1]),
-        package=package,
-        title=heading[2],
-        summary=summary,
-        exercises=tuple(sorted(exercises, key=exercise_order)),
-        quizzes=tuple(sorted(quizzes, key=quiz_order)),
-        statements=statements,
-        is_lettered=is_lettered,
-    )
-
-
-def _with_default_api(exercise: Exercise) -> Exercise:
-    if not isinstance(exercise, Predict):
-        return exercise
-    rounds = (replace(round_, setup=with_default_api(round_.setup)) for round_ in exercise.rounds)
-    return replace(exercise, rounds=tuple(rounds))
+def position_in_text(package: str, item: Exercise | Quiz) -> int:
+    """Return a sort key that puts exercises or quizzes in reading order, and retired ones last."""
+    names = exercise_names_in_text(package)
+    return names.index(item.name) if item.name in names else len(names)
 
 
 def is_scene_exercise(exercise: Exercise) -> bool:
@@ -426,123 +357,3 @@ def suffix(exercise: Exercise) -> str:
 def has_stub_file(exercise: Exercise) -> bool:
     """Whether the stub and solution are files. A `Predict`'s sheet is generated instead."""
     return not isinstance(exercise, Predict)
-
-
-def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:
-    """Map each part of a member to the exercises that implement it, latest first."""
-    by_part = dict[str, list[tuple[Chapter, Code]]]()
-    for chapter in chapters():
-        for exercise in chapter.exercises:
-            if isinstance(exercise, Code) and exercise.part:
-                by_part.setdefault(exercise.part, []).insert(0, (chapter, exercise))
-    return by_part
-
-
-@cache
-def assemble_member(file_name: str = SOLUTION) -> str:
-    """Assemble a complete member from the reference solutions, or from the alternative ones."""
-    latest = [exercises[0] for exercises in exercises_by_part().values()]
-    return merge_parts(
-        [
-            PartSource(
-                chapter.label_of(exercise), exercise.part, chapter.attempt(exercise, file_name)
-            )
-            for chapter, exercise in latest
-        ]
-    )
-
-
-@cache
-def tiny_edition_files() -> dict[str, str]:
-    """Return the modules of the tiny edition, by their paths in the learner's copy."""
-    return {
-        f"{LAB_FOLDER}/{file.name}": file.read_text(encoding="utf-8")
-        for file in sorted(files("learnetcd.tiny").iterdir(), key=lambda file: file.name)
-        if file.name.endswith(".py")
-    }
-
-
-# --- all of them ----------------------------------------------------------------------------------
-
-
-@cache
-def chapters() -> tuple[Chapter, ...]:
-    """Return all chapters in numerical order."""
-    loaded = [
-        import_module(f"learnetcd_lessons.chapters.{entry.name}.exercises").CHAPTER
-        for entry in (files("learnetcd_lessons") / "chapters").iterdir()
-        if entry.joinpath("exercises.py").is_file()
-    ]
-    return tuple(sorted(loaded, key=lambda chapter: chapter.number))
-
-
-def chapter_by_number(number: int) -> Chapter:
-    """Return the chapter with this number; raise `UserError` if there is none."""
-    for chapter in chapters():
-        if chapter.number == number:
-            return chapter
-    known = ", ".join(f"{chapter.number} ({chapter.title})" for chapter in chapters())
-    raise UserError(f"There is no chapter {number}. The chapters are: {known}.")
-
-
-def chapter_by_id(id_: str) -> Chapter:
-    """Return the chapter that contains an exercise or quiz."""
-    return chapter_by_number(int(id_.partition(".")[0]))
-
-
-QUIZ = "quiz"
-"""The ID suffix of a chapter's quizzes, in place of an exercise number: `3.quiz`."""
-
-
-def ids_of(chapter: Chapter) -> list[str]:
-    """Return the IDs of a chapter's exercises in reading order, then retired ones and the quiz."""
-    positions = {
-        name: position for position, name in enumerate(exercise_names_in_text(chapter.package))
-    }
-    in_order = sorted(chapter.exercises, key=lambda exercise: positions.get(exercise.name, inf))
-    ids = [chapter.id_of(exercise) for exercise in in_order]
-    return [*ids, f"{chapter.number}.{QUIZ}"] if chapter.quizzes else ids
-
-
-def is_optional(id_: str) -> bool:
-    """Whether a chapter is complete without this exercise."""
-    return not id_.endswith(QUIZ) and exercise_by_id(id_)[1].optional
-
-
-def first_edition_ids(chapter: Chapter) -> list[str]:
-    """Return the IDs that a chapter had in the first edition, in their order there."""
-    first_edition = chapter.released
-    ids = [f"{chapter.number}.{number}" for number in range(1, len(first_edition.exercises) + 1)]
-    return [*ids, f"{chapter.number}.{QUIZ}"] if first_edition.quizzes else ids
-
-
-def label_of(id_: str) -> str:
-    """Return the label of an exercise or quiz."""
-    if id_.endswith(QUIZ):
-        return id_
-    chapter, exercise = exercise_by_id(id_)
-    return chapter.label_of(exercise)
-
-
-def ids_by_label() -> dict[str, str]:
-    """Map the label of every exercise and quiz to its ID, in reading order."""
-    return {label_of(id_): id_ for chapter in chapters() for id_ in ids_of(chapter)}
-
-
-def title_of(id_: str) -> str:
-    """Return the title of an exercise or quiz."""
-    return "Quiz" if id_.endswith(QUIZ) else exercise_by_id(id_)[1].title
-
-
-def exercise_by_id(id_: str) -> tuple[Chapter, Exercise]:
-    """An exercise by its id, `3.2`."""
-    number, dot, position = id_.partition(".")
-    if not (dot and number.isdigit() and position.isdigit()):
-        raise UserError(f"Expected an exercise ID such as 3.2, but got {id_!r}.")
-    chapter = chapter_by_number(int(number))
-    if not 1 <= int(position) <= len(chapter.exercises):
-        raise UserError(
-            f"There is no exercise {id_}: the last in chapter {number} is "
-            f"{number}.{len(chapter.exercises)}."
-        )
-    return chapter, chapter.exercises[int(position) - 1]

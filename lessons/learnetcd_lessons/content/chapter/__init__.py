@@ -1,0 +1,56 @@
+"""Chapters, each a folder with a text, exercises and quizzes.
+
+    chapters/leader_election/
+        lesson.md           the text, with cells of code                        see `lesson`
+        exercises.py        CHAPTER = read_chapter(__name__, ...)               see `exercise`
+        grant_vote/         the files of one exercise
+            solution.py     our solution
+            second.py       another good one, shown after success
+            right/*.py      other ways that must pass
+            wrong/*.py      mistakes: functions unlike ours, and the sentence that each must get
+        scenes/             scenes that only this chapter uses
+
+Modules, in reading order: `chapter`, `definition`, `catalog`, `ids`, `programs`.
+"""
+
+from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
+from learnetcd_lessons.content.chapter.chapter import (
+    EXERCISE_DIRECTIVE,
+    EXPECTED_FEEDBACK,
+    WITHHELD_COMMAND,
+    Attempt,
+    Chapter,
+    exercise_names_in_text,
+    has_stub_file,
+    is_scene_exercise,
+    suffix,
+)
+from learnetcd_lessons.content.chapter.definition import HEADING, read_chapter
+from learnetcd_lessons.content.chapter.ids import (
+    QUIZ,
+    chapter_by_id,
+    exercise_by_id,
+    first_edition_ids,
+    ids_by_label,
+    ids_of,
+    is_optional,
+    label_of,
+    title_of,
+)
+from learnetcd_lessons.content.chapter.programs import (
+    LAB_FILE,
+    MEMBER_FILE,
+    SOLUTION,
+    assemble_member,
+    exercises_by_part,
+    tiny_edition_files,
+)
+
+__all__ = [
+    "EXERCISE_DIRECTIVE", "EXPECTED_FEEDBACK", "HEADING", "LAB_FILE", "MEMBER_FILE", "QUIZ",
+    "SOLUTION", "WITHHELD_COMMAND", "Attempt", "Chapter", "assemble_member", "chapter_by_id",
+    "chapter_by_number", "chapters", "exercise_by_id", "exercise_names_in_text",
+    "exercises_by_part", "first_edition_ids", "has_stub_file", "ids_by_label", "ids_of",
+    "is_optional", "is_scene_exercise", "label_of", "read_chapter", "suffix", "tiny_edition_files",
+    "title_of",
+]  # fmt: skip

@@ -1,0 +1,71 @@
+"""IDs and labels of exercises.
+
+An exercise's *ID*, such as 3.2, never changes, because learners' files refer to it. Readers see its
+*label*, which is the same, unless the chapter has been rearranged: then the labels are 1.a, 1.b and
+so on, in reading order. Commands accept both.
+"""
+
+from __future__ import annotations
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.checks.exercise import Exercise
+from learnetcd_lessons.content.chapter.catalog import chapter_by_number, chapters
+from learnetcd_lessons.content.chapter.chapter import Chapter
+
+QUIZ = "quiz"
+"""The ID suffix of a chapter's quizzes, in place of an exercise number: `3.quiz`."""
+
+
+def chapter_by_id(id_: str) -> Chapter:
+    """Return the chapter that contains an exercise or quiz."""
+    return chapter_by_number(int(id_.partition(".")[0]))
+
+
+def exercise_by_id(id_: str) -> tuple[Chapter, Exercise]:
+    """An exercise by its id, `3.2`."""
+    number, dot, position = id_.partition(".")
+    if not (dot and number.isdigit() and position.isdigit()):
+        raise UserError(f"Expected an exercise ID such as 3.2, but got {id_!r}.")
+    chapter = chapter_by_number(int(number))
+    if not 1 <= int(position) <= len(chapter.exercises):
+        raise UserError(
+            f"There is no exercise {id_}: the last in chapter {number} is "
+            f"{number}.{len(chapter.exercises)}."
+        )
+    return chapter, chapter.exercises[int(position) - 1]
+
+
+def ids_of(chapter: Chapter) -> list[str]:
+    """Return the IDs of a chapter's exercises in reading order, then retired ones and the quiz."""
+    ids = [chapter.id_of(exercise) for exercise in chapter.exercises_in_reading_order()]
+    return [*ids, f"{chapter.number}.{QUIZ}"] if chapter.quizzes else ids
+
+
+def first_edition_ids(chapter: Chapter) -> list[str]:
+    """Return the IDs that a chapter had in the first edition, in their order there."""
+    first_edition = chapter.released
+    ids = [f"{chapter.number}.{number}" for number in range(1, len(first_edition.exercises) + 1)]
+    return [*ids, f"{chapter.number}.{QUIZ}"] if first_edition.quizzes else ids
+
+
+def is_optional(id_: str) -> bool:
+    """Whether a chapter is complete without this exercise."""
+    return not id_.endswith(QUIZ) and exercise_by_id(id_)[1].optional
+
+
+def title_of(id_: str) -> str:
+    """Return the title of an exercise or quiz."""
+    return "Quiz" if id_.endswith(QUIZ) else exercise_by_id(id_)[1].title
+
+
+def label_of(id_: str) -> str:
+    """Return the label of an exercise or quiz."""
+    if id_.endswith(QUIZ):
+        return id_
+    chapter, exercise = exercise_by_id(id_)
+    return chapter.label_of(exercise)
+
+
+def ids_by_label() -> dict[str, str]:
+    """Map the label of every exercise and quiz to its ID, in reading order."""
+    return {label_of(id_): id_ for chapter in chapters() for id_ in ids_of(chapter)}

@@ -1,0 +1,58 @@
+"""The two programs that span several exercises: a whole member, and the Raft lab's copy."""
+
+from __future__ import annotations
+
+from functools import cache
+from importlib.resources import files
+from typing import TYPE_CHECKING
+
+from learnetcd_lessons.checks.exercise import Code
+from learnetcd_lessons.content.chapter.catalog import chapters
+from learnetcd_lessons.content.merge_sources import PartSource, merge_parts
+
+if TYPE_CHECKING:
+    from learnetcd_lessons.content.chapter.chapter import Chapter
+
+
+SOLUTION = "solution.py"
+ASSEMBLED = (SOLUTION, "second.py")
+"""The solutions of a whole member, each assembled from the parts' files of that name."""
+MEMBER_FILE = "raft.py"
+"""The file of a learner's whole member."""
+LAB_FOLDER = "mine"
+"""The learner's copy of the tiny edition, in the folder of the chapter."""
+LAB_FILE = f"{LAB_FOLDER}/raft.py"
+
+
+def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:
+    """Map each part of a member to the exercises that implement it, latest first."""
+    by_part = dict[str, list[tuple[Chapter, Code]]]()
+    for chapter in chapters():
+        for exercise in chapter.exercises:
+            if isinstance(exercise, Code) and exercise.part:
+                by_part.setdefault(exercise.part, []).insert(0, (chapter, exercise))
+    return by_part
+
+
+@cache
+def assemble_member(file_name: str = SOLUTION) -> str:
+    """Assemble a complete member from the reference solutions, or from the alternative ones."""
+    latest = [exercises[0] for exercises in exercises_by_part().values()]
+    return merge_parts(
+        [
+            PartSource(
+                chapter.label_of(exercise), exercise.part, chapter.attempt(exercise, file_name)
+            )
+            for chapter, exercise in latest
+        ]
+    )
+
+
+@cache
+def tiny_edition_files() -> dict[str, str]:
+    """Return the modules of the tiny edition, by their paths in the learner's copy."""
+    return {
+        f"{LAB_FOLDER}/{file.name}": file.read_text(encoding="utf-8")
+        for file in sorted(files("learnetcd.tiny").iterdir(), key=lambda file: file.name)
+        if file.name.endswith(".py")
+    }
