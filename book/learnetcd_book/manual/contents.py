@@ -48,7 +48,9 @@ PARTS = (
         "Use these when you have a particular task.",
         {
             "installing": "install from a clone, a git URL or a wheel, with optional extras",
-            "lessons": "take the course, use the notebooks, and publish the book or the site",
+            "lessons": "take the course, and keep your work",
+            "notebooks": "solve exercises and script clusters in Jupyter",
+            "publishing": "build the book, the PDF and the site, and host them",
             "teaching": "give and write lectures",
             "grading": "hand out assignments, and grade a class",
             "syllabus": "plan a unit of two or six weeks",
