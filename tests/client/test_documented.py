@@ -10,8 +10,8 @@ from tests.processes import OURS, Process
 
 PAGE = (ROOT / "docs/clients.md").read_text(encoding="utf-8")
 EXPECTED_OUTPUTS = (
-    r"set green (\d+)\n105: Key already exists .* \[\1\]\n101: .*\n.*\n\['green'\]\n",
     r"mine\n/lock me 2\n",
+    r"set green (\d+)\n105: Key already exists .* \[\1\]\n101: .*\n.*\n\['green'\]\n",
     r"fencing token \d+ True\n",
 )
 """What each of them prints at a new member."""

@@ -121,7 +121,7 @@ def test_tls_cluster_prints_client_flags_and_the_documented_commands_work(
         assert main([*ctl_args[:2], f"--endpoints={line[2]}", "get", "/greeting"]) == 4
         shell_function = f'learnetcd() {{ "{sys.executable}" -m learnetcd "$@"; }}'
         script = "\n".join([shell_function, *commands]).replace("2379", str(port))
-        script = script.replace("learnetcd ctl", f"learnetcd ctl {' '.join(LONG_TIMEOUT_FLAGS)}")
+        script = script.replace(" etcdctl", f" etcdctl --command-timeout={TIMEOUT_S}s")
         result = subprocess.run(
             ["bash", "-ec", script], cwd=tmp_path, env=environment(), capture_output=True, text=True
         )
