@@ -27,13 +27,9 @@ from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_lectures.room import Room
-from learnetcd_tui.main import (
-    has_screen,
-    is_animation_enabled,
-    is_ascii_only,
-    run_application,
-    starts_on_stage,
-)
+from learnetcd_tui.main import run_application
+from learnetcd_tui.preferences import starts_on_stage
+from learnetcd_tui.terminal import has_screen, is_animation_enabled, is_ascii_only
 
 NO_TERMINAL = "learnetcd class needs an interactive terminal."
 

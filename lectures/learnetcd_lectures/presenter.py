@@ -31,6 +31,7 @@ from learnetcd_lectures.slides import (
     no_phones_slide,
 )
 from learnetcd_tui.app import QUIT_KEYS, Application
+from learnetcd_tui.app.commands import PANE_ACTIONS
 from learnetcd_tui.stage.player import Player
 from learnetcd_tui.stage.state import StageState
 
@@ -101,7 +102,9 @@ class Presenter(Application):
             animates=animates,
         )
         self.presentation = presentation
-        self.player = LecturePlayer(presentation, animates=animates)
+        self.ascii_only = ascii_only
+        self.ui.is_lecture, self.ui.is_slide_beside_stage = True, self.is_question_shown
+        self.ui.player = LecturePlayer(presentation, animates=animates)
         self.began = monotonic() - presentation.record.seconds
         self.address = address
         self.projector = projector
@@ -117,19 +120,13 @@ class Presenter(Application):
             self.show_cover("Q")
         presentation.show = self.apply_display_effects
 
-    @property
-    def is_guided(self) -> bool:
-        """A lecture asks questions, so the stage must not reveal what comes next."""
-        return True
-
-    @property
-    def side_pane(self) -> str:
+    def is_question_shown(self) -> bool:
         """A question appears next to the stage, so that the class can still see the cluster."""
-        is_slide = isinstance(self.overlay, Slide) and not self.overlay.is_cover
+        is_slide = isinstance(self.ui.overlay, Slide) and not self.ui.overlay.is_cover
         is_question = (
             isinstance(self.presentation.part, QuestionPart) and not self.presentation.is_at_quiz
         )
-        return "slide" if is_slide and is_question else ""
+        return is_slide and is_question
 
     def on_mount(self) -> None:
         """Start polling the room's votes once per second."""
@@ -145,26 +142,22 @@ class Presenter(Application):
 
     # --- keys -----------------------------------------------------------------------------------
 
-    @property
-    def has_nothing_to_close(self) -> bool:
-        """Never: in a lecture, Esc returns to the slide instead of leaving Inspect."""
-        return False
-
     def handle_key(self, pressed: str, character: str | None) -> None:
         """Handle the lecture's keys, and pass all others to the TUI."""
-        is_typing = self.prompt.key is not None or self.focus_state.jumping
-        is_free = self.overlay is None and not is_typing
+        ui = self.ui
+        is_typing = ui.prompt.key is not None or ui.focus_state.jumping
+        is_free = ui.overlay is None and not is_typing
         if pressed == "J" and self.projector and not is_typing:
             self.open_projector()
-        elif pressed == SWITCH_KEY or (pressed == "tab" and self.side_pane and self.is_stage_shown):
+        elif pressed == SWITCH_KEY or (pressed == "tab" and ui.side_pane and ui.is_stage_shown):
             self.presentation.switch_picture()
-        elif pressed in PAGE_KEYS and (is_typing or not isinstance(self.overlay, Slide | None)):
+        elif pressed in PAGE_KEYS and (is_typing or not isinstance(ui.overlay, Slide | None)):
             self.dismiss_overlay()
-        elif isinstance(self.overlay, Slide) and pressed not in PASS_THROUGH_KEYS:
+        elif isinstance(ui.overlay, Slide) and pressed not in PASS_THROUGH_KEYS:
             self.handle_slide_key(pressed, character)
         elif is_free and pressed in PAGE_KEYS:
             self.navigate(pressed == "pagedown")
-        elif is_free and self.is_stage_shown and pressed in (*ARROWS, "enter"):
+        elif is_free and ui.is_stage_shown and pressed in (*ARROWS, "enter"):
             self.navigate(pressed != "left")
         elif is_free and pressed in STEP_KEYS and self.presentation.is_question_pending:
             self.navigate(True)
@@ -179,11 +172,10 @@ class Presenter(Application):
 
     def handle_slide_key(self, pressed: str, character: str | None) -> None:
         """Handle a key while a slide is shown."""
-        slide = self.overlay
+        slide = self.ui.overlay
         assert isinstance(slide, Slide)
-        if self.prompt.key is COUNTS:
-            if self.prompt.handle_key(pressed, character):
-                self.submit_prompt()
+        if self.ui.prompt.key is COUNTS:
+            self.ui.prompt.handle_key(pressed, character)
         elif slide.is_cover:
             self.show_slide()
         elif pressed in COVER_KEYS:
@@ -191,37 +183,33 @@ class Presenter(Application):
         elif pressed in FORWARD_KEYS or pressed in BACK_KEYS:
             self.navigate(pressed in FORWARD_KEYS)
         elif isinstance(self.presentation.part, QuestionPart) and (character or "").isdigit():
-            self.prompt.open(COUNTS)
-            self.prompt.handle_key(pressed, character)
+            self.ui.prompt.open(COUNTS, self.submit_counts)
+            self.ui.prompt.handle_key(pressed, character)
         else:
             self.forward_key(pressed, character)
 
     def dismiss_overlay(self) -> None:
         """Close any open list or prompt, submitting counts that have been typed."""
-        if self.prompt.key is COUNTS:
-            self.submit_prompt()
+        if self.ui.prompt.key is COUNTS:
+            self.ui.prompt.submit()
             return
-        self.prompt.close()
-        self.focus_state.jumping = False
+        self.ui.prompt.close()
+        self.ui.focus_state.jumping = False
         self.show_slide()
 
     def forward_key(self, pressed: str, character: str | None) -> None:
         """Pass a key to the TUI, dismissing the slide so that its effect is visible."""
-        slide = self.overlay if isinstance(self.overlay, Slide) else None
+        slide = self.ui.overlay if isinstance(self.ui.overlay, Slide) else None
         if slide is not None:
-            self.overlay = None
+            self.ui.overlay = None
         super().handle_key(pressed, character)
         if slide is not None and pressed in PASS_THROUGH_KEYS:
-            self.overlay = slide
+            self.ui.overlay = slide
         self.presentation.follow_manual_steps()
 
-    def submit_prompt(self) -> None:
-        """Handle typed input: either vote counts or the argument of a TUI key."""
-        if self.prompt.key is not COUNTS:
-            super().submit_prompt()
-            return
-        numbers = self.prompt.typed.replace(",", " ").split()
-        self.prompt.close()
+    def submit_counts(self, text: str) -> None:
+        """Record the counts of hands that the lecturer has typed."""
+        numbers = text.replace(",", " ").split()
         if all(number.isdecimal() for number in numbers):
             try:
                 self.presentation.enter_counts([int(number) for number in numbers])
@@ -245,18 +233,18 @@ class Presenter(Application):
         """Cover everything with a blank slide or with the address of the students' pages."""
         self.cover_key = pressed
         if pressed == "b":
-            self.overlay = blank_slide()
+            self.ui.overlay = blank_slide()
         elif self.address:
-            self.overlay = invitation_slide(self.address, lambda: self.light)
+            self.ui.overlay = invitation_slide(self.address, lambda: self.ui.light)
         else:
-            self.overlay = no_phones_slide()
+            self.ui.overlay = no_phones_slide()
 
     # --- the lecture ----------------------------------------------------------------------------
 
     def navigate(self, forward: bool) -> None:
         """Move forward or back in the lecture, and reset the panes."""
-        self.focus_state.focus_pane("")
-        self.is_peeking = self.player.is_playing = False
+        self.ui.focus_state.focus_pane("")
+        self.ui.is_peeking = self.ui.player.is_playing = False
         if forward:
             self.presentation.go_forward()
         else:
@@ -267,12 +255,12 @@ class Presenter(Application):
         """Show the slide of this part, if it has one."""
         part = self.presentation.part
         counts = self.presentation.vote_counts(part) if isinstance(part, AnswerPart) else ()
-        self.overlay = build_slide(part, counts, self.footer_text, ascii_only=self.ascii_only)
+        self.ui.overlay = build_slide(part, counts, self.footer_text, ascii_only=self.ascii_only)
 
     def footer_text(self) -> str:
         """The last line of a slide: what is typed, a notice, or how many have answered."""
-        if self.prompt.key is COUNTS:
-            return f"{COUNTS.prompt} → {self.prompt.editor.with_cursor}"
+        if self.ui.prompt.key is COUNTS:
+            return f"{COUNTS.prompt} → {self.ui.prompt.editor.with_cursor}"
         notice = self.controller.notice
         if self.projector and self.presentation.position == 0:
             notice = notice or PROJECTOR_HINT
@@ -284,11 +272,11 @@ class Presenter(Application):
     def apply_display_effects(self, key: Key) -> None:
         """Perform the display-only effects of one of the lecture's keys."""
         if key.action == "show":
-            self.show(key.argument)
+            self.commands.show(key.argument)
         elif key.action in ("why", "compare_reads"):
-            self.focus_state.focus_pane("explain")
+            self.ui.focus_state.focus_pane("explain")
         elif key.action in ("safety", "space_time"):
-            getattr(self, f"do_{key.action}")()
+            self.commands.show(PANE_ACTIONS[key.action])
 
     # --- the record -----------------------------------------------------------------------------
 
@@ -324,7 +312,7 @@ class Presenter(Application):
         position = (presentation.position, presentation.record.is_away)
         if self.preview[0] != position:
             self.preview = (position, preview_next_screen(presentation))
-        is_aside = isinstance(self.overlay, Slide) and self.overlay.is_cover
+        is_aside = isinstance(self.ui.overlay, Slide) and self.ui.overlay.is_cover
         screen = build_screen(presentation, self.address, self.cover_key if is_aside else "")
         switch = self.controller.stage.view().switch
         presentation.room.set_screen(
@@ -335,7 +323,3 @@ class Presenter(Application):
         """Show the notes on the lecturer's own page, too."""
         elapsed = monotonic() - self.began if self.presentation.position else 0
         self.presentation.room.set_notes(speaker_notes(self.presentation, elapsed))
-
-    def do_quit(self) -> None:
-        """Quit immediately, since the lecture can be resumed."""
-        self.exit(0)

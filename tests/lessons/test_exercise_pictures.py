@@ -14,7 +14,7 @@ from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading.answer_sheet import question_to_scene
 from learnetcd_lessons.jupyter.notebook import static_questions
 from learnetcd_lessons.terminal.pages import open_scene_session, open_stub, played
-from learnetcd_tui.main import open_session
+from learnetcd_tui.options import open_session
 
 EXERCISES = [(chapter, exercise) for chapter in chapters() for exercise in chapter.exercises]
 PREDICTIONS = [exercise for _, exercise in EXERCISES if isinstance(exercise, Predict)]

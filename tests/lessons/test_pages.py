@@ -79,7 +79,7 @@ def test_the_next_key_scrolls_through_every_line_and_returns_to_the_guide():
 
 def test_a_scene_page_opens_at_the_start_of_its_run():
     app = app_at_page("", text=VOTES.scene("yes-to-everybody").claim)
-    session = app.guide.page.open_session()
+    session = app.ui.guide.page.open_session()
     app.controller.set_session(session)
     play(app, "end")
     assert app.controller.session.view().violated == (

@@ -88,8 +88,8 @@ def new_app(*, stage: bool = True) -> Application:
 def test_the_tui_opens_a_lesson_at_the_section_that_it_found(stage: bool, key: str):
     app = new_app(stage=stage)
     play(app, key, *"took too long", "enter", size=(80, 24))
-    assert app.guide is not None
-    assert app.guide.page.title == course_index().search("took too long")[0].title
+    assert app.ui.guide is not None
+    assert app.ui.guide.page.title == course_index().search("took too long")[0].title
 
 
 def test_the_tui_shows_the_definition_of_a_term():

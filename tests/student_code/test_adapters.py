@@ -15,7 +15,7 @@ from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.disk import StudentDisk
 from learnetcd.verification.random_runs.swarm import run
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
-from learnetcd_tui.main import parse_members
+from learnetcd_tui.options import parse_members
 
 from . import files
 

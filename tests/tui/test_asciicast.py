@@ -99,7 +99,7 @@ def test_the_tui_offers_a_cast_export(tmp_path: Path, monkeypatch: pytest.Monkey
 
 
 def test_the_cast_of_a_long_run_covers_only_its_end(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr("learnetcd_tui.shell.SCREENCAST_STEPS", 10)
+    monkeypatch.setattr("learnetcd_tui.app.application.SCREENCAST_STEPS", 10)
     app = Application(Controller(played_session()), light=False)
     cast = app.make_screencast(app.controller.session, 25)
     assert cast == record_screencast(Session.load(played_session().share_code()), 16, 25)

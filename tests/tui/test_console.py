@@ -49,13 +49,13 @@ def test_pasted_lines_run_in_order():
 
 def test_a_put_at_an_isolated_leader_is_seen_waiting_before_its_error():
     app, screens = open_app(animates=True), []
-    app.tick_stage = lambda seconds: False  # only this test lets the stage's time pass
+    app.ui.tick_stage = lambda seconds: False  # only this test lets the stage's time pass
 
     async def watch_replay(pilot):
         for _ in range(4):
             await pilot.pause()
             screens.append(screen_text(app))
-            app.player.tick(60)
+            app.ui.player.tick(60)
             app.draw()
 
     play(app, *keys_of("$put x 1\ncut 2|13\nput x 2\n"), then=watch_replay)

@@ -24,7 +24,7 @@ def text_of(screen: str) -> str:
 
 def pane(app: Application, screen: str, name: str) -> str:
     """The words in one pane."""
-    rect = app.focus_state.plan.rects[name]
+    rect = app.ui.focus_state.plan.rects[name]
     rows = screen.split("\n")[rect.y : rect.y + rect.height]
     return text_of("\n".join(row[rect.x : rect.x + rect.width] for row in rows))
 

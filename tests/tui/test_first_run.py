@@ -2,6 +2,7 @@
 
 from dataclasses import fields
 from pathlib import Path
+from pkgutil import resolve_name
 
 import pytest
 from test_keys import new_app, press_keys
@@ -17,10 +18,9 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.app import Application
-from learnetcd_tui.main import (
+from learnetcd_tui.options import (
     LARGE_RECORDING_BYTES,
     has_no_session_options,
-    load_lessons,
     open_session,
 )
 from learnetcd_tui.panes import start
@@ -95,7 +95,7 @@ def test_f1_names_the_lessons():
 def test_the_command_line_knows_where_the_lessons_are():
     args = build_parser().parse_args(["tui"])
     assert has_no_session_options(args)
-    assert next(lesson.title for lesson in load_lessons(args.lessons)) == "A first cluster"
+    assert next(lesson.title for lesson in resolve_name(args.lessons)()) == "A first cluster"
     assert not has_no_session_options(build_parser().parse_args(["tui", "--scene", "split"]))
 
 

@@ -15,6 +15,7 @@ from learnetcd.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_tui.app import Application
+from learnetcd_tui.app.commands import PANE_ACTIONS, Commands
 from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.pane import Pane
 
@@ -45,8 +46,8 @@ def new_app() -> Application:
 
 
 def test_every_key_has_an_action():
-    app_actions = {name.removeprefix("do_") for name in dir(Application) if name[:3] == "do_"}
-    known = {*ACTIONS, *LISTS, *app_actions, "show", ""}
+    app_actions = {name.removeprefix("do_") for name in dir(Commands) if name[:3] == "do_"}
+    known = {*ACTIONS, *LISTS, *PANE_ACTIONS, *app_actions, "show", ""}
     assert {key.action for key in KEYS} - known == set()
     panes = {name for key in KEYS if key.action == "show" for name in key.argument.split()}
     assert panes <= set(CONTENTS)
@@ -147,7 +148,7 @@ def test_typed_ahead_keys_are_processed_in_order():
             view = app.controller.session.view()
             assert (view.scene, view.walls) == ("cut-leader", "1|23")
             assert app.controller.session.narration(view.step, view.step)
-            assert app.overlay is None
+            assert app.ui.overlay is None
 
     asyncio.run(scenario())
 
@@ -300,9 +301,9 @@ def test_the_invariants_are_shown_and_hidden_by_one_key():
 def test_tab_goes_through_all_panes_and_back():
     there, back = new_app(), new_app()
     press_keys(there, "tab tab", size=(120, 40))
-    assert there.focus_state.focus == "explain"
+    assert there.ui.focus_state.focus == "explain"
     press_keys(back, "tab tab shift+tab shift+tab", size=(120, 40))
-    assert back.focus_state.focus == "next"
+    assert back.ui.focus_state.focus == "next"
 
 
 def test_arrows_select_an_entry_and_why_explains_it():
@@ -346,17 +347,17 @@ def test_a_click_picks_a_row_and_the_wheel_moves_the_highlight():
             await pilot.press("F")
             line = next(y for y, row in enumerate(screen_text(app).split("\n")) if "3.5" in row)
             await pilot.click("#over", offset=(2, line))
-            assert app.overlay is not None  # beside the frame is nothing to pick
+            assert app.ui.overlay is not None  # beside the frame is nothing to pick
             await pilot.click("#over", offset=(20, line))
             assert app.controller.session.view().profile == "etcd-3.5"
-            assert app.overlay is None
+            assert app.ui.overlay is None
             await pilot.press("F")
-            app.on_pane_scrolled(Pane.Scrolled(app.panes[-1], 1))
+            app.on_pane_scrolled(Pane.Scrolled(app.pane_screen.panes[-1], 1))
             await pilot.pause()
             assert "▸      etcd-3.3" in screen_text(app)
             line = next(y for y, row in enumerate(screen_text(app).split("\n")) if "Esc" in row)
             await pilot.click("#over", offset=(10, line))
-            assert app.overlay is None
+            assert app.ui.overlay is None
             await pilot.click("#footer", offset=(1, 0))
             assert app.controller.session.view().step > 0
 

@@ -266,7 +266,7 @@ def test_the_header_distinguishes_live_from_past_and_the_past_warns_once(folder)
             app.handle_key("K", "K")
             assert not app.controller.session.view().members[2].alive
             app.handle_key("P", "P")
-            assert app.prompt.key is not None, "it warns once"
+            assert app.ui.prompt.key is not None, "it warns once"
             app.handle_key("escape", None)
             app.handle_key("v", "v")
             assert app.controller.session.view().members[2].alive
@@ -307,7 +307,7 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
                     client.outcome == "done" and client.text.startswith("put msg=hello")
                     for client in session.view().clients
                 ):
-                    tiles = app.picture.stage.view.beat.board.tiles
+                    tiles = app.ui.picture.stage.view.beat.board.tiles
                     assert [tile.text for tile in tiles] == ["hello"]
                     return
                 if not session.waiting_requests():

@@ -26,22 +26,22 @@ CHAPTERS = [chapter.number for chapter in chapters()]
 def press(app: Application, key: str) -> None:
     """Press a key, and draw the start, the middle and the end of its animation."""
     app.handle_key(key, key if len(key) == 1 else None)
-    assert not app.needs_redraw, "nothing was drawn"
+    assert not app.pane_screen.needs_redraw, "nothing was drawn"
     assert not app.controller.was_rejected, app.controller.notice
-    assert app.picture is not None
-    if (stage := app.picture.stage) and stage.elapsed_s is not None:
+    assert app.ui.picture is not None
+    if (stage := app.ui.picture.stage) and stage.elapsed_s is not None:
         for part in (0.5, 0.51):
-            app.player.tick(part * duration_s(stage.view.beat))
-            app.animate_stage()
+            app.ui.player.tick(part * duration_s(stage.view.beat))
+            app.pane_screen.animate_stage()
 
 
 def play_to_the_end(app: Application) -> None:
     """Step through the recorded beats, and look at the result in Inspect too."""
-    view = app.player.stage.view()
+    view = app.ui.player.stage.view()
     while not view.at_end:
         press(app, "right")
         assert app.controller.notice == ""
-        last, view = view.beat.last, app.player.stage.view()
+        last, view = view.beat.last, app.ui.player.stage.view()
         assert view.beat.last > last
     press(app, "I")
     press(app, "I")
@@ -65,7 +65,7 @@ def test_every_scene_plays_to_its_end(topic: str):
             app.controller.switch_run(Stage.open(name).session.full())
             app.draw()
             play_to_the_end(app)
-            assert_no_text_is_clipped(app.player.stage)
+            assert_no_text_is_clipped(app.ui.player.stage)
 
     play(app, size=SMALL, then=watch)
 

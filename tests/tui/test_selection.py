@@ -37,10 +37,10 @@ def test_the_clients_pane_scrolls_to_the_selected_client():
 
 def test_the_wheel_scrolls_away_from_the_selection_and_an_arrow_returns():
     app = twelve_clients()
-    app.focus_state.scroll_pane("clients", -4)
+    app.ui.focus_state.scroll_pane("clients", -4)
     assert "c12 put" not in press_keys(app, "j c").split("CLIENTS")[1].split("├")[0]
     app = twelve_clients()
-    app.focus_state.scroll_pane("clients", -4)
+    app.ui.focus_state.scroll_pane("clients", -4)
     assert "c12 put" in press_keys(app, "j c up").split("CLIENTS")[1].split("├")[0]
 
 

@@ -16,11 +16,11 @@ def test_only_changed_lines_are_redrawn():
         app = still_app(cut_leader_picture())
         async with app.run_test(size=(120, 40)) as pilot:
             await pilot.pause()
-            before = {pane.content.name: list(pane.lines) for pane in app.panes}
+            before = {pane.content.name: list(pane.lines) for pane in app.pane_screen.panes}
             app.handle_key("down", None)
             return [
                 f"{pane.content.name} {row}"
-                for pane in app.panes
+                for pane in app.pane_screen.panes
                 for row, line in enumerate(pane.lines)
                 if line != before[pane.content.name][row]
             ]
@@ -40,11 +40,11 @@ def test_covered_panes_are_not_redrawn():
         async with app.run_test(size=(120, 40)) as pilot:
             await pilot.pause()
             app.handle_key("f1", None)
-            before = {pane.content.name: pane.lines for pane in app.panes}
+            before = {pane.content.name: pane.lines for pane in app.pane_screen.panes}
             app.handle_key("down", None)
             return all(
                 pane.lines is before[pane.content.name]
-                for pane in app.panes
+                for pane in app.pane_screen.panes
                 if pane.content.name != "over"
             )
 

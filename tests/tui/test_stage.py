@@ -33,9 +33,9 @@ def press(app: Application, keys: str, size: tuple[int, int] = (80, 24), then=No
 
 
 def state_of(app: Application) -> StageState:
-    assert app.picture is not None
-    assert app.picture.stage is not None
-    return app.picture.stage
+    assert app.ui.picture is not None
+    assert app.ui.picture.stage is not None
+    return app.ui.picture.stage
 
 
 def click_on(app: Application, *texts: str):
@@ -104,9 +104,9 @@ def test_the_obvious_keys_work_in_any_order(seed: int):
     async def mash(pilot) -> None:
         for key in rng.choices(keys, k=80):
             app.handle_key(NAMED_KEYS.get(key, key), CHARACTERS.get(key))
-            if app.prompt.key is not None:
+            if app.ui.prompt.key is not None:
                 app.handle_key("enter", None)
-            if app.is_stage_shown:
+            if app.ui.is_stage_shown:
                 assert state_of(app).view.beat.last == app.controller.session.view().step
 
     press(app, "", then=mash)
@@ -202,11 +202,11 @@ def test_play_stops_at_the_end_of_a_scene():
 
     async def wait(pilot) -> None:
         for _ in range(20):
-            app.tick_stage(10)
+            app.ui.tick_stage(10)
             app.draw()
 
     assert "End of the scene" in press(app, "space", then=wait)
-    assert not app.player.is_playing
+    assert not app.ui.player.is_playing
 
 
 def test_learnetcd_tui_opens_on_the_stage(tmp_path: Path):
@@ -236,17 +236,17 @@ def test_wide_and_control_characters_in_a_value_keep_the_rows_aligned():
 def test_escape_closes_a_pane_in_inspect_and_then_returns_to_the_stage():
     app = on_stage()
     press(app, "I d escape")
-    assert not app.is_stage_shown
+    assert not app.ui.is_stage_shown
     app = on_stage()
     press(app, "I d escape escape")
-    assert app.is_stage_shown
+    assert app.ui.is_stage_shown
 
 
 @pytest.mark.parametrize("view", ["", "I"])
 def test_page_down_turns_a_lesson_page_in_both_views(view: str):
     app = on_stage(guide=Guide([Page("One", "First."), Page("Two", "Second.")]))
     press(app, f"{view} pagedown")
-    assert (app.guide.position, app.controller.session.view().step) == (1, 0)
+    assert (app.ui.guide.position, app.controller.session.view().step) == (1, 0)
 
 
 def test_an_action_after_a_rewind_announces_the_new_branch():

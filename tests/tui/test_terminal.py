@@ -18,7 +18,7 @@ import pytest
 
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
-from learnetcd_tui import app, shell
+from learnetcd_tui import app
 from learnetcd_tui.recovery import save_recovery_file
 from tests.processes import TIMEOUT_S
 from tests.tui.screen_helpers import screen_text
@@ -353,9 +353,9 @@ def test_recovery_falls_back_to_the_temporary_folder(
 def test_an_internal_error_saves_the_run_and_exits_with_70(tmp_path: Path):
     script = (
         "from learnetcd.session.session import Session\n"
-        "from learnetcd_tui.app import Application\n"
+        "from learnetcd_tui.app.commands import Commands\n"
         "from learnetcd_tui.main import run_on_screen\n"
-        "Application.do_light = lambda self: 1 / 0\n"
+        "Commands.do_light = lambda self: 1 / 0\n"
         "raise SystemExit(run_on_screen(Session.open(), light=False, view='inspect'))\n"
     )
     tui = PtyApplication(tmp_path, [sys.executable, "-c", script])
@@ -382,7 +382,7 @@ def test_a_blocked_terminal_does_not_block_the_tui(monkeypatch: pytest.MonkeyPat
     async def scenario() -> None:
         application = app.Application(Controller(Session.open()))
         async with application.run_test(size=(80, 24)) as pilot:
-            monkeypatch.setattr(shell, "TERMINAL", slave_fd)
+            monkeypatch.setattr("learnetcd_tui.terminal.TERMINAL", slave_fd)
             await pilot.press("n")
             step = application.controller.session.view().step
             assert step > 0

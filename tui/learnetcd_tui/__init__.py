@@ -9,7 +9,7 @@ be tested as text. Third, no module here computes anything about Raft; `learnetc
 everything ready to draw.
 
 Modules, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how
-a pane is displayed); `selection`, `prompt`, `guide`, `shell`, `commands`, `stage_commands`, `app`
-(the application); `main`, `recovery`, `saved_score`, `preferences`, `narrate` (startup, shutdown
-and the text-only mode); `dump`, `export`, `screencast`, `measure`; `line_editor`; `data_files_app`.
+a pane is displayed); `selection`, `prompt`, `guide` (what the application in `app/` uses); `main`,
+`options`, `terminal`, `recovery`, `saved_score`, `preferences`, `narrate` (startup, shutdown and
+the text-only mode); `dump`, `export`, `screencast`, `measure`; `line_editor`; `data_files_app`.
 """

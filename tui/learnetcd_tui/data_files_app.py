@@ -6,8 +6,10 @@ board renderer.
 
 from __future__ import annotations
 
+import argparse
 import asyncio
 import signal
+import sys
 from collections.abc import Iterable
 
 from textual import events
@@ -15,11 +17,38 @@ from textual.app import App, ComposeResult
 from textual.strip import Strip
 from textual.widget import Widget
 
+from learnetcd.data_files.browser import Browser
+from learnetcd.data_files.contents import read_data_files
+from learnetcd.data_files.findings import Progress
+from learnetcd.data_files.paths import DataPaths
+from learnetcd.errors import UserError
+from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line
+from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
 from learnetcd_tui.pane import to_strip
 from learnetcd_tui.recovery import EXIT_CODES
 from learnetcd_tui.stage.data_files import DataFilesScreen
+from learnetcd_tui.terminal import is_ascii_only
+
+
+def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
+    """Step through a real data directory, WAL or snapshot."""
+    reject_conflicting_options(args)
+    for name in ("scene", "own", "members", "profile", "seed"):
+        if getattr(args, name) is not None:
+            raise UserError(f"{flag_for_attribute(name)} cannot be used with etcd's files.")
+    progress = Progress()
+    with show_elapsed(progress.describe):
+        browser = Browser(read_data_files(paths, progress), shows_secrets=args.show_secrets)
+    if args.step is not None and browser.pictures:
+        browser.go_to(args.step)
+    screen = DataFilesScreen(browser)
+    if args.narrate:
+        narrate_data_files(screen, sys.stdin)
+        return 0
+    application = DataFilesApplication(screen, light=args.light, ascii_only=is_ascii_only())
+    return application.run() or (70 if application.return_code else 0)
 
 
 class DataFilesView(Widget):

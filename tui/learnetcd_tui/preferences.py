@@ -6,6 +6,8 @@ import json
 from contextlib import suppress
 from pathlib import Path
 
+from platformdirs import user_state_path
+
 
 class Preferences:
     """Flags in a JSON file. A missing, corrupt or read-only file is not an error."""
@@ -28,3 +30,13 @@ class Preferences:
             with suppress(OSError):
                 self._path.parent.mkdir(parents=True, exist_ok=True)
                 self._path.write_text(json.dumps(self._flags) + "\n", "utf-8")
+
+
+def load_preferences() -> Preferences:
+    """Load the preferences saved by earlier runs."""
+    return Preferences(user_state_path("learnetcd") / "tui.json")
+
+
+def starts_on_stage(view: str | None) -> bool:
+    """Whether to start on the stage: as requested, or else as the user last chose."""
+    return view == "stage" if view else not load_preferences().get("inspect")

@@ -12,6 +12,8 @@ Here, the application finishes handling each key before it reads the next.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from learnetcd.controller.keys import Key
 from learnetcd_tui.line_editor import LineEditor
 
@@ -23,27 +25,27 @@ class Prompt:
         """Start with the prompt closed."""
         self.key: Key | None = None
         self.editor = LineEditor()
+        self.on_submit: Callable[[str], None] = lambda text: None
 
-    @property
-    def typed(self) -> str:
-        """The text of the line."""
-        return self.editor.text
+    def open(self, key: Key, on_submit: Callable[[str], None]) -> None:
+        """Prompt for a key's argument, which `on_submit` receives."""
+        self.key, self.editor, self.on_submit = key, LineEditor(), on_submit
 
-    def open(self, key: Key) -> None:
-        """Prompt for a key's argument."""
-        self.key, self.editor = key, LineEditor()
+    def submit(self) -> None:
+        """Close the prompt, and act on its text."""
+        self.close()
+        self.on_submit(self.editor.text)
 
     def close(self) -> None:
         """Close the prompt."""
         self.key = None
 
-    def handle_key(self, pressed: str, character: str | None) -> bool:
-        """Handle a key; return True if it was Enter, which completes the input."""
+    def handle_key(self, pressed: str, character: str | None) -> None:
+        """Handle a key or pasted text."""
         match pressed:
             case "enter":
-                return True
+                self.submit()
             case "escape":
                 self.close()
             case _:
                 self.editor.handle_key(pressed, character)
-        return False

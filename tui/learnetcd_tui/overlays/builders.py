@@ -18,15 +18,9 @@ from learnetcd.errors import UserError
 from learnetcd_tui.canvas import Line, fit
 from learnetcd_tui.guide import Lesson
 from learnetcd_tui.overlays.comparison import comparison_text
-from learnetcd_tui.overlays.help import help_text
 from learnetcd_tui.overlays.list_overlay import ListOverlay
 from learnetcd_tui.overlays.overlay import Overlay
 from learnetcd_tui.overlays.text_overlay import TextOverlay
-
-
-def help_overlay(lessons: Sequence[Lesson] = ()) -> TextOverlay:
-    """Build the F1 help, which lists all keys and the available lessons."""
-    return TextOverlay("Keys", partial(help_text, lessons=lessons))
 
 
 def lessons_overlay(

@@ -14,11 +14,11 @@ from learnetcd.stage import Beat, StageView
 from learnetcd.stage.model import Stop
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.layout import Rect
-from learnetcd_tui.main import is_animation_enabled, is_ascii_only
 from learnetcd_tui.pane import Pane, PaneSpec
 from learnetcd_tui.stage.player import READING_S
 from learnetcd_tui.stage.screen import draw_film
 from learnetcd_tui.stage.state import StageState, duration_s
+from learnetcd_tui.terminal import is_animation_enabled, is_ascii_only
 
 FRAME_S = 1 / 20
 

@@ -5,6 +5,7 @@ A key with the action `x` calls the method `do_x` if there is one, and otherwise
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from learnetcd.controller.keys import KEYS, SAVE_PROMPT_KEY, Key, panes_of
@@ -12,39 +13,58 @@ from learnetcd.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V3
 from learnetcd_tui import selection
+from learnetcd_tui.app.state import UiState
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.guide import ANSWER, NEXT_PAGE, Lesson
+from learnetcd_tui.guide import ANSWER, NEXT_PAGE, CourseSearch, Lesson
 from learnetcd_tui.overlays import builders, glossary
 from learnetcd_tui.overlays.help import help_text
 from learnetcd_tui.overlays.list_overlay import ListOverlay
-from learnetcd_tui.overlays.overlay import OverlayClosed
 from learnetcd_tui.overlays.search_overlay import SearchOverlay
 from learnetcd_tui.overlays.text_overlay import TextOverlay
 from learnetcd_tui.panes import start
 from learnetcd_tui.panes.guide import page_down_distance
-from learnetcd_tui.shell import Shell
+
+PANE_ACTIONS = {"space_time": "space", "safety": "safety", "start": "start"}
+"""The pane of each action that only shows one."""
 
 
-class Commands(Shell):
-    """The commands of the TUI."""
+class Commands:
+    """The commands of Inspect, most of which also work on the stage."""
+
+    def __init__(
+        self,
+        ui: UiState,
+        lessons: Callable[[], Sequence[Lesson]],
+        search: CourseSearch,
+        exit_app: Callable[[int], None],
+    ) -> None:
+        """Act on `ui`, and offer these lessons."""
+        self.ui, self.controller, self.focus_state = ui, ui.controller, ui.focus_state
+        self.lessons, self.search_course, self.exit = lessons, search, exit_app
 
     def turn_page(self, key: Key) -> None:
         """Handle a lesson key by scrolling, turning the page or prompting for an answer."""
-        assert self.guide is not None
+        ui = self.ui
+        assert ui.guide is not None
         if key is ANSWER:
-            self.prompt.open(key)
+            ui.prompt.open(key, self.answer)
             return
-        assert self.picture is not None
+        assert ui.picture is not None
         rect = self.focus_state.plan.rects.get("guide")
         if rect is None:  # another pane is in front of the page
             self.focus_state.focus_pane("guide")
         elif key is NEXT_PAGE and (
-            lines := page_down_distance(self.picture, rect.width, rect.height - 1)
+            lines := page_down_distance(ui.picture, rect.width, rect.height - 1)
         ):
             self.focus_state.scroll_pane("guide", lines)
         else:
             self.focus_state.scroll["guide"] = 0
-            self.switch_session(self.guide.turn_page(+1 if key is NEXT_PAGE else -1))
+            self.switch_session(ui.guide.turn_page(+1 if key is NEXT_PAGE else -1))
+
+    def answer(self, text: str) -> None:
+        """Check the answer to the page's question."""
+        if self.ui.guide is not None:
+            self.switch_session(self.ui.guide.answer(text))
 
     def switch_session(self, session: Session | None) -> None:
         """Switch to the session that the guide opened, if any."""
@@ -53,44 +73,54 @@ class Commands(Shell):
 
     def press_key(self, key: Key) -> None:
         """Prompt for a key's argument if it needs one; otherwise, perform its action."""
-        if self.controller.warn_if_simulated_past(key.action):
+        if key.action == "etcdctl":
+            self.open_console()
+        elif self.controller.warn_if_simulated_past(key.action):
             return
-        if key.prompt:
-            self.prompt.open(key)
+        elif key.prompt:
+            self.ui.prompt.open(key, partial(self.submit_argument, key))
         elif do := getattr(self, f"do_{key.action}", None):
             do()
+        elif key.action in PANE_ACTIONS:
+            self.show(PANE_ACTIONS[key.action])
         elif key.action in LISTS:
             listed = builders.list_overlay(LISTS[key.action], self.controller)
-            self.overlay = self.with_search(listed) if key.action == "scenes" else listed
+            self.ui.overlay = self.with_search(listed) if key.action == "scenes" else listed
         elif key.action == "show":
             self.show(key.argument)
         else:
             self.controller.do(key.action, key.argument)
 
-    def submit_prompt(self) -> None:
-        """Submit the text in the prompt."""
-        key, text = self.prompt.key, self.prompt.typed
-        self.prompt.close()
-        if key is SAVE_PROMPT_KEY:
-            self.save_and_quit(text.strip())
-        elif key is ANSWER and self.guide is not None:
-            self.switch_session(self.guide.answer(text))
-        elif key is not None:
-            self.controller.do(key.action, text or key.argument)
-            if key.action == "compare_reads":
-                self.focus_state.focus_pane("explain")
+    def submit_argument(self, key: Key, text: str) -> None:
+        """Perform a key's action with the text from its prompt."""
+        self.controller.do(key.action, text or key.argument)
+        if key.action == "compare_reads":
+            self.focus_state.focus_pane("explain")
 
-    def close_overlay(self, ended: OverlayClosed) -> None:
+    def open_console(self) -> None:
+        """Open the etcdctl prompt on the stage."""
+        ui = self.ui
+        if not self.controller.prompt.is_available:
+            self.controller.notice = "These members are real. Run etcdctl in another terminal."
+            return
+        from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
+
+        ui.player.console = ui.player.console or Console()
+        ui.player.console.is_open = ui.prefers_stage = True
+        ui.is_peeking, self.controller.notice = False, ""
+        self.focus_state.focus_pane("guide" if ui.guide else "")
+
+    def close_overlay(self, picked: str | None) -> None:
         """Close the overlay and act on its selection."""
-        assert self.overlay is not None
-        overlay, self.overlay = self.overlay, None
-        if ended.picked is not None and (next_overlay := overlay.handle_selection(ended.picked)):
-            self.overlay = next_overlay
+        assert self.ui.overlay is not None
+        overlay, self.ui.overlay = self.ui.overlay, None
+        if picked is not None and (next_overlay := overlay.handle_selection(picked)):
+            self.ui.overlay = next_overlay
 
     def move(self, direction: str) -> None:
         """Handle an arrow key by moving the selection within this pane, or by scrolling it."""
-        assert self.picture is not None
-        target = selection.next_target(self.picture, direction)
+        assert self.ui.picture is not None
+        target = selection.next_target(self.ui.picture, direction)
         if target is not None:
             self.select_target(target)
         else:
@@ -117,6 +147,14 @@ class Commands(Shell):
                 self.controller.select(target)
                 self.focus_state.scroll_to_selection()
 
+    def click(self, target: Target) -> None:
+        """Select a target, or activate it if it is already selected."""
+        assert self.ui.picture is not None
+        again = target in (self.ui.picture.selected, Target("choice", index=self.ui.picture.cursor))
+        self.select_target(target)
+        if again:
+            self.do_enter()
+
     def do_enter(self) -> None:
         """Activate the selection in the focused pane."""
         if self.focus_state.focus == "next":
@@ -129,11 +167,11 @@ class Commands(Shell):
     def open_start_item(self, name: str) -> None:
         """Open an item from the start pane: a scene ready to play, a lesson or a new cluster."""
         if name == start.LESSONS:
-            self.overlay = self.with_search(
+            self.ui.overlay = self.with_search(
                 builders.lessons_overlay(self.lessons(), self.open_lesson)
             )
         elif name == start.OWN_CLUSTER:
-            self.guide = None
+            self.ui.guide = None
             if self.controller.session.view().scene:
                 self.controller.switch_run(Session.open(api=V3))
             self.focus_state.focus_pane("")
@@ -155,7 +193,7 @@ class Commands(Shell):
 
     def open_lesson(self, lesson: Lesson) -> None:
         """Open a lesson next to its cluster, keeping the current run as a branch."""
-        session, self.guide = lesson.open()
+        session, self.ui.guide = lesson.open()
         self.controller.switch_run(session)
         self.focus_state.focus_pane("guide")
 
@@ -166,8 +204,8 @@ class Commands(Shell):
 
     def do_glossary(self) -> None:
         """Show the glossary, including where each term is currently visible."""
-        assert self.picture is not None
-        self.overlay = glossary.glossary(self.picture, self.go_to)
+        assert self.ui.picture is not None
+        self.ui.overlay = glossary.glossary(self.ui.picture, self.go_to)
 
     def go_to(self, location: glossary.TermLocation) -> None:
         """Focus the pane that shows an example of a glossary term."""
@@ -175,47 +213,31 @@ class Commands(Shell):
             self.select_target(location.target)
         self.focus_state.focus_pane(location.pane)
 
-    def do_space_time(self) -> None:
-        """Show the messages of the last steps as arrows."""
-        self.show("space")
-
-    def do_start(self) -> None:
-        """Show the start pane."""
-        self.show("start")
-
-    def do_safety(self) -> None:
-        """Show the invariants."""
-        self.show("safety")
-
     def show(self, names: str) -> None:
         """Bring a pane to the front; repeating the key cycles through `names` and then back."""
         panes = ["", *panes_of(names, self.controller.session.view().api), ""]
         focus = self.focus_state.focus
         self.focus_state.focus_pane(panes[panes.index(focus) + 1] if focus in panes else panes[1])
-        self.is_peeking &= self.focus_state.focus in panes
+        self.ui.is_peeking &= self.focus_state.focus in panes
 
     def do_escape(self) -> None:
         """Close the open question or tab."""
         self.controller.card = None
-        self.is_peeking = False
+        self.ui.is_peeking = False
         self.focus_state.focus_pane("")
 
     def do_light(self) -> None:
         """Toggle between the light and dark themes."""
-        self.light = not self.light
+        self.ui.light = not self.ui.light
 
     def do_help(self) -> None:
         """Show the key help."""
-        text = partial(help_text, lessons=self.lessons(), on_stage=True)
-        self.overlay = (
-            TextOverlay("Keys", text)
-            if self.is_stage_shown
-            else builders.help_overlay(self.lessons())
-        )
+        text = partial(help_text, lessons=self.lessons(), on_stage=self.ui.is_stage_shown)
+        self.ui.overlay = TextOverlay("Keys", text)
 
     def do_command_palette(self) -> None:
         """Open the command palette."""
-        self.overlay = builders.command_palette(self.press_key)
+        self.ui.overlay = builders.command_palette(self.press_key)
 
     def do_jump(self) -> None:
         """Show the letters of the panes."""
@@ -231,15 +253,15 @@ class Commands(Shell):
 
     def do_quit(self) -> None:
         """Quit, first offering to save an unsaved run."""
-        if self.controller.session.unsaved:
-            self.prompt.open(SAVE_PROMPT_KEY)
+        if self.controller.session.unsaved and not self.ui.is_lecture:
+            self.ui.prompt.open(SAVE_PROMPT_KEY, self.save_and_quit)
         else:
             self.exit(0)
 
     def save_and_quit(self, text: str) -> None:
         """Quit, first saving the run if a name was given."""
-        if text and text != "q":
-            self.controller.do("save", text)
+        if (name := text.strip()) and name != "q":
+            self.controller.do("save", name)
             if self.controller.session.unsaved:
                 return
         self.exit(0)

@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd.controller.lists import Row, scene_rows
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V3
+from learnetcd_tui.app.commands import Commands
+from learnetcd_tui.app.state import UiState
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.commands import Commands
 from learnetcd_tui.overlays.list_overlay import ListOverlay
 from learnetcd_tui.panes import start
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.keys import footer_keys, selection_keys
 
 TOUR = "tour"
-BACK_TO_STAGE = "Esc or I returns to the stage."
 
 PICTURE_SCENES = {
     "v3-lock-lost": "A paused client loses its lock, and cannot write.",
@@ -27,46 +27,28 @@ PICTURE_SCENES = {
 """Scenes that introduce the pictures of clients and the store."""
 
 
-class StageCommands(Commands):
-    """The commands of the stage."""
+class StageInput:
+    """Turns input on the stage into moves of the player, or passes it on to the commands."""
 
-    def switch_view(self) -> None:
-        """Switch between the stage and Inspect, and remember the choice."""
-        self.prefers_stage = not self.is_stage_shown
-        self.preferences.set("inspect", not self.prefers_stage)
-        self.player.is_playing = self.is_peeking = False
-        self.controller.notice = "" if self.prefers_stage else BACK_TO_STAGE
-        self.focus_state.focus_pane("guide" if self.guide else "")
-
-    def press_key(self, key: Key) -> None:
-        """Open the etcdctl prompt on the stage, and handle any other key as usual."""
-        if key.action != "etcdctl":
-            super().press_key(key)
-        elif not self.controller.prompt.is_available:
-            self.controller.notice = "These members are real. Run etcdctl in another terminal."
-        else:
-            from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
-
-            self.player.console = self.player.console or Console()
-            self.player.console.is_open = self.prefers_stage = True
-            self.is_peeking, self.controller.notice = False, ""
-            self.focus_state.focus_pane("guide" if self.guide else "")
+    def __init__(self, ui: UiState, commands: Commands) -> None:
+        """Act on `ui`."""
+        self.ui, self.controller, self.commands = ui, ui.controller, commands
 
     def handle_console_key(self, pressed: str, character: str | None) -> None:
         """Handle a key while the etcdctl prompt is open."""
-        if console := self.player.open_console:
+        if console := self.ui.player.open_console:
             self.controller.notice = ""
             line = console.handle_key(self.controller.prompt, pressed, character)
             if line is not None:
-                self.player.run_line(line)
+                self.ui.player.run_line(line)
 
-    def handle_stage_key(self, pressed: str) -> None:
+    def handle_key(self, pressed: str) -> None:
         """Handle a key while the stage is shown."""
-        player, pressed = self.player, self._normalize_key_case(pressed)
+        player, pressed = self.ui.player, self._normalize_key_case(pressed)
         if player.is_touring and self._visible_hint() == tour.FINISHED:
             self._end_tour()
-        is_explaining = self.focus_state.focus == "explain"
-        self.focus_state.send_to_back("explain")
+        is_explaining = self.ui.focus_state.focus == "explain"
+        self.ui.focus_state.send_to_back("explain")
         moves: dict[str, Callable[[], None]] = {
             **dict.fromkeys(("right", "enter", "pagedown"), player.next),
             **dict.fromkeys(("left", "pageup"), player.back),
@@ -79,7 +61,7 @@ class StageCommands(Commands):
             "space": player.toggle_play,
             "home": player.first,
             "s": self._show_scene_list,
-            "I": self.switch_view,
+            "I": self.ui.switch_view,
         }
         if pressed in moves:
             moves[pressed]()
@@ -91,16 +73,16 @@ class StageCommands(Commands):
             self._handle_escape()
         elif key := KEYS_BY_NAME.get(pressed):
             player.is_playing = False
-            self.press_key(player.prepare_key_defaults(key))
+            self.commands.press_key(player.prepare_key_defaults(key))
             if key.action == "choose_member" and not self.controller.was_rejected:
                 player.select(Target("member", member=self.controller.member))
         elif len(pressed) == 1:
             self.controller.notice = f"{pressed!r} does nothing here. F1 lists all keys."
 
-    def click_on_stage(self, target: Target) -> None:
+    def click(self, target: Target) -> None:
         """Act on the thing that was clicked."""
-        player = self.player
-        self.focus_state.send_to_back("explain")
+        player = self.ui.player
+        self.ui.focus_state.send_to_back("explain")
         match target.kind:
             case "member" | "flight":
                 player.select(target)
@@ -111,17 +93,17 @@ class StageCommands(Commands):
             case "press":
                 if player.console:
                     player.console.is_open = False
-                self.handle_stage_key(target.name)
+                self.handle_key(target.name)
             case "answer":
-                self.select_target(target)
+                self.commands.select_target(target)
             case _:
                 self.controller.select(target)
-                self.do_why()
+                self.commands.do_why()
 
     def _normalize_key_case(self, pressed: str) -> str:
         """An offered letter works without Shift, except in lessons, which use both cases."""
-        state = self.picture.stage if self.picture else None
-        if state is None or self.is_guided:
+        state = self.ui.picture.stage if self.ui.picture else None
+        if state is None or self.ui.is_guided:
             return pressed
         offered = footer_keys(state, self.controller.member)
         offered += selection_keys(state)[1] if state.selected else []
@@ -129,19 +111,19 @@ class StageCommands(Commands):
         return pressed.upper() if is_offered else pressed
 
     def _handle_escape(self) -> None:
-        player = self.player
+        player = self.ui.player
         if player.is_touring and player.selected is None and self.controller.card is None:
             self._end_tour()
         player.selected, player.follows_leader = None, True
         self.controller.notice = ""
-        self.do_escape()
+        self.commands.do_escape()
 
     def _visible_hint(self) -> str:
-        return self.picture.stage.hint if self.picture and self.picture.stage else ""
+        return self.ui.picture.stage.hint if self.ui.picture and self.ui.picture.stage else ""
 
     def _end_tour(self) -> None:
-        self.player.is_touring = False
-        self.preferences.set("has_seen_tour", True)
+        self.ui.player.is_touring = False
+        self.ui.preferences.set("has_seen_tour", True)
 
     def _show_scene_list(self) -> None:
         summaries = START_HERE | PICTURE_SCENES | start.ROWS
@@ -153,17 +135,17 @@ class StageCommands(Commands):
         rows.append(Row(TOUR, "", "An election, a write and a crash, in two minutes."))
 
         def open_selected_scene(name: str) -> None:
-            self.player.is_touring, self.player.is_playing = name == TOUR, False
-            self.player.follows_leader = True
+            self.ui.player.is_touring, self.ui.player.is_playing = name == TOUR, False
+            self.ui.player.follows_leader = True
             if name == TOUR:
-                self.guide = None
+                self.ui.guide = None
                 self.controller.switch_run(Session.open(api=V3))
             else:
-                self.open_start_item(name)
+                self.commands.open_start_item(name)
             if not self.controller.was_rejected:
                 self.controller.notice = ""
 
         listed = ListOverlay(
             "Scenes and lessons", rows, open_selected_scene, more_rows=[*scenes.values()]
         )
-        self.overlay = self.with_search(listed, is_list_first=False)
+        self.ui.overlay = self.commands.with_search(listed, is_list_first=False)

@@ -1,0 +1,112 @@
+"""The state of the user interface. The cluster's state is in the controller's session."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from learnetcd.controller.controller import Controller
+from learnetcd_tui.focus import FocusState
+from learnetcd_tui.guide import Guide
+from learnetcd_tui.overlays.overlay import Overlay
+from learnetcd_tui.picture import Picture
+from learnetcd_tui.preferences import Preferences
+from learnetcd_tui.prompt import Prompt
+from learnetcd_tui.stage.player import Player
+
+BACK_TO_STAGE = "Esc or I returns to the stage."
+
+STAGE_FOCUS = ("next", "guide", "quiz", "explain")
+"""The stage shows these itself. Any other pane opens in Inspect."""
+
+
+@dataclass
+class UiState:
+    """Which view is shown, and what the user has opened in it."""
+
+    controller: Controller
+    player: Player
+    preferences: Preferences
+    guide: Guide | None
+    light: bool
+    prefers_stage: bool
+    is_peeking: bool = False
+    """Whether a key for one of Inspect's panes has temporarily left the stage, until Esc."""
+    is_lecture: bool = False
+    """Whether this is the presenter view, which has slides and can be resumed."""
+    is_slide_beside_stage: Callable[[], bool] = lambda: False
+    """Whether the overlay is a lecture's question, which does not cover the stage."""
+    focus_state: FocusState = field(default_factory=FocusState)
+    prompt: Prompt = field(default_factory=Prompt)
+    overlay: Overlay | None = None
+    """The open overlay, which receives all keys."""
+    picture: Picture | None = None
+    """What was last drawn."""
+
+    @property
+    def is_stage_shown(self) -> bool:
+        """Whether the stage is shown, and not Inspect."""
+        return self.prefers_stage and not self.is_peeking
+
+    @property
+    def is_console_shown(self) -> bool:
+        """Whether keys go to the etcdctl prompt."""
+        return self.is_stage_shown and self.overlay is None and bool(self.player.open_console)
+
+    @property
+    def is_guided(self) -> bool:
+        """Whether a lesson or a lecture is guiding the user."""
+        return self.guide is not None or self.is_lecture
+
+    @property
+    def side_pane(self) -> str:
+        """The name of the pane displayed next to the stage, if any."""
+        if self.is_slide_beside_stage():
+            return "slide"
+        return "guide" if self.guide is not None else ""
+
+    def switch_view(self) -> None:
+        """Switch between the stage and Inspect, and remember the choice."""
+        self.prefers_stage = not self.is_stage_shown
+        self.preferences.set("inspect", not self.prefers_stage)
+        self.player.is_playing = self.is_peeking = False
+        self.controller.notice = "" if self.prefers_stage else BACK_TO_STAGE
+        self.focus_state.focus_pane("guide" if self.guide else "")
+
+    def check_goal(self) -> None:
+        """Let the lesson's page check the run, which may have changed."""
+        if self.guide is not None:
+            self.guide.check_run(self.controller.session.full())
+
+    def tick_stage(self, seconds: float) -> bool:
+        """Advance the stage's time while it is visible; return whether it played a beat."""
+        is_visible = self.is_stage_shown and (self.overlay is None or self.side_pane == "slide")
+        has_moved = is_visible and self.player.tick(seconds)
+        if has_moved:
+            self.check_goal()
+        return has_moved
+
+    def update_picture(self) -> Picture:
+        """Catch up with the controller, and return everything that the panes draw."""
+        focus_state, prompt = self.focus_state, self.prompt
+        typed = prompt.editor.with_cursor
+        if self.is_stage_shown and (focus_state.jumping or focus_state.focus not in STAGE_FOCUS):
+            self.is_peeking, self.player.is_playing = True, False
+            self.controller.notice = self.controller.notice or "Esc returns to the stage."
+        stage = self.player.state(is_guided=self.is_guided) if self.is_stage_shown else None
+        state = self.controller.view_state()
+        if state.card != (self.picture.card if self.picture else None):
+            focus_state.focus_pane("quiz" if state.card else "")
+        if self.picture is not None and state.view != self.picture.view:
+            focus_state.send_to_back("start")  # the user has begun
+        self.picture = Picture.of(
+            state,
+            focus=focus_state.focus,
+            jumping=focus_state.jumping,
+            scroll=dict(focus_state.scroll),
+            overlay=self.overlay,
+            prompt=(prompt.key.label, typed, prompt.key.prompt) if prompt.key else None,
+            guide=self.guide,
+            stage=stage,
+        )
+        return self.picture

@@ -1,0 +1,192 @@
+"""The options of `learnetcd tui`: which ones conflict, and which session they open."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import os
+import re
+import sys
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from pkgutil import resolve_name
+from urllib.parse import urlsplit
+
+from learnetcd.core.raft.config import PROFILES
+from learnetcd.ctl import credentials
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session.real.read_only import ReadableSession
+from learnetcd.session.session import SCENE_API, Session
+from learnetcd.simulator.setup import V2, V3
+from learnetcd.text import printable
+from learnetcd_tui.preferences import starts_on_stage
+
+LARGE_RECORDING_BYTES = 2_000_000
+"""The size at which a recording takes about a second to read."""
+
+
+def open_session(args: argparse.Namespace) -> ReadableSession:
+    """Open real members, a recording, a scene or a plain cluster."""
+    reject_conflicting_options(args)
+    if args.live:
+        return open_live_session(args)
+    if args.attach:
+        return attach_to_servers(args.attach, credentials.env_vars_from_args(args))
+    student_code = None
+    if args.own:
+        from learnetcd.student_code.trial import load_after_trial  # most runs have no such code
+
+        student_code = load_after_trial(Path(args.own))
+    own_at = parse_members(args.own_at)
+    if args.recording is not None:
+        announce_large_recording(args.recording)
+        try:
+            session = Session.load(args.recording, student_code, own_at, replay_all=args.narrate)
+        except OSError as error:
+            raise UserError(f"Cannot read {args.recording}: {error.strerror}.") from error
+        if not args.narrate and (lookup := getattr(args, "exercise_picture", None)):
+            use_exercise_picture(session, lookup)
+        if args.step is not None:
+            session.seek(args.step)
+        return session
+    given = {
+        name: value
+        for name in ("members", "profile", "seed")
+        if (value := getattr(args, name, None)) is not None
+    }
+    is_plain_scene = args.scene and not (given or student_code or args.narrate)
+    if is_plain_scene and starts_on_stage(getattr(args, "view", "inspect")):
+        from learnetcd.stage import Stage
+
+        return Stage.open(args.scene).session
+    api = SCENE_API if args.scene else V3
+    return Session.open(
+        args.scene, student_code=student_code, student_members=own_at, api=api, **given
+    )
+
+
+def use_exercise_picture(session: Session, lookup: str) -> None:
+    """Give an exercise's recording its picture. `lookup` is the import path of a function."""
+    history = session.history
+    if history.origin.title and not history.storyboard.picture:
+        picture = resolve_name(lookup)(history.origin.title)
+        history.storyboard = replace(history.storyboard, picture=picture)
+
+
+def announce_large_recording(recording: str) -> None:
+    """Report that a large recording is being read, because the TUI can't start until it is."""
+    with contextlib.suppress(OSError):  # a share code isn't a file
+        size = Path(recording).stat().st_size
+        if size >= LARGE_RECORDING_BYTES:
+            text = f"Reading {printable(recording)} ({size / 1e6:.0f} MB) ..."
+            print(text, file=sys.stderr, flush=True)
+
+
+def parse_members(text: str | None) -> list[int]:
+    """Parse a list of members such as `S1,S3`."""
+    matches = [re.fullmatch(r"[Ss]?([1-7])", word) for word in (text or "").split(",") if word]
+    if not all(matches):
+        raise UserError(f"--impl-members expects members such as S1 or S1,S3, not {text!r}.")
+    return [int(match[1]) for match in matches if match]
+
+
+def open_live_session(args: argparse.Namespace) -> Session:
+    """Start real members in their data directory."""
+    from learnetcd.session.real.filtered import FilteredSession
+    from learnetcd.session.real.live import (
+        LiveSession,  # the simulator needs neither sockets nor trio
+    )
+    from learnetcd.session.real.real_scene import real_scene
+
+    wall_ms = time.time_ns() // 1_000_000
+    scene = real_scene(args.scene) if args.scene else None
+    profile = args.profile or (scene.setup.profile if scene else "etcd-3.3")
+    if profile not in PROFILES:
+        raise unknown_name_error("profile", profile, PROFILES)
+    seed = wall_ms if args.seed is None else args.seed
+    size = args.size if scene is None or args.size else len(scene.setup.members)
+    stop_at = getattr(args, "stop_at", None)
+    start: Callable[..., LiveSession] = (
+        partial(FilteredSession, stop_at=stop_at) if stop_at else LiveSession
+    )
+    session = start(
+        size,
+        args.data,
+        seed=seed,
+        profile=profile,
+        scene=scene,
+        proxy=args.proxy,
+        api=None if scene else V2 if args.proxy else V3,  # the proxy forwards only v2
+        wall_ms=wall_ms,
+    )
+    try:
+        session.make_ready()
+    except BaseException:
+        session.close()
+        raise
+    return session
+
+
+def attach_to_servers(urls: list[str], overrides: dict[str, str]) -> ReadableSession:
+    """Attach to running servers, with the given credentials or etcdctl's environment variables."""
+    from learnetcd.net.credentials import credentials_from_environment
+    from learnetcd.session.real.attached import AttachedSession  # the simulator needs no sockets
+
+    for url in urls:
+        if not is_server_url(url):
+            raise UserError(f"--attach expects a URL such as http://127.0.0.1:2379, not {url!r}.")
+    return AttachedSession(
+        urls, credentials_from_environment(credentials.credential_env_vars(overrides, os.environ))
+    )
+
+
+def is_server_url(url: str) -> bool:
+    """Whether this is a URL that a client can connect to."""
+    try:
+        parts = urlsplit(url)
+        return parts.scheme in {"http", "https"} and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        return False
+
+
+def has_no_session_options(args: argparse.Namespace) -> bool:
+    """Whether the user typed just `learnetcd tui`, as a newcomer would."""
+    return not (args.scene or args.recording or args.live or args.attach or args.own)
+
+
+def reject_conflicting_options(args: argparse.Namespace) -> None:
+    """Reject conflicting options with a message that says what to do."""
+    others = ["scene", "recording", "live", "members", "profile", "seed", "size", "data", "step"]
+    others += ["own", "proxy"]
+    if getattr(args, "stop_at", None) and not args.live:
+        raise UserError("--stop-at is for real members: add --live.")
+    if args.attach and (wrong := [name for name in others if getattr(args, name)]):
+        raise UserError(
+            f"{flag_for_attribute(wrong[0])} cannot be used with --attach, because those "
+            "servers are already "
+            "running."
+        )
+    if args.live:
+        names = ("recording", "members", "own")
+        wrong = [name for name in names if getattr(args, name)]
+        if wrong:
+            hint = "Use --size instead." if wrong == ["members"] else "Use one or the other."
+            if wrong == ["own"]:
+                hint = "Real members run only the reference implementation."
+            raise UserError(f"{flag_for_attribute(wrong[0])} cannot be used with --live. {hint}")
+    elif args.proxy or args.size is not None or args.data is not None:
+        name = "proxy" if args.proxy else "size" if args.size is not None else "data"
+        raise UserError(f"{flag_for_attribute(name)} requires --live.")
+    if not args.attach and (wrong := [name for name in credentials.FLAGS if getattr(args, name)]):
+        name = wrong[0].replace("_", "-")
+        raise UserError(f"--{name} requires --attach.")
+    if args.own_at and not args.own:
+        raise UserError("--impl-members requires --impl FILE.")
+
+
+def flag_for_attribute(destination: str) -> str:
+    """Return the flag that sets an attribute of the parsed arguments."""
+    return {"own": "--impl", "data": "--data-dir"}.get(destination, f"--{destination}")
