@@ -486,7 +486,7 @@ def test_a_layer_violation_is_detected(tmp_path: Path, path: str, statement: str
         ("learnetcd/cli/simulate.py", "from learnetcd.session import simulated"),
         ("tui/learnetcd_tui/main.py", "from learnetcd_tui.application import Application"),
         ("tui/learnetcd_tui/panes/log.py", "from ..words import WORDS"),
-        ("lessons/learnetcd_lessons/command.py", "from learnetcd_tui.main import run"),
+        ("lessons/learnetcd_lessons/cli/reading.py", "from learnetcd_tui.main import run"),
         (
             "lectures/learnetcd_lectures/room.py",
             "from learnetcd_lessons.content.lesson import read",

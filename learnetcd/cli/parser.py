@@ -2,12 +2,13 @@
 
 $ learnetcd simulat
 learnetcd: argument COMMAND: invalid choice: 'simulat' (choose from ...)
-Did you mean 'simulate'? `learnetcd --help` explains.
+Did you mean 'simulate'? See `learnetcd --help`.
 """
 
 import argparse
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from textwrap import shorten
 from typing import NoReturn, TypedDict
 
 from learnetcd import __version__, compiled
@@ -16,34 +17,27 @@ from learnetcd.cli.commands.row import Command
 from learnetcd.errors import did_you_mean
 from learnetcd.text import printable_lines
 
-DESCRIPTION = """\
-See how etcd works: run a cluster in this terminal, pause it at any moment,
-inspect every member, inject a fault, step back, and ask why.
+DESCRIPTION = "See how etcd works: step through a cluster, break it, rewind, and ask why."
 
-The cluster runs real code for elections, replication and storage. Only the
-network, the disks and the clock are simulated, so the same seed gives the same
-run on every machine. `serve` runs the same code as a real server that works
-with curl and etcdctl.
-"""
-
-START_HERE = """\
-start here:
-  learnetcd tui                             step through a three-member cluster
-  learnetcd tui --scene cut-leader          the leader is cut off from the others
-  learnetcd simulate cut-leader --narrate   the same as text, with each step explained
-  learnetcd lesson start raft               chapters with exercises, in a new folder
-  learnetcd cluster                         three real members, for `learnetcd ctl`
-
-`learnetcd COMMAND --help` explains a command, with examples.
-"""
+SECTIONS = {
+    "start here": ("tui", "lesson", "class"),
+    "the course in other forms": ("lab", "site", "book"),
+    "real members": ("cluster", "serve", "etcdctl", "kubernetes"),
+    "scenes and recordings": ("simulate", "replay", "export"),
+    "more for learners": ("tiny", "demo", "exercise", "differences"),
+    "more for operators": ("etcdutl", "certs"),
+    "for maintainers": ("check", "bench"),
+    "superseded": ("ctl",),
+}
+"""The commands under each heading of the help."""
 
 
 def build_parser(commands: Sequence[Command] = COMMANDS) -> argparse.ArgumentParser:
     """Build the parser for rows of the table, by default for all of them."""
-    parser = HintingParser(prog="learnetcd", **help_options(DESCRIPTION, START_HERE))
+    parser = OverviewParser("learnetcd", "[--version] COMMAND ...", DESCRIPTION, SECTIONS)
     parser.add_argument("--version", action=ShowVersion, nargs=0, help="print the version")
     parser.set_defaults(parser=parser)
-    groups = {"": parser.add_subparsers(title="commands", metavar="COMMAND")}
+    groups = {"": parser.commands}
     for command in commands:
         group, _, name = command.name.rpartition(" ")
         if group not in groups:
@@ -99,11 +93,61 @@ class HintingParser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print argparse's message, the nearest known word, and how to get help."""
-        advice = f"{spelling_hint(message, self.format_usage())} See `{self.prog} --help`."
+        flags = [flag for flag in self._option_string_actions if flag.startswith("--")]
+        advice = f"{spelling_hint(message, flags)} See `{self.prog} --help`."
         self.exit(2, f"{self.prog}: {printable_lines(message)}\n{advice.strip()}\n")
 
 
-def spelling_hint(message: str, usage: str) -> str:
+class OverviewParser(HintingParser):
+    """A parser with too many commands for one screen, and therefore with two levels of help.
+
+    `--help` shows the first sections. `--help-all` shows all of them, and the examples.
+    """
+
+    SECTIONS_ON_FIRST_SCREEN = 3
+
+    def __init__(
+        self, prog: str, usage: str, description: str, sections: Mapping[str, Sequence[str]]
+    ) -> None:
+        """Create a parser without commands. Add them with `commands.add_parser`."""
+        super().__init__(prog, f"{prog} {usage}", **help_options(description, ""))
+        self.sections = sections
+        self.add_argument("--help-all", action=ShowAllCommands, nargs=0)
+        self.commands = self.add_subparsers(
+            prog=prog, metavar="COMMAND", parser_class=HintingParser
+        )
+
+    def format_help(self, *, complete: bool = False) -> str:
+        """Return the first screen of the help, or all of it."""
+        # argparse has no public way to list the commands.
+        summaries = {action.dest: action.help for action in self.commands._choices_actions}
+        titles = [*self.sections][: None if complete else self.SECTIONS_ON_FIRST_SCREEN]
+        parts = [f"usage: {self.usage}", self.description]
+        for title in titles:
+            names = [name for name in self.sections[title] if name in summaries]
+            lines = [f"  {name:<13}{summaries.pop(name)}" for name in names]
+            parts.append("\n".join([f"{title}:", *lines]))
+        footer = f"`{self.prog} COMMAND --help` explains a command.\n"
+        if complete:
+            parts.append(self.epilog)
+        else:
+            rest = [name for names in self.sections.values() for name in names if name in summaries]
+            more = f"`{self.prog} --help-all` lists {len(rest)} more: {', '.join(rest)}"
+            footer += f"{shorten(more, 79, placeholder=' ...')}\n"
+        return "\n\n".join(filter(None, [*parts, footer]))
+
+
+class ShowAllCommands(argparse.Action):
+    """Prints the second level of an `OverviewParser`'s help."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *_: object) -> None:
+        """Print all commands and exit."""
+        assert isinstance(parser, OverviewParser)
+        print(parser.format_help(complete=True), end="")
+        parser.exit()
+
+
+def spelling_hint(message: str, flags: Sequence[str]) -> str:
     """Return a hint for the two messages of argparse about an unknown word.
 
     argument COMMAND: invalid choice: 'simulat' (choose from 'tui', 'simulate')
@@ -112,5 +156,5 @@ def spelling_hint(message: str, usage: str) -> str:
     if found := re.search(r"invalid choice: '(.*?)' \(choose from (.*)\)", message):
         return did_you_mean(found[1], re.findall(r"[\w-]+", found[2]))
     if found := re.search(r"unrecognized arguments: ([^\s=]+)", message):
-        return did_you_mean(found[1], re.findall(r"--[\w-]+", usage))
+        return did_you_mean(found[1], flags)
     return ""

@@ -15,13 +15,14 @@ explanation of Raft; the sentences that describe a run come from the rules that 
 | `checks` | the kinds of exercises, and how an attempt is run |
 | `grading` | the learner's folder, results and progress |
 | `assignments` | exercises for credit: handouts, the sandbox and a class's points |
-| `terminal` | lessons on the command line and in the TUI |
+| `cli` | the commands of `learnetcd lesson` |
+| `terminal` | lessons as text and as pages in the TUI |
 | `search` | the search of the sections, the scenes and the glossary |
 | `jupyter` | lessons as notebooks |
 | `belief_test` | the pre- and post-test |
 | `authoring` | tools for writing a chapter |
 
-Modules, in reading order: `command`, `certificate`, `certificate_command`, `film_command`, `book`.
+Modules, in reading order: `certificate`, `book`.
 """
 
 import learnetcd  # noqa: F401  # installs the finder for this package's old module paths

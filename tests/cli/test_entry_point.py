@@ -74,7 +74,7 @@ def test_help_does_not_import_the_tui_or_the_core():
 def test_no_arguments_shows_the_help():
     finished = run_learnetcd()
     assert finished.returncode == 2
-    assert "learnetcd tui" in finished.stdout
+    assert "start here:\n  tui " in finished.stdout
 
 
 @pytest.mark.parametrize(

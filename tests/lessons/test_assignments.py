@@ -259,7 +259,7 @@ def test_the_autograder_has_the_files_that_gradescope_requires(homework: Path):
             assert archive.getinfo(name).external_attr >> 16 & 0o111
         assert archive.read("assignment.toml").decode() == HOMEWORK
         assert "trio" in archive.read("requirements.txt").decode()
-        assert "packages/learnetcd_lessons/command.py" in archive.namelist()
+        assert "packages/learnetcd_lessons/cli/parser.py" in archive.namelist()
 
 
 def test_the_workflow_installs_the_teachers_version(homework: Path):

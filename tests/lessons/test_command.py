@@ -11,10 +11,10 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.session.session import Session
-from learnetcd_lessons import command
 from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.cli import exercises, reading
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, ids_of
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet, folder
@@ -54,11 +54,11 @@ def test_without_a_folder_the_list_suggests_lesson_start(
 def test_a_chapter_opens_on_its_own_first_scene(chapter: Chapter, monkeypatch: pytest.MonkeyPatch):
     opened: list[Session] = []
     terminal = SimpleNamespace(isatty=lambda: True)
-    monkeypatch.setattr(command, "sys", SimpleNamespace(**dict.fromkeys(STREAMS, terminal)))
+    monkeypatch.setattr(reading, "sys", SimpleNamespace(**dict.fromkeys(STREAMS, terminal)))
     monkeypatch.setattr(
         "learnetcd_tui.main.run_on_screen", lambda *sessions, **_: opened.extend(sessions)
     )
-    command.show_chapter(chapter.number, [])
+    main(["lesson", str(chapter.number)])
     assert [session.view().scene for session in opened] == [chapter.referenced_scenes()[0]]
 
 
@@ -109,7 +109,9 @@ def test_hints_come_in_order_and_the_last_one_repeats(
 def test_concurrent_hints_are_all_counted(current_folder: Path):
     ids = ["3.2", "3.3", "3.4"]
     with ThreadPoolExecutor(6) as pool:
-        list(pool.map(lambda id_: command.print_hint(Progress.read(current_folder), id_), ids * 2))
+        list(
+            pool.map(lambda id_: exercises.print_hint(Progress.read(current_folder), id_), ids * 2)
+        )
     assert [Progress.read(current_folder).for_exercise(id_).hints for id_ in ids] == [2, 2, 2]
 
 
@@ -260,7 +262,7 @@ def test_progress_from_a_concurrent_terminal_is_kept(
         assert main(["lesson", "hint", "3.3"]) == 0  # typed while the check is at work
         return ExerciseResult(True, "Done.")
 
-    monkeypatch.setattr(command, "grade", grade_slowly)
+    monkeypatch.setattr(exercises, "grade", grade_slowly)
     assert main(["lesson", "check", "3.2"]) == 0
     progress = Progress.read(current_folder)
     assert progress.for_exercise("3.2").done

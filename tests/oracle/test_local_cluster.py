@@ -10,7 +10,7 @@ def test_cluster_command_starts_and_stops_real_etcds(folder):
     terminal = Terminal(folder, "--etcd", "--size=2", f"--first-port={free_port_range(4)}")
     try:
         terminal.wait_for(r"m2 \| .*ready to serve client requests")
-        terminal.wait_for(r" \| ready: curl ")
+        terminal.wait_for(r" \| ready: learnetcd etcdctl ")
     finally:
         terminal.process.send_signal(signal.SIGTERM)
         assert terminal.process.wait(TIMEOUT_S) == -signal.SIGTERM

@@ -23,7 +23,7 @@ from learnetcd.ctl.v3.programs import PROGRAMS
 from learnetcd.ctl.verbs import VERBS, Verb
 from learnetcd.server.options.help import help_text
 from learnetcd_book.manual.pages import toctree
-from learnetcd_lessons import command as lesson
+from learnetcd_lessons.cli import parser as lesson
 
 WIDTH = 80
 """The width of usage lines, whatever the terminal of the build."""

@@ -4,7 +4,7 @@ Each command is one row, and is implemented by a function `run(args) -> int`. Th
 is imported only when the command runs, because `learnetcd --help` must respond immediately and the
 TUI alone takes a fifth of a second to import. A command's options are defined above its row.
 
-Left out: shell completion. Only `learnetcd ctl` has it.
+Left out: shell completion. Only the clients have it.
 
 Modules, in reading order: `row`, `learning`, `servers`, `runs`, `checks`.
 """
@@ -18,7 +18,7 @@ from learnetcd.cli.commands.servers import SERVERS
 __all__ = ["COMMANDS", "GROUPS", "Command"]
 
 COMMANDS = (*LEARNING, *SERVERS, *RUNS, *CHECKS)
-"""All commands, in the order of the help."""
+"""All commands, in the order of the reference. `parser.SECTIONS` arranges the help."""
 
-GROUPS = {"check": "look for bugs: model checker, random runs, power failures, killed processes"}
+GROUPS = {"check": "look for bugs with a model checker, random runs and real faults"}
 """The first word of commands with two words, and its line in the help."""

@@ -247,7 +247,7 @@ def duration(text: str) -> float:
 CHECKS = (
     Command(
         name="exercise",
-        summary="implement part of a member yourself, and compare it with the reference",
+        summary="implement part of a member, and compare it with the reference",
         description="""\
 Tests a Python file in which you implement part of a member: how it votes, appends entries,
 commits, applies a command, or writes its log. Your code and the reference get the same
@@ -407,7 +407,7 @@ with status 1 if a scene fails.
     ),
     Command(
         name="bench",
-        summary="measure the speed of the core, the simulator and the server on this machine",
+        summary="measure the speed of the core, the simulator and the server",
         description="""\
 Measures how many steps, events and replicated writes per second the core and the simulator
 achieve on this machine. The other benchmarks measure the checks, a server, a cluster, the

@@ -249,7 +249,7 @@ def add_class_options(parser: ArgumentParser) -> None:
 LEARNING = (
     Command(
         name="tui",
-        summary="watch, step, break and rewind a cluster in the terminal",
+        summary="step through a cluster in the terminal",
         description="""\
 Opens a simulated cluster in the terminal. Nothing happens until you press a key:
 the right arrow shows what happens next, and ? explains why. Press I for Inspect,
@@ -274,7 +274,7 @@ the detailed view, and F1 for all keys.
     ),
     Command(
         name="kubernetes",
-        summary="run Kubernetes on three members, and step through kubectl's writes",
+        summary="run Kubernetes on three members; step through kubectl's writes",
         description="""\
 Starts three members, kube-apiserver and kube-controller-manager on this machine. When
 you create an object with kubectl in another terminal, it waits until you have stepped
@@ -290,8 +290,8 @@ command explains how to install them. It does not use or change ~/.kube.
     ),
     Command(
         name="lesson",
-        summary="read a chapter, do its exercises and check them",
-        handler="learnetcd_lessons.command:run",
+        summary="take the course: read a chapter and do its exercises",
+        handler="learnetcd_lessons.cli.parser:run",
         parses_own_args=True,
     ),
     Command(
@@ -354,7 +354,7 @@ answers and the glossary. That requires the `pdf` extra instead.
     ),
     Command(
         name="site",
-        summary="build the whole course as a static website that runs Python in the browser",
+        summary="build the course as a website that runs Python in the browser",
         description="""\
 Builds the book, a page for each scene, a page for links to a run, and the notebooks.
 Python runs in the browser, so readers can step through clusters and break them without

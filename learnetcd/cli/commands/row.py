@@ -1,7 +1,7 @@
 """A row of the command table, and the options that several commands share.
 
-Command(words="check swarm", summary=..., work="learnetcd.cli.check:run_swarm",
-story=..., examples=..., add_options=add_swarm_options)
+Command(name="check swarm", summary=..., handler="learnetcd.cli.check:run_swarm",
+description=..., examples=..., add_options=add_swarm_options)
 """
 
 from __future__ import annotations

@@ -127,14 +127,14 @@ def parse_cluster_size(text: str) -> int:
 SERVERS = (
     Command(
         name="serve",
-        summary="run one real member, with etcd's v2 and v3 APIs, files and flags",
+        summary="run one member, with etcd's v2 and v3 APIs, files and flags",
         handler="learnetcd.cli.serve:run",
         cpu_intensive=True,
         parses_own_args=True,
     ),
     Command(
         name="cluster",
-        summary="run a cluster of real members on this machine, until Ctrl+C",
+        summary="run a cluster on this machine, until Ctrl+C",
         description="""\
 Starts several members, each in its own process, and prints their logs prefixed with the
 member's name. Once all are ready, it prints how to connect to them. Try killing one and
@@ -170,13 +170,13 @@ command then prints the flags that members and clients need to use them.
     ),
     Command(
         name="tiny",
-        summary="run the tiny edition, a whole etcd that you can read in one sitting",
+        summary="run the tiny edition, a whole etcd to read in one sitting",
         handler="learnetcd.cli.tiny:run",
         parses_own_args=True,
     ),
     Command(
         name="demo",
-        summary="seven uses of etcd under faults, each as a naive version and a correct recipe",
+        summary="compare naive and correct locks, queues and more under faults",
         description="""\
 Runs one of seven uses of etcd with a few clients and a three-member cluster: service
 discovery, publish/subscribe, load balancing, coordination, a lock, a queue or an election.
@@ -208,7 +208,7 @@ the recipe keeps it. Exits with status 1 if the guarantee was violated.
     ),
     Command(
         name="ctl",
-        summary="a client like etcdctl 3.4, for the v2 API or (with ETCDCTL_API=3) the v3 API",
+        summary="a client for the v2 API; for the v3 API, use etcdctl",
         handler="learnetcd.cli.ctl:run",
         parses_own_args=True,
     ),

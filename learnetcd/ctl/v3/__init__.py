@@ -1,9 +1,9 @@
 """The v3 commands of `learnetcd etcdctl`, `learnetcd etcdutl` and `learnetcd ctl`.
 
     $ export ETCDCTL_API=3
-    $ learnetcd ctl put /msg hello           POST /v3/kv/put      {"key":"L21zZw==","value":...}
+    $ learnetcd etcdctl put /msg hello       POST /v3/kv/put      {"key":"L21zZw==","value":...}
     OK
-    $ learnetcd ctl get --prefix /           POST /v3/kv/range    {"key":"Lw==","range_end":"MA=="}
+    $ learnetcd etcdctl get --prefix /       POST /v3/kv/range    {"key":"Lw==","range_end":"MA=="}
 
 etcdctl uses gRPC. These modules send the same messages as JSON to the gRPC gateway, which etcd 3.4
 and later serve at `/v3/`. This lets them reuse the v2 HTTP client, including its certificate

@@ -1,6 +1,6 @@
 """`--explain` for the v3 API: what a member reports about a request, and what that implies.
 
-    $ ETCDCTL_API=3 learnetcd ctl --explain put /msg hello
+    $ learnetcd etcdctl --explain put /msg hello
     OK
     1. Request to http://10.0.0.2:2379: POST /v3/kv/put.
        S8e9e receives request 75... from a client: put /msg=hello.   [Raft §8: client interaction]

@@ -1,6 +1,6 @@
 """Failures: the error texts and exit codes of the v3 verbs, which are etcdctl's.
 
-    $ learnetcd ctl put /k v --lease=7
+    $ learnetcd etcdctl put /k v --lease=7
     Error: etcdserver: requested lease not found          stderr
     $ echo $?
     1

@@ -1,6 +1,6 @@
 """The output of `--decode`: Kubernetes objects, one field to a line.
 
-$ learnetcd ctl get /registry/secrets --prefix --decode
+$ learnetcd etcdctl get /registry/secrets --prefix --decode
 /registry/secrets/default/db
 Secret default/db, resourceVersion 76, written by kubectl-create, not encrypted
   metadata.name: db

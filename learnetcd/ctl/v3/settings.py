@@ -1,7 +1,7 @@
 """Settings for the v3 verbs, read from the global flags and the environment.
 
-    learnetcd ctl --endpoints 10.0.0.1:2379,10.0.0.2:2379 -w json get /k
-    ETCDCTL_ENDPOINTS=10.0.0.1:2379 learnetcd ctl get /k
+    learnetcd etcdctl --endpoints 10.0.0.1:2379,10.0.0.2:2379 -w json get /k
+    ETCDCTL_ENDPOINTS=10.0.0.1:2379 learnetcd etcdctl get /k
 
 Every flag has an environment variable, such as ETCDCTL_COMMAND_TIMEOUT for `--command-timeout`. The
 `http://` prefix of an endpoint is optional.

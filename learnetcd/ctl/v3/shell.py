@@ -1,6 +1,6 @@
 """The interactive shell for the v3 verbs, built on the v2 shell.
 
-$ ETCDCTL_API=3 learnetcd ctl shell
+$ learnetcd etcdctl shell
 ctl> put /msg hello
 curl -X POST http://127.0.0.1:2379/v3/kv/put -d '{"key":"L21zZw==","value":"aGVsbG8="}'
 OK

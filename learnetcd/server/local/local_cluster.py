@@ -3,7 +3,7 @@
     m1 | process 4711
     m1 | 2026-11-22 18:52:08.438 I | starting a new member (member id: 8e9e05c52164694d, ...)
     m3 | 2026-11-22 18:52:08.441 I | starting a new member (member id: 91bc3c398fb3c146, ...)
-       | ready: curl http://127.0.0.1:2379/v2/keys/greeting ...
+       | ready: learnetcd etcdctl --endpoints=... put greeting hello
        | processes: m1 4711, m2 4712, m3 4713
 
 The members share nothing but the terminal. If you kill one (`kill -9` with its process ID), the
@@ -130,7 +130,7 @@ def members_from_args(args: Namespace, folder: Path) -> list[LocalMember]:
         members = local_members(folder, addresses, options=options)
     if args.own is None:
         return members
-    own = f"--own={Path(args.own).absolute()}"
+    own = f"--impl={Path(args.own).absolute()}"
     return [local_members(folder, addresses, options=(*options, own))[0], *members[1:]]
 
 
@@ -282,17 +282,15 @@ async def report_when_ready(
     flags = f" {shlex.join(certificates.client_flags(pki))}" if pki else ""
     v3_flags = f" {shlex.join(certificates.v3_client_flags(pki))}" if pki else ""
     curl_flags = f" {shlex.join(certificates.curl_flags(pki))}" if pki else ""
-    put = f"etcdctl{v3_flags} --endpoints={','.join(urls)} put greeting hello"
+    endpoints = f"--endpoints={','.join(urls)}"
+    terminal.print_line("", f"ready: learnetcd etcdctl{v3_flags} {endpoints} put greeting hello")
     command = members[0].command
-    if command[0] == ETCD[0] and ETCD[1] not in command:  # this etcd has no v2 API
-        terminal.print_line("", f"ready: learnetcd {put}")
-    else:
+    if command[0] != ETCD[0] or ETCD[1] in command:  # a newer etcd has no v2 API
         terminal.print_line(
             "",
-            f"ready: curl{curl_flags} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
-            f"or ETCDCTL_API=2 etcdctl{flags} --endpoints={','.join(urls)} member list",
+            f"v2: curl{curl_flags} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
+            f"or learnetcd ctl{flags} {endpoints} member list",
         )
-        terminal.print_line("", f"v3: learnetcd {put}")
     if "--trace-stream" in members[0].command:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
     terminal.print_line(

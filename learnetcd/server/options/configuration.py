@@ -243,7 +243,7 @@ def check_student_code(settings: Settings) -> None:
     """Reject recording a student's code: a replay would use our code, and diverge."""
     if settings.own and settings.record:
         raise UserError(
-            "--own cannot be used with --record, because recordings are replayed with the "
+            "--impl cannot be used with --record, because recordings are replayed with the "
             "reference implementation."
         )
 
@@ -304,7 +304,7 @@ def check_proxy(settings: Settings) -> None:
         raise UserError("--proxy-refresh-interval must be more than 0 ms.")
     if settings.record or settings.trace_stream or settings.own:
         raise UserError(
-            "--record, --trace-stream and --own cannot be used with --proxy, which runs no member."
+            "--record, --trace-stream and --impl cannot be used with --proxy, which runs no member."
         )
 
 

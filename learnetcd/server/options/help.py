@@ -26,9 +26,9 @@ examples:
   learnetcd serve --environment-file etcd.conf     variables, as in etcd's packages
 
 Then, in another terminal:
-  curl http://localhost:2379/v2/keys/greeting -XPUT -d value=hello
-  ETCDCTL_API=2 etcdctl get greeting
-  ETCDCTL_API=3 etcdctl put greeting hello
+  learnetcd etcdctl put greeting hello             or etcd's own etcdctl
+  learnetcd etcdctl get greeting
+  curl http://localhost:2379/v2/keys/greeting -XPUT -d value=hello     the v2 API
 
 The flags are etcd's, with one dash or two. Each has a variable: --max-wals is ETCD_MAX_WALS.
 """

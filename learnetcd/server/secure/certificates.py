@@ -13,7 +13,7 @@
 
     learnetcd serve --cert-file pki/server.pem --key-file pki/server-key.pem \
         --client-cert-auth --trusted-ca-file pki/ca.pem ...
-    learnetcd ctl --ca-file pki/ca.pem --cert-file pki/client.pem --key-file pki/client-key.pem ...
+    learnetcd etcdctl --cacert pki/ca.pem --cert pki/client.pem --key pki/client-key.pem ...
 
 A certificate is a public key and a name, signed by a certificate authority (CA). The CA's own
 certificate is self-signed, so a program must be told to trust it with `--ca-file` or
@@ -298,8 +298,9 @@ def run(args: Namespace) -> int:
     if folder / "server.pem" in made:
         print(f"\nfor a member with https URLs:\n{format_flags(server_flags(folder))}")
     for user in users or ["client"]:
-        print(f"\nfor {user if users else 'clients'}:\n{format_flags(client_flags(folder, user))}")
-        print(f"\nthe same with ETCDCTL_API=3:\n{format_flags(v3_client_flags(folder, user))}")
+        flags = format_flags(v3_client_flags(folder, user))
+        print(f"\nfor {user if users else 'clients'}, with etcdctl:\n{flags}")
+        print(f"\nthe same for the v2 API:\n{format_flags(client_flags(folder, user))}")
     return 0
 
 

@@ -4,6 +4,5 @@
     what comes back --submission--> a copy --runner--> verdicts --scoring--> points --results--> CSV
 
 Modules, in reading order: `assignment`, `predictions`, `handout`, `student_check`, `services`,
-`submission`, `sandbox`, `originality`, `submission_process`, `runner`, `scoring`, `results`,
-`command`.
+`submission`, `sandbox`, `originality`, `submission_process`, `runner`, `scoring`, `results`.
 """

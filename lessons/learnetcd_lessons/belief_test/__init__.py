@@ -8,5 +8,5 @@ computed from the run, and each wrong one corresponds to a misconception (`belie
 lists the learner's misconceptions, the runs that refute them, and the chapters to read.
 
 Modules, in reading order: `question`, `elections`, `writes`, `clients`, `operation`, `paper`,
-`answers`, `interactive`, `findings`, `command`, `notebook`.
+`answers`, `interactive`, `findings`, `notebook`.
 """

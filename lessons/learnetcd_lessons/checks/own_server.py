@@ -1,6 +1,6 @@
 """Run a learner's member as a real process, alongside two members of another implementation.
 
-    m1 learnetcd serve --own raft.py        m2 etcd        m3 etcd
+    m1 learnetcd serve --impl raft.py       m2 etcd        m3 etcd
 
     etcdctl writes to m1 and reads from m2
     m1 becomes leader, and etcdctl writes again

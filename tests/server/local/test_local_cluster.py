@@ -76,7 +76,9 @@ def test_cluster_prints_usage_reports_a_killed_member_and_stops_all(tmp_path):
     first = free_port_range(6)
     terminal = Terminal(tmp_path, f"--first-port={first}", "--trace-stream")
     try:
-        ready = terminal.wait_for(r" +\| ready: curl (\S+) -XPUT -d value=hello, .*endpoints=(\S+)")
+        put = terminal.wait_for(r" +\| ready: learnetcd (etcdctl .*)\n")
+        assert main([*put[1].split(), f"--command-timeout={TIMEOUT_S}s"]) == 0
+        ready = terminal.wait_for(r" +\| v2: curl (\S+) -XPUT -d value=hello, .*endpoints=(\S+)")
         assert ready[2] == ",".join(f"http://127.0.0.1:{first + n}" for n in (0, 2, 4))
         watch = terminal.wait_for(r" +\| watch: learnetcd tui --attach (.+)\n")
         assert watch[1] == ready[2].replace(",", " ")
@@ -115,7 +117,9 @@ def test_tls_cluster_prints_client_flags_and_the_documented_commands_work(
     args = first_command.partition("#")[0].replace("secured", str(tmp_path / "secured")).split()[2:]
     terminal = Terminal(tmp_path, *args, "--size=1", f"--first-port={port}")
     try:
-        line = terminal.wait_for(r"etcdctl (--ca-file=.*) --endpoints=(https://\S+) member list")
+        line = terminal.wait_for(
+            r"learnetcd ctl (--ca-file=.*) --endpoints=(https://\S+) member list"
+        )
         ctl_args = ["ctl", *line[1].split(), f"--endpoints={line[2]}", *LONG_TIMEOUT_FLAGS]
         assert main([*ctl_args, "set", "/greeting", "hello"]) == 0
         assert main([*ctl_args[:2], f"--endpoints={line[2]}", "get", "/greeting"]) == 4

@@ -124,7 +124,8 @@ def test_proxy_needs_no_cluster_entry_or_advertised_url():
             "--proxy-refresh-interval must be more than 0 ms.",
         ),
         (["--proxy=readonly", "--trace-stream"], "cannot be used with --proxy"),
-        (["--own=raft.py", "--record=a.recording"], "--own cannot be used with --record"),
+        (["--impl=raft.py", "--record=a.recording"], "--impl cannot be used with --record"),
+        (["--own=raft.py", "--record=a.recording"], "--impl cannot be used with --record"),
         (["--cipher-suites=TLS_RSA_WITH_RC4_128_SHA"], "RC4 and 3DES are not available"),
         (["--listen-metrics-urls=http://a:1"], "must be an IP address"),
         (

@@ -1,11 +1,11 @@
 """Manage v3 users, their roles, and the keys that each role may access.
 
-    $ learnetcd ctl user add root:secret           auth can't be enabled without the user root
-    $ learnetcd ctl auth enable                    from now on, each command needs a user
-    $ learnetcd ctl --user root:secret role add clerk
-    $ learnetcd ctl --user root:secret role grant-permission clerk readwrite /jobs/ --prefix
-    $ learnetcd ctl --user root:secret user add alice             asks for her password, twice
-    $ learnetcd ctl --user root:secret user grant-role alice clerk
+    $ learnetcd etcdctl user add root:secret           auth can't be enabled without the user root
+    $ learnetcd etcdctl auth enable                    from now on, each command needs a user
+    $ learnetcd etcdctl --user root:secret role add clerk
+    $ learnetcd etcdctl --user root:secret role grant-permission clerk readwrite /jobs/ --prefix
+    $ learnetcd etcdctl --user root:secret user add alice             asks for her password, twice
+    $ learnetcd etcdctl --user root:secret user grant-role alice clerk
 
 Source: etcd 3.4 etcdctl/ctlv3/command/user_command.go, role_command.go, auth_command.go,
 printer_simple.go.

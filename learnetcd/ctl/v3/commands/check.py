@@ -1,12 +1,12 @@
 """Checks: is the cluster fast enough, and how much memory do keys use?
 
-    $ learnetcd ctl check perf                150 writes a second, for a minute
+    $ learnetcd etcdctl check perf                150 writes a second, for a minute
     PASS: Throughput is 150 writes/s
     PASS: Slowest request took 0.043210s
     PASS: Stddev is 0.003210s
     PASS
 
-    $ learnetcd ctl check datascale           10,000 keys at once
+    $ learnetcd etcdctl check datascale           10,000 keys at once
     PASS: Approximate system memory used : 12.34 MB.
 
 Both checks delete their keys afterward. Old revisions remain unless `--auto-compact` is given.
@@ -137,7 +137,7 @@ def require_unused_prefix(call: Call, default: str) -> bytes:
     start = text_to_bytes(prefix)
     request = RangeRequest(start, keys.end_of_prefix(start), limit=1)
     if send_request(call.client, "kv/range", request, RangeResponse).kvs:
-        text = f"learnetcd ctl del --prefix {prefix}"
+        text = f"learnetcd etcdctl del --prefix {prefix}"
         raise error(f'prefix "{prefix}" has keys. Delete with {text} first', BAD_INPUT)
     return start
 

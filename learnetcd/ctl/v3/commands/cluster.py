@@ -1,6 +1,6 @@
 """The `endpoint` commands: check each endpoint's health, status and key checksum.
 
-    $ learnetcd ctl endpoint health --cluster
+    $ learnetcd etcdctl endpoint health --cluster
     http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 1.765501ms
 
 An endpoint is healthy if it can serve a linearizable read, which requires a leader and a quorum.

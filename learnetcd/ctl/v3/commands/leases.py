@@ -1,10 +1,10 @@
 """Leases: keys that disappear unless a client keeps their lease alive.
 
-    $ learnetcd ctl lease grant 60
+    $ learnetcd etcdctl lease grant 60
     lease 694da2a7c73acb0b granted with TTL(60s)
-    $ learnetcd ctl put /services/a 10.0.0.1 --lease=694da2a7c73acb0b
+    $ learnetcd etcdctl put /services/a 10.0.0.1 --lease=694da2a7c73acb0b
     OK
-    $ learnetcd ctl lease keep-alive 694da2a7c73acb0b       until Ctrl+C
+    $ learnetcd etcdctl lease keep-alive 694da2a7c73acb0b       until Ctrl+C
 
 `keep-alive` renews a lease each time a third of its TTL has elapsed, which leaves time for two more
 renewals before it expires.

@@ -1,8 +1,8 @@
 """Locks and elections: one program at a time does the work.
 
-    $ learnetcd ctl lock backups ./make-backup         waits for the lock, runs it, frees the lock
-    $ learnetcd ctl elect main 10.0.0.1                leads until Ctrl+C; others wait
-    $ learnetcd ctl elect --listen main                shows each leader
+    $ learnetcd etcdctl lock backups ./make-backup     waits for the lock, runs it, frees the lock
+    $ learnetcd etcdctl elect main 10.0.0.1            leads until Ctrl+C; others wait
+    $ learnetcd etcdctl elect --listen main            shows each leader
 
 The client puts a key into the queue (`learnetcd.etcd.v3.lock_queue`), attached to the lease of its
 `session`, and watches the key ahead. No member keeps any state for it, so after a failure it simply

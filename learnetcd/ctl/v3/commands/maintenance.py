@@ -1,8 +1,8 @@
 """Maintenance commands that keep the database small and manage its space alarm.
 
-    $ learnetcd ctl compaction 1000          discard the history before revision 1000
-    $ learnetcd ctl defrag                   return free space to the file system
-    $ learnetcd ctl alarm disarm             allow writes again
+    $ learnetcd etcdctl compaction 1000          discard the history before revision 1000
+    $ learnetcd etcdctl defrag                   return free space to the file system
+    $ learnetcd etcdctl alarm disarm             allow writes again
 
 Once the database reaches its quota, the cluster rejects writes. To recover, run all three commands
 in this order.

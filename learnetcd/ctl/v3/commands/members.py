@@ -1,6 +1,6 @@
 """List, add, remove, update and promote members, and transfer leadership.
 
-    $ learnetcd ctl member add m4 --peer-urls=http://10.0.0.4:2380
+    $ learnetcd etcdctl member add m4 --peer-urls=http://10.0.0.4:2380
     Member 9a4f5b3c2d1e0f67 added to cluster cdf818194e3a8c32
 
     ETCD_NAME="m4"                                      the settings with which m4 must start

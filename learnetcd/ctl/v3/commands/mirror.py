@@ -1,6 +1,6 @@
 """Mirroring: copy one cluster's keys to another, then forward each change.
 
-    $ learnetcd ctl make-mirror --prefix /jobs/ 10.0.0.9:2379        until Ctrl+C
+    $ learnetcd etcdctl make-mirror --prefix /jobs/ 10.0.0.9:2379        until Ctrl+C
 
     1. read      the keys at one revision, in batches      put each in the destination
     2. watch     starting at the next revision             apply each change to the destination

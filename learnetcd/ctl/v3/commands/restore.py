@@ -1,6 +1,6 @@
 r"""Restore: create a new cluster from a snapshot.
 
-    $ learnetcd ctl snapshot restore saved.db --data-dir new.etcd --name m1 \
+    $ learnetcd etcdutl snapshot restore saved.db --data-dir new.etcd --name m1 \
         --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380
 
 The command creates one member's data directory. Run it once per member with the same file, token

@@ -1,7 +1,7 @@
 """Snapshots: the whole v3 store in one file.
 
-    $ learnetcd ctl snapshot save saved.db             from a running member
-    $ learnetcd ctl snapshot status saved.db
+    $ learnetcd etcdctl snapshot save saved.db             from a running member
+    $ learnetcd etcdutl snapshot status saved.db
     8dfaf660, 2, 6, 20 kB                              checksum, revision, records, size
 
 The file contains the member's database, followed by its SHA-256 checksum:

@@ -1,8 +1,8 @@
 """Watch keys and print each change, until Ctrl+C.
 
-    $ learnetcd ctl watch --prefix /jobs/
-    $ learnetcd ctl watch /k --rev 7                     replay history, starting at revision 7
-    $ learnetcd ctl watch /k -- sh -c 'echo $ETCD_WATCH_KEY $ETCD_WATCH_VALUE'
+    $ learnetcd etcdctl watch --prefix /jobs/
+    $ learnetcd etcdctl watch /k --rev 7                     replay history, starting at revision 7
+    $ learnetcd etcdctl watch /k -- sh -c 'echo $ETCD_WATCH_KEY $ETCD_WATCH_VALUE'
 
 If its member fails, a watch resumes at the next endpoint from the last revision it saw, plus one.
 It therefore misses no events unless that revision has been compacted.

@@ -27,42 +27,6 @@ from learnetcd_lessons.grading import folder
 BAR_WIDTH = 30
 
 
-def add_assign_arguments(parser: argparse.ArgumentParser) -> None:
-    """Define the arguments of `learnetcd lesson assign`."""
-    parser.add_argument("file", metavar="FILE", type=Path, help="the assignment, such as hw1.toml")
-    parser.add_argument("--new", action="store_true", help="write an example with a new seed")
-    parser.add_argument(
-        "-o", "--output", metavar="DIR", type=Path, help="(default: FILE without its extension)"
-    )
-
-
-def add_results_arguments(parser: argparse.ArgumentParser) -> None:
-    """Define the arguments of `learnetcd lesson results`."""
-    add = parser.add_argument
-    add("folders", nargs="+", metavar="DIR", type=Path, help="the students' folders")
-    add(
-        "--assignment",
-        metavar="FILE",
-        type=Path,
-        help="the exercises and their points (default: one point for every exercise)",
-    )
-    add("--totals", action="store_true", help="print one row for each student")
-    add("--gradescope", metavar="FILE", type=Path, help="also write Gradescope's results.json")
-    add("--student", metavar="NAME", default="", help="who sent it (default: the folder's name)")
-    add("--jobs", metavar="N", type=int, help="folders to grade at once (default: one per core)")
-    add(
-        "--allow-no-sandbox",
-        action="store_true",
-        help="grade an assignment even without bubblewrap",
-    )
-    add(
-        "--fallback-user",
-        metavar="USER",
-        default="",
-        help="for root: without bubblewrap, run submissions as this user",
-    )
-
-
 def run_assign(args: argparse.Namespace) -> int:
     """Write a new assignment's file, or the students' folders and the autograder."""
     if args.new:

@@ -33,7 +33,7 @@ def run_test(args: Namespace) -> int:
     return 0
 
 
-def run_belief_report(args: Namespace) -> int:
+def run_report(args: Namespace) -> int:
     """Print the report for a learner or a class, as text or CSV."""
     people = [Answers.read(folder.validate(path)) for path in args.folders or [folder.find(Path())]]
     if args.csv:

@@ -1,0 +1,206 @@
+"""The commands for working on exercises in the learner's folder."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+
+from learnetcd.errors import UserError, did_you_mean
+from learnetcd.text import count
+from learnetcd_lessons.assignments.predictions import TOPICS
+from learnetcd_lessons.assignments.student_check import (
+    assigned_ids,
+    check_assignment,
+    watch_assignment,
+)
+from learnetcd_lessons.content.chapter import (
+    MEMBER_FILE,
+    QUIZ,
+    chapter_by_id,
+    chapter_by_number,
+    chapters,
+    exercise_by_id,
+    ids_by_label,
+    label_of,
+)
+from learnetcd_lessons.grading import folder, member_file
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+from learnetcd_lessons.grading.grader import grade
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal import file_watch, messages
+from learnetcd_lessons.terminal.wrap import wrap_feedback
+
+
+def run_start(args: argparse.Namespace) -> int:
+    """Make a folder, and say where to begin."""
+    written = folder.start(args.folder)
+    files = count(len(written), "file")
+    print(f"Created {files} in {args.folder}." if written else f"{args.folder} is up to date.")
+    number = int((Progress.read(args.folder).next_id() or "1").partition(".")[0])
+    print(f"\n  cd {args.folder}")
+    print(f"  learnetcd lesson {number:<15} read chapter {number} next to a cluster")
+    print("  learnetcd lesson check --watch   check its exercises whenever you save a file")
+    return 0
+
+
+def run_check(args: argparse.Namespace) -> int:
+    """Check one exercise, a chapter, or everything."""
+    lessons_dir = folder.find(Path())
+    progress = Progress.read(lessons_dir)
+    if assigned := assigned_ids(lessons_dir, args.id):
+        run_checks = watch_assignment if args.watch else check_assignment
+        return run_checks(lessons_dir, progress, assigned)
+    if args.watch:
+        return watch(lessons_dir, progress, args.id)
+    if args.all:
+        ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
+    elif args.id is not None and args.id.isdigit():
+        ids = progress.gradable_ids(chapter_by_number(int(args.id)))
+    else:
+        ids = [resolve_id(args.id, progress)]
+    failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_)]
+    required = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
+    return 1 if (required if len(ids) > 1 else failed) else 0
+
+
+def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
+    """Check one exercise or quiz, print the result and save the progress."""
+    if assigned_ids(lessons_dir, id_):
+        return check_assignment(lessons_dir, progress, [id_]) == 0
+    verdict = grade(lessons_dir, id_)
+    is_best = progress.record(id_, verdict)
+    print(f"\n{messages.format_result(id_, verdict)}")
+    if is_best and (more := messages.solution_tip(id_)):
+        print(more)
+    return verdict.passed
+
+
+def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> int:
+    """Check whenever a file is saved, moving to the next exercise after a success."""
+    id_: str | None = resolve_id(requested_id, progress)
+    while id_ is not None:
+        done = check(lessons_dir, progress, id_)
+        path = folder.path_of(lessons_dir, id_)
+        keys = "[Enter] next" if done else "[Enter] check again   [h] hint   [n] next"
+        print(f"\nWatching {path.relative_to(lessons_dir)}.   {keys}   [q] quit", flush=True)
+        match file_watch.wait(path):
+            case "q":
+                return 0
+            case "h":
+                print_hint(progress, id_)
+            case "n":
+                id_ = next_exercise_id(progress, id_)
+            case "" if done:  # a success remains visible until a key is pressed
+                id_ = progress.next_id(after=id_)
+    print("\nThere are no more exercises.")
+    return 0
+
+
+def next_exercise_id(progress: Progress, id_: str) -> str | None:
+    """The next exercise or quiz, in the learner's order."""
+    ids = progress.ids()
+    return next(iter(ids[ids.index(id_) + 1 :]), None)
+
+
+def run_hint(args: argparse.Namespace) -> int:
+    """Print the next hint."""
+    progress = Progress.read(folder.find(Path()))
+    print_hint(progress, resolve_id(args.id, progress))
+    return 0
+
+
+def print_hint(progress: Progress, id_: str) -> None:
+    """Print one more hint, or the last one again."""
+    if id_.endswith(QUIZ):
+        raise UserError("Quizzes have no hints, but the check explains each wrong answer.")
+    chapter, exercise = exercise_by_id(id_)
+    print(wrap_feedback(progress.next_hint(id_, chapter.hints(exercise))))
+
+
+def run_skip(args: argparse.Namespace) -> int:
+    """Leave an exercise for later."""
+    progress = Progress.read(folder.find(Path()))
+    id_ = resolve_id(args.id, progress)
+    with progress.locked():
+        progress.for_exercise(id_).skipped = True
+        progress.save()
+    then = progress.next_id(after=id_)
+    following = f"Next: {label_of(then)}." if then else "There are no more exercises."
+    print(f"Skipped: {label_of(id_)}. {following}")
+    return 0
+
+
+def run_solution(args: argparse.Namespace) -> int:
+    """Show our solution of an exercise that the learner has solved."""
+    lessons_dir = folder.find(Path())
+    progress = Progress.read(lessons_dir)
+    id_ = resolve_id(args.id, progress)
+    if not progress.for_exercise(id_).done:
+        label = label_of(id_)
+        raise UserError(
+            f"The reference solution is shown once yours passes `learnetcd lesson check {label}`. "
+            f"For help, run `learnetcd lesson hint {label}`."
+        )
+    if id_.endswith(QUIZ):
+        raise UserError("Quizzes have no reference solution, and your answers are correct.")
+    print(messages.solution_text(lessons_dir, id_))
+    return 0
+
+
+def run_assemble(args: argparse.Namespace) -> int:
+    """Assemble the solved parts into one member."""
+    lessons_dir = folder.find(Path())
+    for line in member_file.gather(lessons_dir, Progress.read(lessons_dir)):
+        print(line, flush=True)
+    return 0
+
+
+def run_reset(args: argparse.Namespace) -> int:
+    """Reset one exercise, or all of them."""
+    lessons_dir = folder.find(Path())
+    if args.all == (args.id is not None):
+        raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
+    progress = Progress.read(lessons_dir)
+    ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
+    for id_ in ids if args.all else [resolve_id(args.id, progress)]:
+        print(reset_files(lessons_dir, id_))
+        with progress.locked():
+            progress.by_id.pop(id_, None)
+            progress.save()
+    return 0
+
+
+def reset_files(lessons_dir: Path, id_: str) -> str:
+    """Restore an exercise's file and set its recording aside. Return a report."""
+    path = folder.path_of(lessons_dir, id_)
+    if path == lessons_dir / MEMBER_FILE:
+        return f"Reset the progress of {label_of(id_)}. {MEMBER_FILE} is unchanged."
+    copies = [folder.reset(lessons_dir, id_)]
+    if (recording := path.with_suffix(RECORDING_SUFFIX)).is_file():
+        copies.append(folder.back_up(recording))
+        recording.unlink()
+    names = " and ".join(copy.name for copy in copies if copy)
+    return f"Reset {path.relative_to(lessons_dir)}." + (
+        f" Your version is now {names}." if names else ""
+    )
+
+
+def resolve_id(requested_id: str | None, progress: Progress) -> str:
+    """The ID of the exercise whose label or ID was typed, or of the next exercise."""
+    if requested_id is None:
+        next_id = progress.next_id()
+        if next_id is None:
+            raise UserError("You have completed the course. To recheck an exercise, give its ID.")
+        return next_id
+    if requested_id in TOPICS:
+        raise UserError(
+            f"{requested_id} is a sheet of personal questions. It has no hints and no solution, "
+            "and only an assignment's folder can check it."
+        )
+    ids = ids_by_label()
+    if requested_id not in (*ids, *ids.values()):
+        raise UserError(
+            f"There is no exercise {requested_id!r}. {did_you_mean(requested_id, [*ids])} "
+            "`learnetcd lesson` lists them all."
+        )
+    return ids.get(requested_id, requested_id)

@@ -1,0 +1,185 @@
+"""The commands of `learnetcd lesson`, their arguments and their help."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from learnetcd.cli.parser import HintingParser, OverviewParser, help_options
+from learnetcd_lessons.belief_test.paper import FORMS
+from learnetcd_lessons.cli import (
+    assignments,
+    authoring,
+    belief_test,
+    certificate,
+    exercises,
+    reading,
+)
+from learnetcd_lessons.cli.film import run_film
+from learnetcd_lessons.cli.search import run_search, with_literal_words
+from learnetcd_lessons.content.course import PATHS
+
+Handler = Callable[[argparse.Namespace], int]
+
+DESCRIPTION = """\
+start here:
+  learnetcd lesson             list the chapters and your progress
+  learnetcd lesson start raft  create the folder `raft` for your work
+  learnetcd lesson 1           read chapter 1 next to a cluster"""
+
+SECTIONS = {
+    "exercises": ("check", "hint", "solution"),
+    "find your way": ("search", "path", "placement"),
+    "for teachers": ("assign", "results"),
+    "your folder": ("film", "skip", "reset", "assemble", "start"),
+    "tests and certificates": ("test", "report", "certificate", "verify"),
+    "appendices": ("commands", "claims"),
+    "for authors": ("new", "lint"),
+}
+"""The commands under each heading of the help."""
+
+EXAMPLES = """\
+examples:
+  learnetcd lesson search quorum loss     find a section, a scene or a term
+  learnetcd lesson check 3.2 --watch      check exercise 3.2 on every save
+  learnetcd lesson path operator          follow the path for operators
+  learnetcd lesson assign --new hw1.toml  start an assignment
+  learnetcd lesson results raft-*         grade several folders, as CSV"""
+
+
+def run(argv: Sequence[str]) -> int:
+    """Run the words after `learnetcd lesson`, and return the exit code."""
+    if not argv:
+        return reading.show_overview()
+    if argv[0].isdigit():
+        return reading.show_chapter(
+            int(argv[0]), build_chapter_parser(argv[0]).parse_args(argv[1:])
+        )
+    if argv[0] == "search":
+        argv = ["search", *with_literal_words(argv[1:])]
+    args = build_parser().parse_args(argv)
+    handler: Handler = args.work
+    return handler(args)
+
+
+def build_chapter_parser(number: str) -> argparse.ArgumentParser:
+    """The arguments that may follow a chapter's number."""
+    parser = HintingParser(
+        prog=f"learnetcd lesson {number}", description="Read a chapter next to a cluster."
+    )
+    parser.add_argument(
+        "--text", action="store_true", help="print the chapter instead of opening the TUI"
+    )
+    parser.add_argument(
+        "--section", metavar="TITLE", help="start at the section whose title contains these words"
+    )
+    parser.add_argument("--light", action="store_true", help="use a light color scheme")
+    return parser
+
+
+def build_parser() -> argparse.ArgumentParser:
+    """Build the parser for everything but a chapter's number."""
+    parser = OverviewParser("learnetcd lesson", "[CHAPTER | COMMAND ...]", DESCRIPTION, SECTIONS)
+    parser.epilog = EXAMPLES
+    parser.commands.required = True
+
+    def command(name: str, summary: str, handler: Handler) -> Callable[..., object]:
+        """Add a command, and return the function that adds an argument to it."""
+        subparser = parser.commands.add_parser(name, help=summary, **help_options(summary, ""))
+        subparser.set_defaults(work=handler)
+        return subparser.add_argument
+
+    add = command("start", "create a folder with a file for each exercise", exercises.run_start)
+    add("folder", metavar="DIR", type=Path)
+
+    add = command(
+        "check", "check an exercise, a chapter, or the next exercise", exercises.run_check
+    )
+    add("id", nargs="?", metavar="N", help="3 or 3.2 (default: the next exercise)")
+    add("--all", action="store_true", help="check everything")
+    add("--watch", action="store_true", help="check again whenever a file is saved")
+
+    for name, summary, handler in (
+        ("hint", "show the next of three hints", exercises.run_hint),
+        ("skip", "postpone an exercise", exercises.run_skip),
+        ("solution", "show the reference solution of a completed exercise", exercises.run_solution),
+    ):
+        add = command(name, summary, handler)
+        add("id", nargs="?", metavar="N", help="such as 3.2 (default: the next one)")
+
+    add = command("reset", "restore an exercise's original file", exercises.run_reset)
+    add("id", nargs="?", metavar="N", help="such as 3.2")
+    add("--all", action="store_true", help="reset all files and all progress")
+
+    command("assemble", "combine your solutions into one member, raft.py", exercises.run_assemble)
+
+    add = command("film", "step through a failing test of the Raft lab", run_film)
+    add("id", nargs="?", metavar="N", help="such as 18.a (default: the first to fail)")
+    add("--light", action="store_true", help="use a light color scheme")
+
+    add = command("search", "find a section, a scene or a glossary term", run_search)
+    add("words", nargs="+", metavar="WORDS", help="everyday words, or an error message from etcd")
+    add("--all", action="store_true", help="list all results, not only the best")
+
+    add = command("path", "list the learning paths, or select one", reading.run_path)
+    add("path", nargs="?", choices=PATHS, help="the path to follow")
+
+    add = command("placement", "take a quiz to find your first chapter", reading.run_placement_quiz)
+    add("answers", nargs="?", metavar="ABC", help="your answers (default: ask)")
+
+    command("commands", "list what a scripted exercise can do and check", reading.run_list_commands)
+    command("claims", "read the appendix of common claims about etcd", reading.run_print_claims)
+
+    add = command("test", "take the pre- or post-test", belief_test.run_test)
+    add("form", nargs="?", choices=FORMS, help="(default: the next one)")
+    add("number", nargs="?", type=int, metavar="N", help="show the run of question N")
+
+    add = command("report", "show the test report for a learner or a class", belief_test.run_report)
+    add("folders", nargs="*", metavar="DIR", type=Path, help="(default: this one)")
+    add("--csv", action="store_true", help="print every answer as CSV")
+
+    add = command("certificate", "write a certificate of your work", certificate.run_certificate)
+    add("file", nargs="?", metavar="FILE", type=Path, help="(default: certificate.html)")
+    add("--name", default="", help="the name to print on it")
+
+    add = command("verify", "recheck the solutions in a certificate", certificate.run_verify)
+    add("file", metavar="FILE", type=Path)
+    add("--run-programs", action="store_true", help="also check solutions that are programs")
+
+    add = command("assign", "write an assignment's folder for each student", assignments.run_assign)
+    add("file", metavar="FILE", type=Path, help="the assignment, such as hw1.toml")
+    add("--new", action="store_true", help="write an example with a new seed")
+    add("-o", "--output", metavar="DIR", type=Path, help="(default: FILE without its extension)")
+
+    add = command("results", "grade the students' folders and print CSV", assignments.run_results)
+    add("folders", nargs="+", metavar="DIR", type=Path, help="the students' folders")
+    add(
+        "--assignment",
+        metavar="FILE",
+        type=Path,
+        help="the exercises and their points (default: one point for every exercise)",
+    )
+    add("--totals", action="store_true", help="print one row for each student")
+    add("--gradescope", metavar="FILE", type=Path, help="also write Gradescope's results.json")
+    add("--student", metavar="NAME", default="", help="who sent it (default: the folder's name)")
+    add("--jobs", metavar="N", type=int, help="folders to grade at once (default: one per core)")
+    add(
+        "--allow-no-sandbox",
+        action="store_true",
+        help="grade an assignment even without bubblewrap",
+    )
+    add(
+        "--fallback-user",
+        metavar="USER",
+        default="",
+        help="for root: without bubblewrap, run submissions as this user",
+    )
+
+    add = command("new", "create a chapter from a template", authoring.run_new_chapter)
+    add("number", metavar="N", type=int)
+    add("name", metavar="NAME", help="such as leader_election")
+
+    add = command("lint", "check chapters for problems", authoring.run_lint)
+    add("number", nargs="?", metavar="N", type=int, help="(default: all chapters)")
+    return parser

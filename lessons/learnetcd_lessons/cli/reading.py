@@ -1,0 +1,79 @@
+"""The commands for reading the course: the overview, a chapter, the paths and the appendices."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+
+from learnetcd_lessons.assignments.student_check import (
+    describe_assignment,
+)
+from learnetcd_lessons.content.chapter import (
+    chapter_by_number,
+)
+from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal import menu, messages, placement, sections
+
+
+def show_overview() -> int:
+    """List all chapters and exercises."""
+    progress = Progress.read(lessons_dir) if (lessons_dir := folder.find_current()) else None
+    print(messages.format_overview(progress))
+    # A small terminal still shows this summary when the list has scrolled away.
+    print(f"\n{messages.format_compact_overview(progress)}\n")
+    print(describe_assignment(lessons_dir) or messages.next_step_text(progress))
+    return 0
+
+
+def show_chapter(number: int, args: argparse.Namespace) -> int:
+    """Show a chapter in the TUI next to a cluster, or as text if there is no terminal."""
+    chapter = chapter_by_number(number)
+    heading = sections.find_heading(chapter, args.section) if args.section else ""
+    lessons_dir = folder.find_current()
+    if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
+        progress = None if lessons_dir is None else Progress.read(lessons_dir)
+        text = messages.chapter_text(chapter, progress)
+        print(sections.section_text(text, heading) if heading else text)
+        return 0
+    from learnetcd_tui.main import run_on_screen
+
+    session, guide = sections.open_section(chapter, heading, lessons_dir)
+    return run_on_screen(session, light=args.light, guide=guide, search=menu.search)
+
+
+def run_path(args: argparse.Namespace) -> int:
+    """Show the paths, or choose one of them."""
+    progress = Progress.read(lessons_dir) if (lessons_dir := folder.find_current()) else None
+    if args.path is None:
+        print(
+            f"{messages.format_compact_overview(progress)}\n\n{messages.next_step_text(progress)}"
+        )
+        return 0
+    path = PATHS[args.path]
+    if progress:
+        with progress.locked():
+            progress.path = path.name
+            progress.save()
+    print(messages.format_course_path(path, progress))
+    print(f"\n{messages.next_step_text(progress, path.chapters()[0].number)}")
+    return 0
+
+
+def run_placement_quiz(args: argparse.Namespace) -> int:
+    """Ask a few questions, and name the chapter with which to begin."""
+    placement.run(args.answers, sys.stdin, sys.stdout)
+    return 0
+
+
+def run_list_commands(args: argparse.Namespace) -> int:
+    """List all scene commands and conditions."""
+    print(messages.commands_text())
+    return 0
+
+
+def run_print_claims(args: argparse.Namespace) -> int:
+    """Print the appendix."""
+    print(messages.appendix_text())
+    return 0
