@@ -22,8 +22,8 @@ The same scene, seed and actions produce the same views and sentences on every m
 | `explain` | answers to *why* |
 | `real` | sessions over real servers |
 
-Modules, in reading order: `run_tree`, `navigation`, `stores`, `actions`, `branching`, `queries`,
-`session`, `changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`,
-`comparison`, `class_votes`, `goals`, `command_lines`, `transcript_format`, `sources`, `symbols`,
-`lock`.
+Modules, in reading order: `session`, `run_tree`, `cursor`, `stepper`, `free_run`, `branching`,
+`stores`, `election_timers`, `changes`, `next_steps`, `predictions`, `reads`, `spans`,
+`client_histories`, `comparison`, `class_votes`, `goals`, `command_lines`, `transcript_format`,
+`sources`, `symbols`, `lock`.
 """

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
-from learnetcd.session.views import Choice, InvariantView
+from learnetcd.session.views import Choice
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
     Decision,
@@ -92,22 +92,3 @@ def _timer_text(world: World, member: int) -> str:
     if not is_raft:
         return "request timeout"
     return "heartbeat timer" if isinstance(raft.role, Leader) else "election timer"
-
-
-def invariants(world: World) -> tuple[InvariantView, ...]:
-    """The invariants, with their violations in this run."""
-    checker = world.judge
-    if checker is None:
-        return ()
-    broken = {violation.invariant: violation for violation in checker.violations}
-    return tuple(
-        InvariantView(
-            name=invariant.name,
-            sentence=invariant.sentence,
-            citation=invariant.citation,
-            violation=str(broken[invariant.id]) if invariant.id in broken else "",
-            violated_at=broken[invariant.id].at if invariant.id in broken else 0,
-            checked=checker.check_count(invariant.id),
-        )
-        for invariant in checker.invariants
-    )

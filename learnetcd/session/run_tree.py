@@ -10,7 +10,7 @@ free run has no recorded stops, so there *back* moves one message at a time.
 The branches themselves are stored in the `Timeline`. A session can have several histories, because
 a different profile or scene means a different initial state.
 
-Left out: the order of the user's moves, which `navigation` keeps for *undo*.
+Left out: the order of the user's moves, which `cursor` keeps for *undo*.
 """
 
 from __future__ import annotations
@@ -154,6 +154,11 @@ class History:
         history.mark_free_run(1, history.timeline.length)
         history.continue_replay(0)
         return history
+
+    @property
+    def user_api(self) -> str:
+        """The API that keys and clicks use."""
+        return self.origin.api or self.timeline.world.setup.api
 
     @cached_property
     def storyboard(self) -> Storyboard:

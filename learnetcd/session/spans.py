@@ -26,7 +26,8 @@ from learnetcd.core.raft.messages import RequestPreVoteReply as PreVoteReply
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
-from learnetcd.session.build_views.narration import FAULTS, TimelineNarrator
+from learnetcd.session.build_views.narration import TimelineNarrator
+from learnetcd.session.build_views.step_narration import FAULTS
 from learnetcd.session.views import MarkerView, MessageView, SpanView, StepView, StretchView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord

@@ -21,7 +21,7 @@ def test_an_action_in_the_past_starts_a_branch_named_after_it(elected: Session):
     assert elected.view().branch == f"cut at {here}"
     elected.switch("main")
     assert elected.view().length == length
-    elected.seek(elected._history.stop_before(length, StepSize.CHANGE))
+    elected.seek(elected.history.stop_before(length, StepSize.CHANGE))
     assert elected.digest() == end
 
 

@@ -31,13 +31,7 @@ from learnetcd.session.build_views.dissector import wire_view
 from learnetcd.session.build_views.exchange import exchange_view
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.build_views.v3_keyspace import lazy_v3_store_view
-from learnetcd.session.views import (
-    ClientView,
-    MemberView,
-    PacketView,
-    PeerView,
-    TimerView,
-)
+from learnetcd.session.views import ClientView, MemberView, PacketView, PeerView, TimerView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import (

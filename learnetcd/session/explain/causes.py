@@ -27,8 +27,9 @@ from learnetcd.core.tracing.storage import LogWritten
 from learnetcd.errors import UserError
 from learnetcd.etcd.peer import messages
 from learnetcd.session.build_views.cluster_view import result_text
-from learnetcd.session.build_views.narration import StepNarrator, TimelineNarrator
+from learnetcd.session.build_views.narration import TimelineNarrator
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
+from learnetcd.session.build_views.step_narration import StepNarrator
 from learnetcd.session.explain.commits import explain_stalled_entry
 from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.session.explain.v3_causes import explain_v3_response, explain_watch_resumption

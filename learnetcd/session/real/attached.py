@@ -26,8 +26,8 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.net.credentials import Credentials
 from learnetcd.server.observe.trace_client import MEMBER, Attachment, WatchedServer
 from learnetcd.server.stepped.cluster_thread import ClusterThread
+from learnetcd.session.free_run import RunOutcome
 from learnetcd.session.lock import locked
-from learnetcd.session.navigation import RunOutcome
 from learnetcd.session.real import etcd_status
 from learnetcd.session.real.attached_replay import AttachedReplay
 from learnetcd.session.real.member_status import (

@@ -17,8 +17,8 @@ from collections.abc import Sequence
 from typing import NoReturn
 
 from learnetcd.errors import UserError
+from learnetcd.session.free_run import RunOutcome
 from learnetcd.session.lock import locked
-from learnetcd.session.navigation import RunOutcome
 from learnetcd.session.real.read_only import ReadOnlySession, StatusReport, status_line
 from learnetcd.session.real.remote_events import RemoteEvents
 from learnetcd.session.session import StepSize

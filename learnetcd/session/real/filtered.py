@@ -13,12 +13,12 @@ write are not mixed with others.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace
 from math import ceil
 from pathlib import Path
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.core.member.request import KeyRequest, Method, Request
 from learnetcd.core.mvcc.key_range import KeyRange, end_of_prefix, key_range
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
@@ -26,6 +26,7 @@ from learnetcd.errors import UserError
 from learnetcd.server.stepped.ticker import Ticker
 from learnetcd.session.lock import locked
 from learnetcd.session.real.live import LiveSession
+from learnetcd.session.real.live_stepper import WaitingRequest
 from learnetcd.session.run_tree import BackgroundActivity
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
@@ -66,7 +67,7 @@ class FilteredSession(LiveSession):
         self.stop_at = tuple(stop_at)
         """The prefixes. While there are none, every request is a background request."""
         self._ticker = Ticker(self.tick)
-        self._is_ready = self._is_closed = False
+        self._is_closed = False
         self._background = BackgroundActivity()
         self._in_pass: set[int] = set()
         """The admitted background requests that have no response yet."""
@@ -89,7 +90,9 @@ class FilteredSession(LiveSession):
     def make_ready(self) -> None:
         """Run until the members accept clients, and start serving background requests."""
         super().make_ready()
-        self._is_ready, self._history.setup_steps = True, self._timeline.step
+        self._stepper.request_filter = self._next_stopped_write
+        self._stepper.catch_up_scope = self._catch_up_scope
+        self.history.setup_steps = self._timeline.step
         self._background = BackgroundActivity(0, self._timeline.step)
         self._ticker.start()
 
@@ -105,13 +108,9 @@ class FilteredSession(LiveSession):
     def _is_held_write(self, request: Request) -> bool:
         return any(may_write_prefix(request, prefix) for prefix in self.stop_at)
 
-    def _deliverable_requests(self) -> list[tuple[int, RequestSubmitted]]:
+    def _next_stopped_write(self, requests: list[WaitingRequest]) -> list[WaitingRequest]:
         """The user's steps admit only stopped writes, one at a time."""
-        if not self._is_ready:
-            return super()._deliverable_requests()
-        stopped = [
-            item for item in super()._deliverable_requests() if self._is_held_write(item[1].request)
-        ]
+        stopped = [item for item in requests if self._is_held_write(item[1].request)]
         return [] if self._is_stepping() else stopped[:1]
 
     def _is_stepping(self) -> bool:
@@ -143,7 +142,7 @@ class FilteredSession(LiveSession):
     def past(self) -> Session:
         """Return the run so far as a simulated session, at the user's last step."""
         past = super().past()
-        past.history.setup_steps = self._history.setup_steps
+        past.history.setup_steps = self.history.setup_steps
         if self._background.last == self._timeline.step and self._background.after:
             past.seek(self._background.after)
         return past
@@ -155,7 +154,7 @@ class FilteredSession(LiveSession):
         """The latest steps that the cluster took by itself, and the requests it will serve so."""
         waiting = (
             submitted
-            for _, submitted in self._waiting_requests
+            for _, submitted in self._stepper.waiting_requests
             if not self._is_held_write(submitted.request)
         )
         return self._background._replace(
@@ -171,14 +170,14 @@ class FilteredSession(LiveSession):
         try:
             if self._timeline.step != self._seen_step:
                 self._moved_s = now_s
-            self._catch_up()
+            self._stepper.catch_up()
             self._record_arrivals()
             if self._can_serve_background():
                 self._serve_background_requests()
             self._seen_step = self._timeline.step
             self._check_client()
         except UserError as error:
-            self._pending_error = str(error)
+            self._stepper.pending_error = str(error)
         if self.countdown != countdown:
             self._has_updates = self._is_view_stale = True
 
@@ -188,7 +187,7 @@ class FilteredSession(LiveSession):
     def _record_arrivals(self) -> None:
         stopped = [
             submitted.request_id
-            for _, submitted in self._waiting_requests
+            for _, submitted in self._stepper.waiting_requests
             if self._is_held_write(submitted.request)
         ]
         admitted = [
@@ -215,44 +214,44 @@ class FilteredSession(LiveSession):
         """Admit the waiting background requests, and run until the cluster is idle again."""
         waiting = [
             item
-            for item in super()._deliverable_requests()
+            for item in self._stepper.deliverable_requests()
             if not self._is_held_write(item[1].request)
         ]
         if not waiting and not self._in_pass:
             return
-        start, was_saved = self._timeline.step, not self.unsaved
-        for member, submitted in waiting[:MAX_ADMITTED]:
-            self._in_pass.add(submitted.request_id)
-            self._execute_decision(Submit(member, submitted.request_id, submitted.request))
-        for _ in range(MAX_PASS_STEPS):
-            world = self._world
-            is_idle = not self._can_finish_request() and world_queries.is_quiet(world)
-            if is_idle or (decision := world.next_decision()) is None:
-                break
-            self._execute_decision(decision)
-        self._waiting_requests = self._thread.call(self._cluster.waiting_requests)
-        self._record_background(start, was_saved=was_saved)
+        with self._in_background():
+            for member, submitted in waiting[:MAX_ADMITTED]:
+                self._in_pass.add(submitted.request_id)
+                self._stepper.execute(Submit(member, submitted.request_id, submitted.request))
+            for _ in range(MAX_PASS_STEPS):
+                world = self._world
+                is_idle = not self._can_finish_request() and world_queries.is_quiet(world)
+                if is_idle or (decision := world.next_decision()) is None:
+                    break
+                self._stepper.execute(decision)
+            self._stepper.waiting_requests = self._thread.call(self._cluster.waiting_requests)
 
-    def _catch_up(self) -> None:
+    def _catch_up_scope(self) -> AbstractContextManager[None]:
         """A client that disconnects after a pass is part of the background too."""
-        start, was_saved = self._timeline.step, not self.unsaved
-        super()._catch_up()
-        if self._is_ready and start == self._background.last:
-            self._record_background(start, was_saved=was_saved)
+        is_after_pass = self._timeline.step == self._background.last
+        return self._in_background() if is_after_pass else nullcontext()
 
-    def _record_background(self, start: int, *, was_saved: bool) -> None:
-        """Record that the steps after `start` were not the user's."""
+    @contextmanager
+    def _in_background(self) -> Iterator[None]:
+        """Record that the steps in this block are not the user's."""
+        start, was_saved = self._timeline.step, not self.unsaved
+        yield
         if self._timeline.step == start:
             return
-        self._history.mark_free_run(start + 1, self._timeline.step)
+        self.history.mark_free_run(start + 1, self._timeline.step)
         is_continued = start == self._background.last or not self.stop_at
         after = self._background.after if is_continued else start
         self._background = BackgroundActivity(after, self._timeline.step)
         if not after:
-            self._history.setup_steps = self._timeline.step
+            self.history.setup_steps = self._timeline.step
         self._has_updates = self._is_view_stale = True
         if was_saved:  # background requests alone are not worth a prompt to save the run
-            self._saved = self._branch_lengths()
+            self._cursor.saved = self._cursor.branch_lengths()
 
     def _can_finish_request(self) -> bool:
         """Whether running on will end a pending request. A paused member never times one out."""

@@ -53,7 +53,7 @@ class KubernetesSession(FilteredSession):
 
     @locked
     def _are_controllers_watching(self) -> bool:
-        self._raise_pending_error()
+        self._stepper.raise_pending_error()
         clients = self._world.clients
         watched = {
             request.message.key

@@ -3,7 +3,7 @@
     session = LiveSession(size=3)             # ports are open, nothing happens yet
     session.run_until("leader")
     ...                                       # elsewhere, etcdctl put msg hello hangs ...
-    session.forward(Grain.MESSAGE)            # ... until a step applies and answers it
+    session.forward(StepSize.MESSAGE)         # ... until a step applies and answers it
 
 Every input to a real member waits at a gate (`learnetcd.server.stepped.held_cluster`). Alongside
 the members runs a *simulated copy*: a world that is initialized from their disks and receives the
@@ -28,7 +28,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from typing import NoReturn
 
+from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.core.member.member import Member
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import TemporaryFolder
@@ -37,12 +39,12 @@ from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.server.stepped.held_folder import load_or_create_settings, proxy_settings
 from learnetcd.session.lock import locked
-from learnetcd.session.real.live_stepping import LiveStepping
+from learnetcd.session.real.live_stepper import LiveStepper, reject_simulation_only
 from learnetcd.session.real.live_views import LiveDetails
-from learnetcd.session.real.lockstep import Lockstep
 from learnetcd.session.run_tree import History, Origin
 from learnetcd.session.session import Session
-from learnetcd.session.views import ClusterView, ProxyView
+from learnetcd.session.views import Choice, ClusterView, ProxyView
+from learnetcd.simulator.decisions import SetProfile
 from learnetcd.simulator.digest import members_digest
 from learnetcd.simulator.disks.initial_disk import InitialDisk
 from learnetcd.simulator.invariants import InvariantChecker
@@ -58,7 +60,7 @@ MAX_STARTUP_STEPS = 1000
 """Startup usually takes about a hundred steps."""
 
 
-class LiveSession(LiveStepping):
+class LiveSession(Session):
     """Real members that advance only when the user steps them."""
 
     picture = "store"
@@ -89,12 +91,10 @@ class LiveSession(LiveStepping):
             self._temp_folder = TemporaryFolder()
             folder = self._temp_folder.path
         self.folder = Path(folder)
-        self._waiting_requests = []
         self._seen_waiting_ids: list[int] = []
         self._seen_proxy: ProxyView | None = None
         self._has_updates = False
         self._is_view_stale = False
-        self._pending_error = ""
         try:
             settings = load_or_create_settings(
                 Path(folder), size, profile, default_ports=default_ports
@@ -129,19 +129,19 @@ class LiveSession(LiveStepping):
         ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
         title = f"live {ports}" if scene is None else f"live {scene.name} {ports}"
         super().__init__(History(Timeline(setup, InvariantChecker()), Origin(title, api=api or V3)))
-        self._history.storyboard = Storyboard(self.picture if scene is None else scene.picture)
+        self.history.storyboard = Storyboard(self.picture if scene is None else scene.picture)
         self._thread = ClusterThread(self._cluster)
         first_url = self.proxy_url or self.client_urls[0]
         self._details = LiveDetails(self._thread, self._cluster, self.client_urls, first_url)
-        self._lockstep = Lockstep(self._cluster, self._thread)
+        self._stepper: LiveStepper = LiveStepper(self._cursor, self._cluster, self._thread)
         try:
             for member in stored:
                 self._thread.call(self._cluster.start, member)
-            self._record_startup_inputs()
+            self._stepper.record_startup_inputs()
         except BaseException:
             self.close()
             raise
-        self._saved = self._branch_lengths()
+        self._cursor.saved = self._cursor.branch_lengths()
 
     @locked
     def make_ready(self) -> None:
@@ -150,20 +150,16 @@ class LiveSession(LiveStepping):
         for _ in range(MAX_STARTUP_STEPS):
             if all(slot.is_ready for slot in slots):
                 break
-            self._execute_next_decision()
+            if (decision := self._stepper.next_decision()) is not None:
+                self._stepper.execute(decision)
             self._thread.call(self._cluster.settle)
         for command in self._scene.start if self._scene is not None else ():
             self.act(command.line)
         if self._proxy_settings is not None:
             self._thread.call(self._cluster.start_proxy, self._proxy_settings)
-        self._history.record_stop(StepSize.CHANGE)
-        self._before = None
-        self._saved = self._branch_lengths()
-
-    def _execute_next_decision(self) -> None:
-        decision = self._next_decision()
-        if decision is not None:
-            self._execute_decision(decision)
+        self.history.record_stop(StepSize.CHANGE)
+        self._cursor.before = None
+        self._cursor.saved = self._cursor.branch_lengths()
 
     def close(self) -> None:
         """Stop the members and close their ports. The directory is removed only if temporary."""
@@ -201,13 +197,45 @@ class LiveSession(LiveStepping):
     def past(self) -> Session:
         """Return the run so far as a simulated session, which can be rewound."""
         with self.lock:
-            recording = Recording.from_timeline(self._timeline, self._history.origin.title)
+            recording = Recording.from_timeline(self._timeline, self.history.origin.title)
         past = Session.of(recording)
-        past.history.storyboard = self._history.storyboard
+        past.history.storyboard = self.history.storyboard
         past.history.origin = replace(past.history.origin, api=self.user_api)
         return past
 
+    # -- stepping ---------------------------------------------------------------------------------
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Advance the members' time by `ms`, running everything that becomes due."""
+        self._stepper.raise_pending_error()
+        super().advance(ms)
+
+    def _cannot_rewind(self, *args: object, **keywords: object) -> NoReturn:
+        """Raise `UserError`: real members have written to files and responded to clients."""
+        raise UserError(
+            "Real members cannot be rewound. Press v to open their past as a simulation, where you "
+            "can step back, branch and ask why."
+        )
+
+    seek = back = undo = redo = switch = switch_to_session = _cannot_rewind
+
+    def set_profile(self, name: str) -> None:
+        """Raise `UserError`: real members can't change their profile."""
+        reject_simulation_only(SetProfile(name))
+
     # -- inspecting -----------------------------------------------------------------------------
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """What can happen next, including the admission of waiting requests."""
+        return self._stepper.choices(super().choices())
+
+    @locked
+    def waiting_requests(self) -> tuple[RequestSubmitted, ...]:
+        """The requests that wait at the members' gates, in the order of arrival."""
+        self._stepper.catch_up()
+        return tuple(request for _, request in self._stepper.waiting_requests)
 
     @locked
     def view(self) -> ClusterView:
@@ -215,12 +243,16 @@ class LiveSession(LiveStepping):
         try:
             self._poll_updates()
         except UserError as error:
-            self._pending_error = str(error)  # `view` never fails; the next action raises this
+            self._stepper.pending_error = str(
+                error
+            )  # `view` never fails; the next action raises this
         self._is_view_stale = False
         view = replace(super().view(), proxy=self._seen_proxy)
-        if not self._waiting_requests:
+        if not self._stepper.waiting_requests:
             return view
-        waiting = tuple(self._details.waiting_client_view(*item) for item in self._waiting_requests)
+        waiting = tuple(
+            self._details.waiting_client_view(*item) for item in self._stepper.waiting_requests
+        )
         return replace(view, clients=view.clients + waiting)
 
     def _build_current_view(self) -> ClusterView:
@@ -245,7 +277,7 @@ class LiveSession(LiveStepping):
 
         Raises any error that has occurred since the last action.
         """
-        self._raise_pending_error()
+        self._stepper.raise_pending_error()
         self._poll_updates()
         return self._is_view_stale
 
@@ -259,9 +291,9 @@ class LiveSession(LiveStepping):
     def _poll_updates(self) -> None:
         """Catch up. Updates found by `view` stay pending, since the UI doesn't draw every view."""
         here = self._timeline.step
-        self._catch_up()
+        self._stepper.catch_up()
         waiting_ids, proxy = (
-            [request.request_id for _, request in self._waiting_requests],
+            [request.request_id for _, request in self._stepper.waiting_requests],
             self._proxy(),
         )
         has_proxy_moved = self._seen_proxy not in (None, proxy)

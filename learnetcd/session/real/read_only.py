@@ -7,10 +7,6 @@
 Views depend only on `ReadableSession`, the interface that all three share. Undo, fault injection
 and explanations require a `Session`, which `full()` returns; on a read-only session it raises
 `UserError`.
-
-    Session            a cluster of ours: step it, rewind it, break it, ask it why
-    AttachedSession    servers that run by themselves: watch them, or hold them at a gate
-    AttachedReplay     what those servers have reported so far, to step through
 """
 
 from __future__ import annotations
@@ -19,8 +15,8 @@ from dataclasses import dataclass
 from typing import NoReturn, Protocol
 
 from learnetcd.errors import UserError
+from learnetcd.session.free_run import RunOutcome
 from learnetcd.session.lock import RLock, locked
-from learnetcd.session.navigation import RunOutcome
 from learnetcd.session.real.remote_events import RemoteEvents
 from learnetcd.session.session import Session, StepSize
 from learnetcd.session.views import (

@@ -1,0 +1,71 @@
+"""The views of a history as a whole: its cluster, its invariants and its safety rules."""
+
+from __future__ import annotations
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
+from learnetcd.session.run_tree import History
+from learnetcd.session.views import ClusterView, InvariantView, RuleView
+from learnetcd.simulator.network import describe_cut
+from learnetcd.simulator.world import World
+
+
+def cluster_view(
+    history: History, world: World, before: World | None, later_ms: int = 0
+) -> ClusterView:
+    """A world of the current branch, with marks on what has changed since `before`."""
+    builder = ClusterViewBuilder(world, before, later_ms)
+    checker = world.judge
+    return ClusterView(
+        scene=history.origin.title,
+        profile=world.setup.profile,
+        seed=world.setup.seed,
+        now_ms=builder.now,
+        step=world.step,
+        length=history.timeline.length,
+        branch=history.timeline.branch,
+        members=builder.members(),
+        packets=builder.packets(),
+        clients=builder.clients(),
+        cuts=tuple(sorted(world.cuts)),
+        walls=describe_cut(world.cuts, world.member_ids),
+        broken_rules=_disabled_rules(history, world),
+        safe=checker.holding_count if checker else 0,
+        invariants=len(checker.invariants) if checker else 0,
+        violated=tuple(v.name for v in checker.violations) if checker else (),
+        is_part=world.setup.others_outside,
+        api=history.user_api,
+    )
+
+
+def invariant_views(world: World) -> tuple[InvariantView, ...]:
+    """The invariants, with their violations in this run."""
+    checker = world.judge
+    if checker is None:
+        return ()
+    broken = {violation.invariant: violation for violation in checker.violations}
+    return tuple(
+        InvariantView(
+            name=invariant.name,
+            sentence=invariant.sentence,
+            citation=invariant.citation,
+            violation=str(broken[invariant.id]) if invariant.id in broken else "",
+            violated_at=broken[invariant.id].at if invariant.id in broken else 0,
+            checked=checker.check_count(invariant.id),
+        )
+        for invariant in checker.invariants
+    )
+
+
+def rule_views(history: History) -> tuple[RuleView, ...]:
+    """The safety rules that can be switched off."""
+    broken = _disabled_rules(history, history.timeline.world)
+    return tuple(
+        RuleView(rule.name, rule.sentence, rule.name not in broken, rule.breaks)
+        for rule in BROKEN_RULES.values()
+    )
+
+
+def _disabled_rules(history: History, world: World) -> tuple[str, ...]:
+    broken = {rule for member in world.member_ids for rule in world.config(member).rules.broken}
+    return () if history.origin.hides_rules else tuple(sorted(broken))

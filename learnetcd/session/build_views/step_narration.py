@@ -1,0 +1,172 @@
+"""One step in words: a sentence for each event, and its marks on the timeline.
+
+    17   S2 starts an election for term 1 and sends RequestVote: its election timer expired.
+    18   S2 completes an fsync and can now send any messages that waited for it.
+
+Sentences are not stored. Members emit trace events and runs are replayable, so to narrate some
+steps, this module replays just those steps with a tracer. The same steps always produce the same
+sentences and the same event ids: (member, input number, event number within that input).
+
+Outside actions, such as a partition, a dropped message or a crash, emit no trace events.
+`simulator.sentences` describes those.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from learnetcd.core.tracing import TraceEvent
+from learnetcd.core.tracing.elections import BecameCandidate, BecameLeader
+from learnetcd.core.tracing.replication import EntriesRemoved, EntryCommitted, SnapshotAccepted
+from learnetcd.core.tracing.storage import KeysExpired, SnapshotSaved, StoreRestored
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.views import LandmarkView, Narration
+from learnetcd.simulator.decisions import (
+    Crash,
+    Cut,
+    Decision,
+    FailDisk,
+    Heal,
+    HoldGate,
+    LoseNext,
+    OpenGate,
+    Pause,
+    Restart,
+    Resume,
+    SetProfile,
+    SetRule,
+    Skew,
+    StartMember,
+)
+from learnetcd.simulator.disks.disk_faults import MemberStopped
+from learnetcd.simulator.sentences import arrival_sentence, event_sentence, intervention_sentence
+from learnetcd.simulator.world import World
+
+VIOLATION_ID_BASE = 1000
+"""The base event number for violations. No step has this many other events."""
+
+FAULTS = (
+    *(Crash, Restart, StartMember, Pause, Resume, HoldGate, OpenGate, Skew, Cut, Heal),
+    *(SetRule, SetProfile, FailDisk, LoseNext),
+)
+"""The actions that are marked on the timeline."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class StepNarration:
+    """One step in words."""
+
+    decision: Decision
+    sentences: tuple[Narration, ...]
+    landmarks: tuple[LandmarkView, ...]
+    events: tuple[tuple[int, TraceEvent], ...]
+    """(member, trace event)."""
+    cause: int
+    """The step that caused this one, or 0 for an outside action."""
+
+
+class StepNarrator:
+    """Replays steps on a copy of the world, with a tracer."""
+
+    def __init__(self, world: World) -> None:
+        """Start from a copy of this state."""
+        self.world = world.fork(tracer=self._record_event)
+        self._events: list[tuple[int, TraceEvent]] = []
+
+    def _record_event(self, member: int, event: TraceEvent) -> None:
+        self._events.append((member, event))
+
+    def find_landmarks(self, decision: Decision) -> StepNarration:
+        """Execute one decision and return only its marks, which is much faster than `narrate`."""
+        world, self._events = self.world, []
+        violations = len(world.judge.violations) if world.judge else 0
+        action_text = intervention_sentence(world, decision) if isinstance(decision, FAULTS) else ""
+        world.decide(decision)
+        marks = tuple(self._landmarks(decision, action_text, violations))
+        return StepNarration(decision, (), marks, tuple(self._events), world.cause)
+
+    def narrate(self, decision: Decision) -> StepNarration:
+        """Execute one decision and narrate it."""
+        world = self.world
+        inputs = {member: world.machine(member).inputs for member in world.member_ids}
+        violations = len(world.judge.violations) if world.judge else 0
+        action_text = intervention_sentence(world, decision)
+        fallback_text = arrival_sentence(world, decision)
+        narrated = self.find_landmarks(decision)
+        sentences = []
+        ordinals = dict.fromkeys(world.member_ids, 0)
+        if action_text:
+            sentences.append(self._narrate_event(0, action_text, (0, world.step, 0)))
+        for member, event in self._events:
+            ordinals[member] += 1
+            event_id = (member, inputs.get(member, 0) + 1, ordinals[member])
+            if isinstance(decision, Restart | StartMember):
+                event_id = (0, world.step, ordinals[member])  # a start is not an input
+            sentences.append(self._narrate_event(member, event, event_id))
+        if not sentences:
+            quiet = self._narrate_event(0, fallback_text, (0, world.step, 0))
+            sentences.append(replace(quiet, aside=True))
+        sentences += self._narrate_violations(violations)
+        return replace(narrated, sentences=tuple(sentences))
+
+    def _narrate_event(
+        self, member: int, event: TraceEvent | str, event_id: tuple[int, int, int]
+    ) -> Narration:
+        step, now = self.world.step, self.world.now
+        if isinstance(event, str):
+            return Narration(step, now, member, event, "", "", landmark=False, event_id=event_id)
+        return Narration(
+            step=step,
+            at_ms=now,
+            member=member,
+            text=event_sentence(event, member),
+            citation=event.citation,
+            source=event.source,
+            landmark=event.landmark,
+            event_id=event_id,
+            aside=event.aside,
+        )
+
+    def _narrate_violations(self, known_count: int) -> Iterator[Narration]:
+        """The invariants that broke in this step; the judge finds them, not a member."""
+        new = self.world.judge.violations[known_count:] if self.world.judge else ()
+        for number, violation in enumerate(new, VIOLATION_ID_BASE):
+            text = f"VIOLATED: {violation.title}: {violation}."
+            yield replace(self._narrate_event(0, text, (0, self.world.step, number)), landmark=True)
+
+    def _landmarks(
+        self, decision: Decision, action_text: str, violations: int
+    ) -> list[LandmarkView]:
+        world = self.world
+
+        def mark(kind: str, text: str) -> LandmarkView:
+            return LandmarkView(world.step, world.now, kind, text)
+
+        marks = []
+        if isinstance(decision, FAULTS):
+            marks.append(mark("disk" if isinstance(decision, FailDisk) else "fault", action_text))
+        for member, event in self._events:
+            if event.landmark:
+                marks.append(mark(landmark_kind(event), event_sentence(event, member)))
+        if world.judge:
+            new = world.judge.violations[violations:]
+            marks += [mark("violation", f"{violation.title}: {violation}") for violation in new]
+        return marks
+
+
+def landmark_kind(event: TraceEvent) -> str:
+    """The kind of mark for an event; empty for an event that is a stop but gets no mark."""
+    match event:
+        case BecameCandidate():
+            return "election"
+        case BecameLeader():
+            return "leader"
+        case EntryCommitted() | KeysExpired():
+            return "commit"
+        case EntriesRemoved() | SnapshotSaved() | SnapshotAccepted() | StoreRestored():
+            return "disk"
+        case MemberStopped():
+            return "fault"
+        case _:
+            return ""

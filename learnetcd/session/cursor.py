@@ -1,0 +1,173 @@
+"""The cursor: the user's position in a session's histories, with undo and redo.
+
+    forward(CHANGE)     0 ------------------> 6
+    back()              0 <---- 4 <---- 5 <-- 6
+    crash(2) at 4       0 ----> 4 ----> 5'            a branch, "crash at 4"; the old one stays
+    undo(), undo()      reverts the crash, then the step back: at 5 again
+
+*Back* moves along the history to the previous stop. *Undo* moves along the user's own *moves*:
+actions, steps, jumps, and changes of profile or scene. Both only change the position; no history is
+ever modified or discarded. After an undo, *forward* does not repeat the undone move, but *redo*
+does.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from learnetcd.errors import UserError
+from learnetcd.session.run_tree import History, Position
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.step_sizes import StepSize
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.world import World
+
+MAX_UNDOS = 10_000
+"""The size of the undo stack. Each item costs only a few numbers."""
+
+
+class Cursor:
+    """A position in one of several histories. See `Position` for `later_ms` and `follows`."""
+
+    def __init__(self, history: History) -> None:
+        """Start with one history, at its current step."""
+        self.histories = [history]
+        self.history_index = 0
+        self.later_ms = 0
+        self.follows = True
+        self.undo_stack: list[Position] = []
+        self.redo_stack: list[Position] = []
+        self.before: World | None = None
+        """The world before the last move. Views highlight what differs from it."""
+        self.ran_to: Position | None = None
+        """Where the last `advance` ended, so that one undo reverts consecutive free runs."""
+        self.saved = self.branch_lengths()
+        """The branches and their lengths when the session was last opened or saved."""
+
+    @property
+    def history(self) -> History:
+        """The current history."""
+        return self.histories[self.history_index]
+
+    @property
+    def timeline(self) -> Timeline:
+        """Its timeline, which is at the current branch and step."""
+        return self.history.timeline
+
+    @property
+    def world(self) -> World:
+        """The cluster at the current step."""
+        return self.timeline.world
+
+    @property
+    def position(self) -> Position:
+        """The current position, as a value that `go_to` can return to."""
+        timeline = self.timeline
+        return Position(
+            self.history_index, timeline.branch, timeline.step, self.later_ms, self.follows
+        )
+
+    @property
+    def steps_ahead(self) -> int:
+        """The number of recorded steps ahead that going forward would follow."""
+        return self.timeline.length - self.timeline.step if self.follows else 0
+
+    def decisions_ahead(self) -> Iterator[Decision]:
+        """The recorded decisions ahead, if they are to be followed."""
+        timeline = self.timeline
+        steps = range(timeline.step + 1, timeline.length + 1) if self.follows else ()
+        return (timeline.decision(step) for step in steps)
+
+    def go_to(self, position: Position) -> None:
+        """Go to a position, and mark what changed since the stop before it."""
+        self.history_index = position.history
+        timeline = self.timeline
+        if timeline.branch != position.branch:
+            timeline.switch(position.branch, 0)
+        before = self.history.stop_before(position.step, StepSize.MESSAGE)
+        if before < timeline.step:
+            timeline.back(timeline.step - before)  # fast when repeated
+        else:
+            timeline.seek(before)
+        self.before = timeline.world.fork()
+        timeline.seek(position.step)
+        self.later_ms, self.follows = position.later_ms, position.follows
+
+    def record(self, decision: Decision, verb: str, tried: World | None = None) -> None:
+        """Record a decision. If it starts a branch, name the branch after the action."""
+        timeline = self.timeline
+        branch, step = timeline.branch, timeline.step
+        timeline.decide(decision, tried)
+        if timeline.branch != branch:
+            name = f"{verb or decision.text().split(' ')[0]} at {step}"
+            self.history.rename(timeline.branch, self.unique_branch_name(name))
+        if timeline.step == timeline.length:
+            self.follows = True
+
+    # -- moves --------------------------------------------------------------------------------
+
+    @contextmanager
+    def move(self, step_size: StepSize | None = None) -> Iterator[None]:
+        """Make the block a single undoable move, and restore the position if it raises.
+
+        If `step_size` is given, the resulting position becomes a stop for that step size.
+        """
+        start, before = self.position, self.world.fork()
+        try:
+            yield
+        except BaseException:
+            if self.position != start:
+                self.go_to(start)
+            raise
+        if self.position == start:
+            return
+        self.push_undo(start)
+        if step_size is not None:
+            self.before = before
+            self.history.record_stop(step_size)
+
+    def push_undo(self, start: Position) -> None:
+        """Record that a move began at `start`."""
+        self.undo_stack.append(start)
+        del self.undo_stack[:-MAX_UNDOS]
+        self.redo_stack.clear()
+
+    def undo(self) -> None:
+        """Undo the last move. Nothing is lost, and `redo` restores it."""
+        if not self.undo_stack:
+            raise UserError("There is nothing to undo.")
+        self.redo_stack.append(self.position)
+        self.go_to(self.undo_stack.pop())
+        # Going forward must not repeat the undone move; only `redo` does that.
+        self.follows = False
+
+    def redo(self) -> None:
+        """Redo the last undone move."""
+        if not self.redo_stack:
+            raise UserError("There is nothing to redo.")
+        self.undo_stack.append(self.position)
+        self.go_to(self.redo_stack.pop())
+
+    # -- branches -----------------------------------------------------------------------------
+
+    @property
+    def unsaved(self) -> bool:
+        """Whether a branch is new or has grown since `saved`."""
+        return not self.branch_lengths() <= self.saved
+
+    def branch_lengths(self, *histories: History) -> frozenset[tuple[str, int]]:
+        """The branches of these histories, or of all, with their lengths."""
+        return frozenset(
+            (branch.name, branch.length)
+            for history in histories or self.histories
+            for branch in history.timeline.branches()
+        )
+
+    def unique_branch_name(self, wanted: str) -> str:
+        """Return `wanted`, with a number appended if that name is taken."""
+        taken, name, number = {branch for branch, _ in self.branch_lengths()}, wanted, 1
+        while name in taken:
+            number += 1
+            name = f"{wanted} ({number})"
+        return name

@@ -1,0 +1,60 @@
+"""Election timers: setting them all at once, to force a split vote or to prevent one."""
+
+from __future__ import annotations
+
+from learnetcd.core.raft.quorum import majority
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import SetTimer
+from learnetcd.simulator.world import World
+
+GAP_TICKS = 3
+"""The gap between staggered timers, which is longer than an election on a typical network."""
+
+
+def align(world: World) -> tuple[list[SetTimer], str]:
+    """The decisions that make all timers fire at once, and a description."""
+    timers = _stagger(world, gap_ticks=0)
+    voters = len(world_queries.raft_of(world, timers[0].member).configuration.voters)
+    needed = min_candidates_for_split_vote(len(timers), voters)
+    return timers, (
+        f"{_names(timers)} will start elections at once. Each votes for itself, so the "
+        f"vote splits. With {len(timers)} members running, that takes {needed} candidates."
+    )
+
+
+def spread(world: World) -> tuple[list[SetTimer], str]:
+    """The decisions that make the timers fire one after another, and a description."""
+    timers = _stagger(world, GAP_TICKS)
+    return timers, f"{_names(timers)} will start elections in this order, until one of them wins."
+
+
+def _stagger(world: World, gap_ticks: int) -> list[SetTimer]:
+    """Timers for the running, unpaused non-leaders, in firing order."""
+    leader = world_queries.leader_of_latest_term(world)
+    if leader and world_queries.reaches_a_quorum(world, leader):
+        raise UserError(
+            f"{member_name(leader)} is the leader, and its heartbeats reset all election "
+            "timers. Crash it or cut it off first."
+        )
+    eligible = [
+        member for member in world.alive_ids if member != leader and not world.paused(member)
+    ]
+    if not eligible:
+        raise UserError("All members are down. Restart one first.")
+    ticks = max(world.config(member).election_ticks for member in eligible)
+    return [SetTimer(member, ticks + index * gap_ticks) for index, member in enumerate(eligible)]
+
+
+def min_candidates_for_split_vote(running: int, voters: int) -> int:
+    """The fewest candidates that can split the running members' votes so that none has a majority.
+
+    With three votes, two candidates are not enough, because the third member breaks the tie.
+    """
+    shares = (count for count in range(1, running) if -(-running // count) < majority(voters))
+    return next(shares, running)
+
+
+def _names(timers: list[SetTimer]) -> str:
+    return ", ".join(member_name(timer.member) for timer in timers)

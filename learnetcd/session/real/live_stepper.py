@@ -1,0 +1,299 @@
+"""The live stepper: it chooses the next step of real members, and applies it.
+
+Two things differ from a simulated session. Real clients send requests at any time, and these wait
+at the members' gates until a step admits them. And each decision is applied twice: first to the
+members, then to their simulated copy (`lockstep`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import replace
+
+from learnetcd.core.member.inputs import RequestSubmitted
+from learnetcd.core.member.request import ClusterRequest, Request
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.server.stepped.cluster_thread import ClusterThread
+from learnetcd.server.stepped.held_cluster import HeldCluster
+from learnetcd.session.cursor import Cursor
+from learnetcd.session.real.lockstep import (
+    Lockstep,
+    MemberInputs,
+    as_decisions,
+    follow_up_decisions,
+)
+from learnetcd.session.stepper import Stepper
+from learnetcd.session.views import Choice
+from learnetcd.simulator import step_sizes, world_queries
+from learnetcd.simulator.decisions import (
+    Crash,
+    Decision,
+    Deliver,
+    Drop,
+    FailDisk,
+    FireTimer,
+    ImpossibleDecisionError,
+    PassTime,
+    Restart,
+    SetProfile,
+    SetRule,
+    StartMember,
+    Submit,
+)
+from learnetcd.simulator.formatting import request_text
+from learnetcd.simulator.live_recorder import input_to_decision
+from learnetcd.simulator.step_sizes import StepSize
+
+MAX_ADMITTED = 8
+"""At most this many requests are admitted before the messages in flight get their turn."""
+
+MAX_CLUSTER_STEPS = 50
+"""If the cluster never becomes idle, its turn ends after this many messages and timers."""
+
+WaitingRequest = tuple[int, RequestSubmitted]
+"""A member, and a request that waits at its gate."""
+
+
+class LiveStepper(Stepper):
+    """Advances real members and their simulated copy together."""
+
+    def __init__(self, cursor: Cursor, cluster: HeldCluster, thread: ClusterThread) -> None:
+        """Step the members of `cluster`, whose simulated copy is the cursor's world."""
+        super().__init__(cursor)
+        self._cluster, self._thread = cluster, thread
+        self._lockstep = Lockstep(cluster, thread)
+        self.waiting_requests: list[WaitingRequest] = []
+        """In order of arrival."""
+        self.pending_error = ""
+        """An error that occurred between two actions; the next action raises it."""
+        self.request_filter: Callable[[list[WaitingRequest]], list[WaitingRequest]] = list
+        """Selects the requests that the user's steps admit (see `filtered`)."""
+        self.catch_up_scope: Callable[[], AbstractContextManager[None]] = nullcontext
+        """Surrounds the steps that `catch_up` takes by itself."""
+        self._admitted: tuple[tuple[int, Request], ...] = ()
+        """The client requests admitted since the cluster was last idle, with their members."""
+        self._cluster_steps = 0
+        """The number of messages and timers since the first of those requests was admitted."""
+
+    # -- admitting requests -----------------------------------------------------------------------
+
+    def choices(self, simulated: tuple[Choice, ...]) -> tuple[Choice, ...]:
+        """List the possible next steps, with admissible requests first and held requests last."""
+        first, waiting = self._admissible_requests(), self._steppable_requests()
+        held = [
+            item
+            for item in self.waiting_requests
+            if item not in waiting and self.cursor.world.alive(item[0])
+        ]
+        return (
+            *(admit_choice(*item) for item in first),
+            *simulated,
+            *(admit_choice(*item) for item in waiting if item not in first),
+            *(
+                replace(admit_choice(*item), text=f"held: {admit_choice(*item).text}")
+                for item in held
+            ),
+        )
+
+    def deliverable_requests(self) -> list[WaitingRequest]:
+        """Return the waiting requests whose member is able to accept them."""
+        world = self.cursor.world
+        return [
+            (member, submitted)
+            for member, submitted in self.waiting_requests
+            if world.alive(member) and not world.paused(member)
+            if "received" not in world.machine(member).held
+        ]
+
+    def _steppable_requests(self) -> list[WaitingRequest]:
+        return self.request_filter(self.deliverable_requests())
+
+    def _admissible_requests(self) -> list[WaitingRequest]:
+        """Return the waiting requests that the next step may admit.
+
+        A polling client must not starve the cluster, so a request that is repeated or exceeds the
+        limit waits until the messages in flight have arrived.
+        """
+        waiting = self._steppable_requests()
+        if self.cursor.world.next_decision() is None:
+            return waiting
+        if len(self._admitted) >= MAX_ADMITTED:
+            return []
+        return [
+            (at, submitted)
+            for at, submitted in waiting
+            if (at, submitted.request) not in self._admitted
+        ]
+
+    def _count_turn(self, decision: Decision) -> None:
+        """Count an admitted request or a step of the cluster's turn."""
+        if isinstance(decision, Submit) and not isinstance(decision.request, ClusterRequest):
+            if any(
+                submitted.request_id == decision.request_id
+                for _, submitted in self.waiting_requests
+            ):
+                self._admitted += ((decision.member, decision.request),)
+        elif isinstance(decision, Deliver | Drop | FireTimer) and self._admitted:
+            world = self.cursor.world
+            is_busy = any(not packet.held for packet in world.packets())
+            is_busy |= world_queries.local_work(world, list(world.member_ids)) is not None
+            self._cluster_steps += 1
+            if not is_busy or self._cluster_steps >= MAX_CLUSTER_STEPS:
+                self._admitted, self._cluster_steps = (), 0
+
+    def next_decision(self) -> Decision | None:
+        """Prefer a waiting request, since its client has been blocked while the cluster paused."""
+        self.catch_up()
+        for member, submitted in self._steppable_requests():
+            return Submit(member, submitted.request_id, submitted.request)
+        return super().next_decision()
+
+    def plan_step(self, step_size: StepSize) -> list[Decision]:
+        """Admit a request, or else step as a simulation does."""
+        return self._plan_admission(step_size) or super().plan_step(step_size)
+
+    def plan_change(self) -> tuple[list[Decision], str]:
+        """Admit a request, or else run to the next change."""
+        if request := self._plan_admission(StepSize.CHANGE):
+            return request, request[0].text()
+        return super().plan_change()
+
+    def _plan_admission(self, step_size: StepSize) -> list[Decision]:
+        """Return the decisions that admit the oldest admissible request, if there is one."""
+        self.catch_up()
+        for member, submitted in self._admissible_requests():
+            submit: Decision = Submit(member, submitted.request_id, submitted.request)
+            trial = self.cursor.world.fork()
+            trial.decide(submit)
+            rest = [] if step_size is StepSize.EFFECT else step_sizes.plan_local_work(trial, member)
+            return [submit, *rest]
+        return []
+
+    def next_request_id(self) -> int:
+        """An ID that no other client uses."""
+        return next(self._cluster.request_ids)
+
+    def assign_request_ids(self, decisions: list[Decision]) -> list[Decision]:
+        """Give a scene's requests IDs that no other client uses."""
+        return [
+            replace(recorded, request_id=self.next_request_id())
+            if isinstance(recorded, Submit)
+            else recorded
+            for recorded in decisions
+        ]
+
+    # -- executing --------------------------------------------------------------------------------
+
+    @contextmanager
+    def move(self, step_size: StepSize) -> Iterator[None]:
+        """Treat the block as a single move, which can't be undone on real members."""
+        self.raise_pending_error()
+        self.catch_up()
+        before, step = self.cursor.world.fork(), self.cursor.timeline.step
+        yield
+        if self.cursor.timeline.step != step:
+            self.cursor.before = before
+            self.cursor.history.record_stop(step_size)
+
+    def raise_pending_error(self) -> None:
+        """Raise the error that has occurred since the last action, if any."""
+        error, self.pending_error = self.pending_error, ""
+        if error:
+            raise UserError(error)
+
+    def execute_all(self, decisions: list[Decision]) -> None:
+        """Apply the decisions, stopping early if a planned one has become impossible."""
+        for index, decision in enumerate(decisions):
+            try:
+                self.execute(decision)
+            except ImpossibleDecisionError:
+                if index == 0:
+                    raise
+                return
+
+    def execute(self, decision: Decision, verb: str = "") -> None:
+        """Apply a decision to the members, and then to the simulated copy."""
+        reject_simulation_only(decision)
+        trial, expected_inputs = self.cursor.world.fork(), MemberInputs()
+        trial.observer = lambda world, member, input, effects: expected_inputs.append(
+            (member, input)
+        )
+        trial.decide(decision)  # an impossible decision must fail before the members move
+        wanted, decision = (
+            decision,
+            self._lockstep.apply(decision, self.cursor.world, trial, expected_inputs),
+        )
+        actual_inputs = self._lockstep.take_inputs()
+        if (
+            expected_inputs
+            and not actual_inputs
+            and not isinstance(decision, Crash | Restart | Drop)
+        ):
+            raise UserError(
+                f"Cannot send {decision.text()!r} to {member_name(expected_inputs[0][0])}: it is "
+                "not responding."
+            )
+        if wanted != decision and trial.now > self.cursor.world.now:
+            self.cursor.record(PassTime(trial.now), verb)  # a lost message took its time, too
+        applied = as_decisions(decision, actual_inputs)
+        trial.observer = None
+        for recorded in applied:
+            self.cursor.record(recorded, verb, trial if applied == [wanted] else None)
+        self._count_turn(wanted)
+        self._lockstep.compare({member for member, _ in actual_inputs}, self.cursor.world)
+
+    def catch_up(self) -> None:
+        """Handle events that no step causes: disconnected clients and unreachable peers."""
+        with self.catch_up_scope():
+            cluster, world = self._cluster, self.cursor.world
+            for member, slot in cluster.slots.items():
+                if slot.failure is not None and world.alive(member):
+                    self.execute(Crash(member))
+                    raise UserError(f"{member_name(member)} has stopped: {slot.failure}")
+            for member, about in self._thread.call(cluster.external_inputs):
+                decision = input_to_decision(member, about)
+                try:
+                    self.execute(decision)
+                except ImpossibleDecisionError:
+                    # The simulated copy isn't expecting this input, so it has no effect.
+                    if not self.cursor.world.paused(member):
+                        self._thread.call(cluster.drop_input, member, about)
+            self.waiting_requests = self._thread.call(cluster.waiting_requests)
+
+    def record_startup_inputs(self) -> None:
+        """Record the members' startup inputs that the simulated copy doesn't generate itself."""
+        for decision in follow_up_decisions(self._lockstep.take_inputs()):
+            self.cursor.record(decision, "")
+
+
+def admit_choice(member: int, request: RequestSubmitted) -> Choice:
+    """Return the choice that admits a waiting request to a member."""
+    name, number = member_name(member), request.request_id
+    submit = Submit(member, number, request.request)
+    return Choice(f"{name} receives c{number}: {request_text(request.request)}", submit, 0)
+
+
+def reject_simulation_only(decision: Decision) -> None:
+    """Raise `UserError` for a decision that only a simulated cluster supports."""
+    match decision:
+        case SetRule():
+            raise UserError(
+                "Real members cannot disable a safety rule. Press v to open their past as a "
+                "simulation, and disable it there."
+            )
+        case SetProfile():
+            raise UserError("Real members keep the profile that they were started with.")
+        case FailDisk():
+            raise UserError(
+                "Disk faults cannot be injected into real members. Press v to open their past as "
+                "a simulation, and try it there."
+            )
+        case StartMember():
+            raise UserError(
+                "A live session cannot start a new member. Set the cluster size at startup: "
+                "--live --size 5."
+            )
+        case _:
+            pass

@@ -1,0 +1,112 @@
+"""The stepper: it chooses the next decisions, and executes them at the cursor.
+
+The next decision is the recorded one if steps lie ahead, then that of a job of the prompt, and
+otherwise the one that is due first. `real.live_stepper` does the same work for real members.
+
+After an action, the affected member's disk and store finish their work immediately, so a put at the
+leader is in its log right away. To watch the disk at work, use `Session.choose` instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from learnetcd.session import changes
+from learnetcd.session.cursor import Cursor
+from learnetcd.simulator import step_sizes
+from learnetcd.simulator.decisions import Decision, PassTime
+from learnetcd.simulator.language.scene_commands import SceneCommand
+from learnetcd.simulator.step_sizes import StepSize
+
+
+class Stepper:
+    """Advances a simulated cluster."""
+
+    def __init__(self, cursor: Cursor) -> None:
+        """Execute decisions wherever this cursor is."""
+        self.cursor = cursor
+
+    def next_decision(self) -> Decision | None:
+        """The next recorded decision, or else the one that is due first."""
+        ahead = next(iter(self.cursor.decisions_ahead()), None)
+        return ahead or self._job_decision() or self.cursor.world.next_decision()
+
+    def _job_decision(self) -> Decision | None:
+        """What a job of the prompt does now, such as renewing its lease, unless steps lie ahead."""
+        jobs = self.cursor.history.jobs
+        return (
+            jobs.wanted_decision(self.cursor.history)
+            if jobs and not self.cursor.steps_ahead
+            else None
+        )
+
+    def plan_step(self, step_size: StepSize) -> list[Decision]:
+        """The decisions for one key press. On recorded steps, they end by the next stop."""
+        decisions = step_sizes.plan(self.cursor.world, step_size, self.cursor.decisions_ahead())
+        step, length = self.cursor.timeline.step, self.cursor.timeline.length
+        if self.cursor.follows and step < length:
+            del decisions[self.cursor.history.stop_after(step, step_size) - step :]
+        return decisions
+
+    def plan_change(self) -> tuple[list[Decision], str]:
+        """The decisions up to the next change or the recorded run's end, and any action's text."""
+        decisions, action_text = changes.plan_next_change(
+            self.cursor.world, self.cursor.decisions_ahead()
+        )
+        return decisions[: self.cursor.steps_ahead or None], action_text
+
+    def next_request_id(self) -> int:
+        """The ID for a new request."""
+        return self.cursor.world.clients.last_id + 1
+
+    def assign_request_ids(self, decisions: list[Decision]) -> list[Decision]:
+        """Return the decisions of a scene command, whose IDs are already free in a simulation."""
+        return decisions
+
+    # -- executing ------------------------------------------------------------------------------
+
+    @contextmanager
+    def move(self, step_size: StepSize) -> Iterator[None]:
+        """Make the block a single move, at the end of which the prompt's jobs react."""
+        with self.cursor.move(step_size):
+            yield
+            while decision := self._job_decision():
+                self.execute(decision)
+
+    def execute(self, decision: Decision, verb: str = "") -> None:
+        """Execute one decision. `verb` names the action that it belongs to."""
+        self.cursor.record(decision, verb)
+
+    def execute_all(self, decisions: list[Decision]) -> None:
+        """Execute decisions in order."""
+        for decision in decisions:
+            self.execute(decision)
+
+    def perform(self, decisions: list[Decision], member: int) -> None:
+        """Execute an action as one move, then complete `member`'s disk and store work."""
+        cursor = self.cursor
+        trial = cursor.world.fork()
+        for decision in decisions:
+            trial.decide(decision)  # fail before recording anything if it is impossible
+        with self.move(StepSize.CHANGE):
+            self._record_display_time(decisions[0].text().split(" ")[0])
+            self.execute_all(decisions)
+            if member:
+                ahead = cursor.decisions_ahead()
+                self.execute_all(step_sizes.plan_local_work(cursor.world, member, ahead))
+
+    def run_command(self, command: SceneCommand) -> None:
+        """Execute a scene command as one move."""
+        cursor, step_size = self.cursor, self.cursor.history.origin.step_size
+        command.plan(cursor.world, step_size)  # fail before recording anything if it is impossible
+        with self.move(StepSize.CHANGE):
+            self._record_display_time(command.text.split(" ")[0])
+            self.execute_all(self.assign_request_ids(command.plan(cursor.world, step_size)))
+
+    def _record_display_time(self, verb: str) -> None:
+        """Record the time elapsed in the display, so that the action happens at the time shown."""
+        if self.cursor.later_ms:
+            at = self.cursor.world.now + self.cursor.later_ms
+            self.cursor.later_ms = 0
+            self.execute(PassTime(at), verb)
