@@ -35,15 +35,21 @@ def test_a_page_lists_what_its_module_exports(pages: dict[str, str], name: str):
     assert names >= set(getattr(module, "__all__", defined_here)) - set(RENAMED.get(name, ()))
 
 
-def test_a_class_is_listed_with_the_methods_that_it_inherits(pages: dict[str, str]):
-    from learnetcd.session.session import Session
-
-    methods = {name for name, _ in inspect.getmembers(Session, inspect.isfunction)}
-    old_names = {key.rpartition(".")[2] for renames in RENAMED.values() for key in renames}
-    aliases = {name for name in methods & old_names if getattr(Session, name).__name__ != name}
-    public = {name for name in methods - aliases if not name.startswith("_")}
-    assert public - vars(Session).keys()
-    assert public <= listed_names(pages["learnetcd.session.session.md"], "method")
+@pytest.mark.parametrize(
+    ("module", "name"), [("learnetcd.session.session", "Session"), ("learnetcd.widgets", "Cluster")]
+)
+def test_a_class_is_listed_with_the_methods_that_it_inherits(pages, module: str, name: str):
+    """`Session` defines all of its methods, whereas `Cluster` inherits most."""
+    methods = {
+        attribute
+        for attribute, method in inspect.getmembers(
+            getattr(import_module(module), name), inspect.isfunction
+        )
+        if method.__module__.startswith("learnetcd.") and method.__name__ == attribute  # no alias
+    }
+    public = {attribute for attribute in methods if not attribute.startswith("_")}
+    assert len(public) > 10
+    assert public <= listed_names(pages[f"{module}.md"], "method")
 
 
 def test_a_method_has_its_signature_and_its_docstring(pages: dict[str, str]):

@@ -166,7 +166,7 @@ def test_scenes_can_be_opened_and_drawn():
 
 def test_the_script_of_a_scene_can_be_played_and_gives_the_same_run():
     for name, _ in Session.scenes()[::5]:
-        session = Session.open(name)
+        session = Session.open(name, api="scene")
         for line in session.script():
             session.act(line)
         assert session._timeline.decisions() == scene_runner.play(load_scene(name)).decisions
