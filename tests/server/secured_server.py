@@ -8,7 +8,7 @@ import trio
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse
 from learnetcd.net.http_client import HttpClient
 from learnetcd.net.tls import Tls, TlsFiles
-from learnetcd.server.http.server import HttpServer, listen_securely
+from learnetcd.server.http.server import HttpServer, as_tls_listener, listen
 from tests.certificates import pki
 from tests.processes import TIMEOUT_S
 
@@ -42,7 +42,7 @@ class TlsTestServer:
 
     def __init__(self, nursery: trio.Nursery, tls_files: TlsFiles) -> None:
         self.http = HttpServer(handle, None, 10 << 20, Tls(tls_files))  # type: ignore[arg-type]
-        self.listener = listen_securely("127.0.0.1", 0)
+        self.listener = as_tls_listener(listen("127.0.0.1", 0))
         self.url = f"https://127.0.0.1:{self.listener.getsockname()[1]}"
         nursery.start_soon(self.http.run, [self.listener])
 

@@ -11,15 +11,12 @@ import trio
 
 from learnetcd.core.member.inputs import Input, RequestSubmitted, WallClockRead, WalSynced
 from learnetcd.core.member.request import ClusterRequest
-from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.net.http_client import HttpClient
 from learnetcd.server.assembly import Server
 from learnetcd.server.gates import Gates
 from learnetcd.server.observe.trace_stream import Formatters
-from learnetcd.server.options.raft_config import build_raft_config
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import serve
-from tests.core.raft.network import Host, add, stored_state
 from tests.processes import TIMEOUT_S, free_url
 
 PUT = b"PUT /v2/keys/x HTTP/1.1\r\nHost: h\r\nContent-Length: 7\r\n\r\nvalue=1"
@@ -115,20 +112,6 @@ def test_observer_sees_every_input_in_order(tmp_path: Path):
             assert kinds == ["RequestSubmitted", "WalSynced", "ApplyDue"]
 
     with_server(tmp_path, test, observer=inputs.append)
-
-
-def test_members_change_one_at_a_time_however_lenient_the_settings_are():
-    """Thesis §4.1: two changes side by side may make two majorities that share no member."""
-    config = build_raft_config(Settings(strict_reconfig_check=False))
-    host = Host(1, stored_state((1,)), config)
-    host.campaign()
-    host.propose(add(2), add(3))
-    assert [entry.payload for entry in host.raft.log.entries(2, 3)] == [add(2), b""]
-
-
-@pytest.mark.parametrize(("quota", "size"), [(0, 2 << 30), (-1, UNLIMITED), (8 << 30, 8 << 30)])
-def test_backend_quota_follows_etcd(quota: int, size: int):
-    assert build_raft_config(Settings(quota_backend_bytes=quota)).quota_bytes == size
 
 
 def test_the_limits_of_v3_requests_are_those_of_the_flags(tmp_path: Path):

@@ -256,11 +256,6 @@ class SecuredListener(socket.socket):
     """A listening socket for TLS only."""
 
 
-def listen_securely(host: str, port: int) -> SecuredListener:
-    """Listen for TLS connections on a port."""
-    return as_tls_listener(listen(host, port))
-
-
 def as_tls_listener(plain: socket.socket) -> SecuredListener:
     """Mark a listening socket as one whose clients begin with a TLS handshake."""
     secured = SecuredListener(plain.family, plain.type, plain.proto, plain.detach())

@@ -1,9 +1,9 @@
 """The tasks of a held member as plain values: what each task does, and what it waits for.
 
     drive               an event    member_driver.py:364    await self._stopped.wait()
-      _run_timers        an event    held_cluster.py:99      await self._moved.wait()
+      _run_timers       an event    held_cluster.py:99      await self._moved.wait()
       keep_syncing      an event    group_commit.py:61      await self._sync_requested.wait()
-    _accept             a socket    http_server.py:76       await trio.lowlevel.wait_readable(...
+    _accept             a socket    server.py:76            await trio.lowlevel.wait_readable(...
 
 trio keeps all tasks in a tree of nurseries, and each task has a stack of frames. The innermost
 frame in our code shows where the task is waiting, and the trio frame below it shows what for. The

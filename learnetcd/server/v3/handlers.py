@@ -1,6 +1,6 @@
 """The v3 handlers: which function serves each RPC.
 
-    /etcdserverpb.KV/Put                    the member: `member_requests`
+    /etcdserverpb.KV/Put                    the member: `_execute`, then `member_requests`
     /etcdserverpb.Lease/LeaseKeepAlive      the leader: `leases`
     /etcdserverpb.Watch/Watch               a stream of events: `watch`
     /etcdserverpb.Auth/Authenticate         a token for a password: `accounts`

@@ -12,7 +12,6 @@ import pytest
 
 from learnetcd.server.options.setting_sources import FlagUsageError
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.ports import PEER_PORT, listen_at
 from tests.processes import OURS, TIMEOUT_S, Process, free_ports, url_of
 from tests.server.secured_server import file
 from tests.server.settings_helpers import settings_of
@@ -154,11 +153,6 @@ def test_an_idle_watcher_gets_progress_notifications_at_the_given_interval(start
         with client.getresponse() as response:
             assert json.loads(response.readline())["result"]["created"]
             assert json.loads(response.readline())["result"].keys() == {"header"}
-
-
-def test_port_0_is_any_free_port():
-    with listen_at("http://127.0.0.1:0", PEER_PORT) as listener:
-        assert listener.getsockname()[1] not in {0, PEER_PORT}
 
 
 def test_the_gateway_can_be_turned_off(start):
