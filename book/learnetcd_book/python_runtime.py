@@ -106,7 +106,7 @@ def pack_source(path: Path) -> None:
     contents: dict[str, bytes | str] = dict.fromkeys(no_sockets.STUB_FILES, no_sockets.STUB_SOURCE)
     if path.is_file():
         with zipfile.ZipFile(path) as old:
-            compiled = [name for name in old.namelist() if name.endswith((".pyc", ".marshal"))]
+            compiled = [name for name in old.namelist() if name.endswith(".pyc")]
             contents |= {name: old.read(name) for name in compiled}
     new = path.with_suffix(".new")
     with zipfile.ZipFile(new, "w", zipfile.ZIP_DEFLATED) as archive:
