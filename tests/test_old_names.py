@@ -20,7 +20,7 @@ import learnetcd
 from learnetcd.old_names.aliases import add_old_names
 from learnetcd.old_names.moved import MOVED_IN, new_path
 from learnetcd.old_names.renamed import RENAMED
-from learnetcd.session.sources import source_of
+from learnetcd.source_lookup import source_of
 from tests.paths import ROOT
 
 

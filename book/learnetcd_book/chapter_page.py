@@ -17,7 +17,7 @@ from string import ascii_uppercase
 from typing import Any
 
 from learnetcd.figures.figure import Figure
-from learnetcd.session.sources import source_of
+from learnetcd.source_lookup import source_of
 from learnetcd_book import evening, frames
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (

@@ -9,8 +9,8 @@
 Each module draws one kind of figure, as a pure function from a `Session`'s views to a `Figure`.
 These functions read no clock or file, so the same run always produces the same bytes.
 
-Modules, in reading order: `figure`, `svg`, `geometry`, `flight`, `members`, `ring`, `logs`,
-`timeline`, `cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`,
+Modules, in reading order: `figure`, `symbols`, `svg`, `geometry`, `flight`, `members`, `ring`,
+`logs`, `timeline`, `cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`,
 `cause_graph`, `quorum_overlap`, `probes`, `lock_holders`, `request_path`, `operations`, `commands`,
 `shiviz`, `exports`. The stage has a subpackage of its own.
 """

@@ -17,7 +17,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.figures import logs, ring, timeline
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.svg import Markup, draw_text, group, picture, value_text
-from learnetcd.session.symbols import (
+from learnetcd.figures.symbols import (
     LANDMARKS,
     MARKS,
     ROLES,

@@ -21,7 +21,7 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.session.symbols import ROLES
+from learnetcd.figures.symbols import ROLES
 from learnetcd.session.views import ClusterView, MemberView, RecordView
 
 WIDTH, LEFT = 620, 66

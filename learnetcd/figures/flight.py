@@ -24,7 +24,7 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.session.symbols import arrival_text
+from learnetcd.figures.symbols import arrival_text
 from learnetcd.session.views import ClusterView, PacketView
 from learnetcd.text import count
 

@@ -23,7 +23,7 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.session.symbols import MARKS, ROLES
+from learnetcd.figures.symbols import MARKS, ROLES
 from learnetcd.session.views import ClusterView, EntryView, Mark, MemberView
 
 WIDTH = 560

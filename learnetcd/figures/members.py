@@ -23,7 +23,7 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.session.symbols import CRASHED, ROLES, VOTES, role_details, role_label, timer_text
+from learnetcd.figures.symbols import CRASHED, ROLES, VOTES, role_details, role_label, timer_text
 from learnetcd.session.views import ClusterView, MemberView
 
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.figures.svg import Markup, draw_text, element, group, line
-from learnetcd.session.symbols import LANDMARKS
+from learnetcd.figures.symbols import LANDMARKS
 from learnetcd.session.views import BranchView, ClusterView, LandmarkView
 
 WIDTH = 560

@@ -608,7 +608,7 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.session.spans": {"Facts": "MemberProgress", "Walk": "SpanBuilder"},
     "learnetcd.stage.captions": {"Subject": "CaptionSubject", "Words": "BeatText"},
     "learnetcd.stage.foreground": {"Foreground": "BackgroundFilter"},
-    "learnetcd.session.symbols": {"milliseconds": "format_ms"},
+    "learnetcd.figures.symbols": {"milliseconds": "format_ms"},
     "learnetcd.session.views": {"SignView": "MarkerView"},
     "learnetcd.session.views.run": {"SignView": "MarkerView"},
     "learnetcd.simulator.clients": {

@@ -9,8 +9,8 @@ from typing import Literal, NamedTuple, Protocol
 
 from learnetcd.prompt.scheduler import Steps, Wait
 from learnetcd.prompt.syntax import ShellError
-from learnetcd.session.transcript_format import NAME, OWN_TERMINAL
 from learnetcd.text import printable
+from learnetcd.transcript_format import NAME, OWN_TERMINAL
 
 MAX_CHARACTERS = 2_000_000
 """The size limit of a file, a pipe and a word."""

@@ -23,7 +23,7 @@ from typing import NamedTuple, Protocol
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.build_views.narration import TimelineNarrator
-from learnetcd.session.goals import GoalStatus
+from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd.simulator.decisions import Decision, Deliver, Drop, FireTimer
 from learnetcd.simulator.invariants import InvariantChecker

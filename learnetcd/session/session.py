@@ -51,7 +51,6 @@ from learnetcd.session.free_run import SLICE_STEPS, STOPPED, RunOutcome
 from learnetcd.session.lock import RLock, locked
 from learnetcd.session.predictions import Prediction, PredictionResult
 from learnetcd.session.run_tree import BackgroundActivity, History, Origin, Position, start_history
-from learnetcd.session.sources import source_of
 from learnetcd.session.stepper import Stepper
 from learnetcd.session.views import (
     BranchView,
@@ -83,6 +82,7 @@ from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
+from learnetcd.source_lookup import source_of
 from learnetcd.text import user_path
 
 if TYPE_CHECKING:

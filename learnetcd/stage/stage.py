@@ -16,11 +16,11 @@ from dataclasses import replace
 
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.session.goals import GoalStatus, GoalTracker
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import start_history
 from learnetcd.session.session import SCENE_API, Session, StepSize
 from learnetcd.session.views import PacketView
+from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.decisions import Cut, Decision, Heal, Submit
 from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.language.storyboard import Storyboard
@@ -36,6 +36,7 @@ from learnetcd.stage.frames import (
     latest_clients,
     message_id,
 )
+from learnetcd.stage.goals import GoalTracker
 from learnetcd.stage.live_board import with_progress
 from learnetcd.stage.model import Beat, Frame, Layer, PictureSwitch, StageView, Stop
 from learnetcd.stage.outline import Outline

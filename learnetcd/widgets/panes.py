@@ -23,7 +23,7 @@ from learnetcd.figures.cluster_map import (
     title_of,
 )
 from learnetcd.figures.svg import Markup, element
-from learnetcd.session.symbols import (
+from learnetcd.figures.symbols import (
     arrival_text,
     client_response_text,
     for_screen_reader,

@@ -11,8 +11,8 @@ from typing import Any
 from learnetcd.controller.controller import Controller
 from learnetcd.prompt import PromptLine
 from learnetcd.prompt.tables import fit_tables
-from learnetcd.session.transcript_format import COMMAND, INPUT, with_real_ids
 from learnetcd.stage import Stage
+from learnetcd.transcript_format import COMMAND, INPUT, with_real_ids
 from learnetcd.widgets.transcript import Transcript
 
 MAX_LINES = 300

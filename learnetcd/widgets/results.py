@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd.session.symbols import with_citation
+from learnetcd.figures.symbols import with_citation
 from learnetcd.session.views import Narration
 
 

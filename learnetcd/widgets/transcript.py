@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from learnetcd.prompt import PromptLine
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
-from learnetcd.session.transcript_format import COMMAND, INPUT, match_output, with_real_ids
 from learnetcd.simulator.language.scene_file import parse
+from learnetcd.transcript_format import COMMAND, INPUT, match_output, with_real_ids
 
 PROFILE = "etcd-3.5"
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from learnetcd.figures.cluster_map import logs_picture, ring_picture, title_of
 from learnetcd.figures.svg import Markup
-from learnetcd.session.symbols import for_screen_reader, format_ms
+from learnetcd.figures.symbols import for_screen_reader, format_ms
 from learnetcd.session.views import ClusterView, Narration
 from learnetcd.widgets.elements import html_list, join_markup, paragraph, span
 

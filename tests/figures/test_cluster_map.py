@@ -14,8 +14,8 @@ from learnetcd.figures.cluster_map import (
 )
 from learnetcd.figures.geometry import HEIGHT
 from learnetcd.figures.logs import COLUMNS, first_column
+from learnetcd.figures.symbols import for_screen_reader
 from learnetcd.session.session import Session, StepSize
-from learnetcd.session.symbols import for_screen_reader
 from learnetcd.session.views import EntryView, Mark
 
 SCENES = ("cut-leader", "figure7-f", "grow-from-one", "lost-vote", "one-way-cut", "snapshot")

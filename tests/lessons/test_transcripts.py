@@ -6,7 +6,7 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from learnetcd.session.transcript_format import match_output, parse_steps
+from learnetcd.transcript_format import match_output, parse_steps
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_book import in_page

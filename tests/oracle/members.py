@@ -7,7 +7,7 @@ import subprocess
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.session.transcript_format import MEMBER_TERMINAL, Step, match_output
+from learnetcd.transcript_format import MEMBER_TERMINAL, Step, match_output
 from tests.conformance.clusters import wait_until
 from tests.processes import OPENER, TIMEOUT_S, Process, environment, free_ports, url_of
 

@@ -15,7 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 from tempfile import mkdtemp
 
-from learnetcd.session.transcript_format import Step, match_output, parse_steps, with_real_ids
+from learnetcd.transcript_format import Step, match_output, parse_steps, with_real_ids
 from tests.oracle.members import Members
 from tests.processes import TIMEOUT_S, environment
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from rich.cells import cell_len, chop_cells, set_cell_size
 
 from learnetcd.controller.target import Target
-from learnetcd.session.symbols import format_ms
+from learnetcd.figures.symbols import format_ms
 from learnetcd.text import printable
 
 __all__ = [

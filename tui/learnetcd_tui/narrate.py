@@ -23,7 +23,7 @@ from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
 from learnetcd.controller.lists import LISTS
 from learnetcd.controller.view_state import PredictionCard, ViewState
 from learnetcd.errors import UserError
-from learnetcd.session.symbols import proxy_text, with_citation
+from learnetcd.figures.symbols import proxy_text, with_citation
 from learnetcd.session.views import ClusterView
 
 HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."

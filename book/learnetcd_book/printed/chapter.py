@@ -15,7 +15,7 @@ from typing import assert_never
 
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage import stage_still
-from learnetcd.session.sources import source_of
+from learnetcd.source_lookup import source_of
 from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations

@@ -16,8 +16,8 @@ from dataclasses import replace
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.session.sources import source_of
 from learnetcd.session.views import ClientView, LandmarkView, Narration
+from learnetcd.source_lookup import source_of
 from learnetcd.text import printable
 
 IGNORED_EVENTS = ("HeartbeatsSent", "HeartbeatHeard", "QuorumChecked")

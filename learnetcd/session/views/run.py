@@ -133,3 +133,13 @@ class SpanView:
     def last(self) -> int:
         """Its last step."""
         return self.steps[-1].step
+
+
+@dataclass(frozen=True, slots=True)
+class GoalStatus:
+    """One line of the list of goals."""
+
+    text: str
+    is_reached: bool
+    note: str = ""
+    """For an exercise: what is still missing, or how the goal was reached."""

@@ -213,7 +213,7 @@ interface Script {
   question?: { text: string; options: string[]; verdict: string } | null;
 }
 
-/** Something that the reader is asked to do; `learnetcd/session/goals.py` tracks it. */
+/** Something that the reader is asked to do; `learnetcd/stage/goals.py` tracks it. */
 interface Goal {
   text: string;
   is_reached: boolean;

@@ -29,9 +29,9 @@ from functools import partial
 from itertools import takewhile
 
 from learnetcd.errors import UserError
-from learnetcd.session.sources import source_of
-from learnetcd.session.transcript_format import COMMAND
 from learnetcd.simulator.language.stage_lines import Goal, parse_goal
+from learnetcd.source_lookup import source_of
+from learnetcd.transcript_format import COMMAND
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
@@ -121,7 +121,7 @@ class TerminalPart:
     """What runs in the first terminal: `alone` is one member, `three` is a cluster, and
     `article` is a cluster whose members all advertise the first one's client URL."""
     text: str
-    """The commands and their output, as `learnetcd.session.transcript_format` describes them."""
+    """The commands and their output, as `learnetcd.transcript_format` describes them."""
     apis: tuple[str, ...] = ()
     """The APIs that the commands use: `v2`, `v3`, both or neither."""
     goals: tuple[Goal, ...] = ()

@@ -12,7 +12,7 @@ from functools import cache
 
 from learnetcd.prompt import can_run
 from learnetcd.prompt.terminals import INTERRUPT, RESUME, SUSPEND
-from learnetcd.session.transcript_format import ID, Step, parse_steps
+from learnetcd.transcript_format import ID, Step, parse_steps
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles

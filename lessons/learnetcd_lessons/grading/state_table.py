@@ -15,8 +15,8 @@ import re
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import AppendEntries, Message
 from learnetcd.core.tracing import member_name
+from learnetcd.figures.symbols import role_label
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
-from learnetcd.session.symbols import role_label
 from learnetcd.session.views import Mark, MemberView, PacketView
 from learnetcd.simulator.formatting import log_text as entries_text
 from learnetcd.simulator.formatting import message_name, message_text

@@ -10,11 +10,11 @@ import pytest
 
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.errors import UserError
+from learnetcd.figures import symbols
 from learnetcd.server.applier import LARGE_PAYLOAD
 from learnetcd.server.http import connection
 from learnetcd.server.stepped import held_cluster
 from learnetcd.server.transport import link
-from learnetcd.session import symbols
 from learnetcd.session.session import StepSize
 from learnetcd.simulator.decisions import ImpossibleDecisionError
 from learnetcd.simulator.recording import Recording

@@ -9,7 +9,7 @@ outcome. It remains "unknown" even when the cluster's state, shown next to it, s
 
 from __future__ import annotations
 
-from learnetcd.session import symbols
+from learnetcd.figures import symbols
 from learnetcd.session.views import ClientView
 from learnetcd_tui.canvas import Line, Target, fit, last_lines, wrap
 from learnetcd_tui.picture import Picture

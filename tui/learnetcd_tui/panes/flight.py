@@ -9,7 +9,7 @@ click shows all of a message's fields and its cause.
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
-from learnetcd.session.symbols import arrival_text
+from learnetcd.figures.symbols import arrival_text
 from learnetcd.session.views import PacketView
 from learnetcd_tui.canvas import Line, Target, fit
 from learnetcd_tui.picture import Picture

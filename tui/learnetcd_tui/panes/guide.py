@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from learnetcd.session.transcript_format import COMMAND
+from learnetcd.transcript_format import COMMAND
 from learnetcd_tui.canvas import Line, split_to_width, visible_lines, wrap
 from learnetcd_tui.guide import Page
 from learnetcd_tui.picture import Picture

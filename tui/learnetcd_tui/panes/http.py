@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from functools import partial
 from itertools import groupby
 
-from learnetcd.session.symbols import client_response_text
+from learnetcd.figures.symbols import client_response_text
 from learnetcd.session.views import ClientView, PieceView
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines, width_of, wrap

@@ -15,7 +15,7 @@ error and must read the keys again.
 
 from __future__ import annotations
 
-from learnetcd.session.symbols import no_keys_text
+from learnetcd.figures.symbols import no_keys_text
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.simulator.setup import V2
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines

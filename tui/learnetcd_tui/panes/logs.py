@@ -13,7 +13,7 @@ entries don't shift on every step.
 from __future__ import annotations
 
 from learnetcd.figures.logs import first_column
-from learnetcd.session.symbols import MARKS
+from learnetcd.figures.symbols import MARKS
 from learnetcd.session.views import ClusterView, EntryView, MemberView
 from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, fit, width_of

@@ -13,7 +13,7 @@ letter for each side. A proxy gets a row below the members (`proxy`).
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
-from learnetcd.session.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label
+from learnetcd.figures.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label
 from learnetcd.session.views import ClusterView, MemberView
 from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of
 from learnetcd_tui.panes.logs import LogWindow, draw_log

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.session.symbols import client_response_text
+from learnetcd.figures.symbols import client_response_text
 from learnetcd.session.views import ClientView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.panes.clients import STYLES

@@ -11,7 +11,7 @@ on. Landmarks therefore stay in place as the run grows, except when the scale do
 
 from __future__ import annotations
 
-from learnetcd.session.symbols import LANDMARKS
+from learnetcd.figures.symbols import LANDMARKS
 from learnetcd_tui.canvas import Line, Target
 from learnetcd_tui.picture import Picture
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from itertools import zip_longest
 
-from learnetcd.session.symbols import no_keys_text
+from learnetcd.figures.symbols import no_keys_text
 from learnetcd.session.views.v3_store import LeaseView, V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V3
 from learnetcd.text import count, format_lease_id

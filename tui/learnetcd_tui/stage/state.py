@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.session.goals import GoalStatus
+from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Beat, Frame, Member, StageView
 from learnetcd.stage.board_motion import group_new_arrows
 from learnetcd_tui.canvas import Target

@@ -59,19 +59,6 @@ LANDMARKS = {
 }
 """Timeline symbols in increasing priority. Where two coincide, the later one is shown."""
 
-LANDMARK_MEANINGS = {
-    "branch": "another branch forks here",
-    "question": "a class question, or its answer",
-    "disk": "a snapshot is saved, or entries are removed from a log",
-    "commit": "an entry is committed",
-    "election": "a member starts an election",
-    "leaderless": "a term ends without a leader",
-    "leader": "a member becomes leader",
-    "fault": "a fault starts or ends",
-    "violation": "an invariant is violated",
-}
-"""For the legend of a timeline."""
-
 SHAPES = "".join([*MARKS.values(), *(shape for _, shape in ROLES.values())])
 
 SCREEN_READER_EXPANSIONS = (

@@ -11,21 +11,11 @@ check (`History.check_goal`). A goal that has been reached stays reached when th
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.timeline import Timeline
-
-
-@dataclass(frozen=True, slots=True)
-class GoalStatus:
-    """One line of the list of goals."""
-
-    text: str
-    is_reached: bool
-    note: str = ""
-    """For an exercise: what is still missing, or how the goal was reached."""
 
 
 class GoalTracker:

@@ -2,8 +2,8 @@
 
 import pytest
 
+from learnetcd.figures.symbols import client_response_text, for_screen_reader
 from learnetcd.session.session import Session
-from learnetcd.session.symbols import client_response_text, for_screen_reader
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,11 @@ def test_symbols_and_abbreviations_are_spelled_out_for_screen_readers(text: str,
     assert for_screen_reader(text) == spoken
 
 
-def test_a_response_without_a_result_shows_done_once(elected: Session):
-    elected.add_learner(4)
-    elected.run_until("answered c1")
-    assert client_response_text(elected.view().clients[-1]) == "✓ done"
+def test_a_response_without_a_result_shows_done_once():
+    session = Session.open()
+    session.time_out(1)
+    session.run_until("S1 leads")
+    session.run_until("quiet")
+    session.add_learner(4)
+    session.run_until("answered c1")
+    assert client_response_text(session.view().clients[-1]) == "✓ done"
