@@ -101,7 +101,7 @@ def explain_request(request: Request, response: Response, client: EndpointClient
         yield from (
             explain_read(request, response)
             if request.method == "GET"
-            else explain_write(request, response, result, client)
+            else explain_write(response, result, client)
         )
 
 
@@ -162,9 +162,7 @@ def explain_read(request: Request, response: Response) -> Iterator[str]:
         yield "the result is stale. Use `--quorum` for a linearizable read."
 
 
-def explain_write(
-    request: Request, response: Response, result: Result, client: EndpointClient
-) -> Iterator[str]:
+def explain_write(response: Response, result: Result, client: EndpointClient) -> Iterator[str]:
     """Explain a write."""
     term, log = response.headers.get("x-raft-term"), response.headers.get("x-raft-index")
     if "x-learnetcd-trace" not in response.headers:

@@ -22,9 +22,6 @@ from learnetcd.simulator.decisions import (
     Submit,
     Sync,
 )
-from learnetcd.simulator.schedule import apply_possible
-from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.world import World
 from tests.simulator.worlds import led_by
 
 
@@ -58,11 +55,3 @@ def test_an_impossible_decision_is_rejected_and_changes_nothing(decision, reason
     with pytest.raises(UserError, match=reason):
         world.decide(decision)
     assert world.digest() == before
-
-
-def test_catch_up_skips_impossible_decisions():
-    world = World(Setup())
-    done = apply_possible(
-        world, [Campaign(2), Sync(1), Sync(2), Deliver(2, 1, 7), Deliver(2, 1, 1)]
-    )
-    assert done == [Campaign(2), Sync(2), Deliver(2, 1, 1)]

@@ -41,7 +41,7 @@ def test_the_same_seed_gives_the_same_run():
 
 
 def test_a_planted_bug_is_found_and_its_recording_shows_it_again():
-    result = run(draw_plan(1, broken_rules=("one-vote",)))
+    result = run(replace(draw_plan(1), broken_rules=("one-vote",)))
     assert result.finding is not None
     assert result.finding.check == "L5 vote stability"
     recording = Recording.parse(result.recording().text())

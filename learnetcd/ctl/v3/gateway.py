@@ -50,15 +50,13 @@ def send_request(
     request: Message,
     response: type[MessageT],
     *,
-    waits: bool = False,
     limit_s: float = 0,
 ) -> MessageT:
     """Send a request and return the response; raise `RequestError` if it is rejected or unanswered.
 
-    With `waits`, the response may take any amount of time. `limit_s` overrides the command's
-    timeout.
+    `limit_s` overrides the command's timeout.
     """
-    body = fetch_body(client, path, request, waits=waits, limit_s=limit_s)
+    body = fetch_body(client, path, request, limit_s=limit_s)
     try:
         return check_response_size(client, from_json(response, body))
     except InvalidJsonError:
@@ -79,13 +77,11 @@ def send_streaming(
     )
 
 
-def fetch_body(
-    client: EndpointClient, path: str, request: Message, *, waits: bool = False, limit_s: float = 0
-) -> bytes:
+def fetch_body(client: EndpointClient, path: str, request: Message, *, limit_s: float = 0) -> bytes:
     """Send a request, and return the response body."""
     check_size(request, client.settings.max_request_bytes, "trying to send")
     try:
-        response = client.send_request(http_request(path, request, waits=waits, limit_s=limit_s))
+        response = client.send_request(http_request(path, request, limit_s=limit_s))
     except AllEndpointsFailedError as failure:
         raise error_to_report(failure) from None
     if response.status != 200:

@@ -307,10 +307,10 @@ HINTS = ("any", "healthy", FILES, KEYS, V3, *FEATURES)
 """All hints that a mutant can use."""
 
 
-def draw_plan(seed: int, hint: str = "any", *, broken_rules: tuple[str, ...] = ()) -> SwarmPlan:
+def draw_plan(seed: int, hint: str = "any") -> SwarmPlan:
     """Draw a plan."""
     rng = RandomStream(seed, PLAN_STREAM)
-    plan = SwarmPlan(seed, rng, broken_rules=broken_rules)
+    plan = SwarmPlan(seed, rng)
     plan.members = rng.pick((1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 7))
     # A separate stream keeps runs on files and on values identical until a crash tears a file.
     on_files = hint == FILES or RandomStream(seed, DISK_KIND_STREAM).one_in(4)
