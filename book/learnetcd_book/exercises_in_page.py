@@ -29,7 +29,12 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.share import read_code
 from learnetcd.text import count, read_text
 from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt
-from learnetcd_lessons.content.chapter import MEMBER_FILE, QUIZ, chapter_by_id, exercise_by_id
+from learnetcd_lessons.content.chapter import (
+    MEMBER_FILE,
+    chapter_by_id,
+    exercise_by_id,
+    exercise_or_none,
+)
 from learnetcd_lessons.grading import folder, folder_merge, member_file
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import failing_run
@@ -152,7 +157,7 @@ def grade_and_record(id_: str) -> dict[str, object]:
     verdict = grade(LESSONS_FOLDER, id_)
     progress().record(id_, verdict)
     reply = {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
-    exercise = None if id_.endswith(QUIZ) else exercise_by_id(id_)[1]
+    exercise = exercise_or_none(id_)
     if isinstance(exercise, Code) and (
         run := failing_run(exercise, ensure_exercise_file(id_), verdict)
     ):

@@ -36,11 +36,11 @@ from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     QUIZ,
+    all_ids,
     chapter_by_id,
     chapters,
-    exercise_by_id,
+    exercise_or_none,
     first_edition_ids,
-    ids_of,
     label_of,
     title_of,
 )
@@ -172,11 +172,6 @@ def first_edition_titles() -> dict[str, str]:
     return titles
 
 
-def all_ids() -> list[str]:
-    """Return the IDs of all exercises and quizzes, in chapter order."""
-    return [id_ for chapter in chapters() for id_ in ids_of(chapter)]
-
-
 def solution_files(lessons_dir: Path, id_: str) -> dict[str, str]:
     """Return a solution's files: the exercise file and any recording saved in the TUI."""
     path = folder.path_of(lessons_dir, id_)
@@ -186,9 +181,7 @@ def solution_files(lessons_dir: Path, id_: str) -> dict[str, str]:
 
 def grading_executes_code(id_: str) -> bool:
     """Whether grading executes the learner's work, rather than just reading or simulating it."""
-    return not (
-        id_.endswith(QUIZ) or isinstance(exercise_by_id(id_)[1], Predict | MakeIt | BreakIt)
-    )
+    return not isinstance(exercise_or_none(id_), Predict | MakeIt | BreakIt | None)
 
 
 def solution_line(id_: str, verdict: ExerciseResult, work: CertificateData | None = None) -> str:

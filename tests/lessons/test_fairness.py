@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.core.tracing.elections import BecameLeader
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.checks import goals
 from learnetcd_lessons.checks.clients import (
@@ -89,10 +88,8 @@ def test_guards_check_only_the_learners_commands():
     guards = goals.forbid_write("x"), goals.forbid_wipe(), goals.forbid_wipe(2), goals.forbid_crash
     assert all(goals.with_guards(lambda run: "", guard)(run) for guard in guards)
     assert not goals.forbid_wipe(3)(run)
-    assert not goals.require_event(BecameLeader, "no election")(run)
     run.start_step = run.world.step
     assert not goals.with_guards(lambda run: "", *guards)(run)
-    assert goals.require_event(BecameLeader, "no election")(run) == "no election"
 
 
 @pytest.mark.parametrize(

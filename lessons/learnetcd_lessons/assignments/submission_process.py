@@ -33,7 +33,7 @@ from learnetcd_lessons.assignments.originality import Review, review_program
 from learnetcd_lessons.checks import fault_seeds
 from learnetcd_lessons.checks.exercise import Code, Commands, LabStage, OwnMember
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import QUIZ, exercise_by_id
+from learnetcd_lessons.content.chapter import exercise_or_none
 from learnetcd_lessons.grading import grader_process
 from learnetcd_lessons.grading.folder import path_of
 from learnetcd_lessons.grading.grader import grade
@@ -80,14 +80,14 @@ def main() -> None:
 
 def review_exercise(job: Job, id_: str) -> Review:
     """Review an exercise's file, if it is a program."""
-    if job.reviews_programs and not id_.endswith(QUIZ) and isinstance(exercise_by_id(id_)[1], Code):
+    if job.reviews_programs and runs_code(id_):
         return review_program(id_, path_of(Path(job.folder), id_))
     return Review()
 
 
 def starts_servers(id_: str) -> bool:
     """Whether an exercise's check starts real servers."""
-    exercise = None if id_.endswith(QUIZ) else exercise_by_id(id_)[1]
+    exercise = exercise_or_none(id_)
     if isinstance(exercise, OwnMember):
         return exercise.run_servers is not None
     if isinstance(exercise, LabStage):
@@ -97,7 +97,7 @@ def starts_servers(id_: str) -> bool:
 
 def time_limits_s(id_: str) -> tuple[int, int]:
     """Return an exercise's limits on CPU time and on wall-clock time."""
-    exercise = None if id_.endswith(QUIZ) else exercise_by_id(id_)[1]
+    exercise = exercise_or_none(id_)
     if starts_servers(id_):
         factor = SERVER_TIME_FACTOR
     elif isinstance(exercise, Code):
@@ -140,7 +140,7 @@ def grade_in_child(job: Job, id_: str) -> ExerciseResult:
 
 def runs_code(id_: str) -> bool:
     """Whether the student's own program runs during an exercise's check."""
-    return not id_.endswith(QUIZ) and isinstance(exercise_by_id(id_)[1], Code)
+    return isinstance(exercise_or_none(id_), Code)
 
 
 def copy_files(submission: Path, scratch: Path, id_: str, user: str) -> None:

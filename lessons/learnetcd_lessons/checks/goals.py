@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, V3MemberResponse
 from learnetcd.core.store.event import Event
-from learnetcd.core.tracing import TraceEvent, member_name
+from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
 from learnetcd.simulator import world_queries
@@ -183,15 +183,6 @@ def forbid_crash(run: Run) -> str:
     if any(isinstance(decision, Crash | Pause) for decision in _learner_decisions(run)):
         return "Reach the goal without crashing or pausing a member."
     return ""
-
-
-def require_event(kind: type[TraceEvent], otherwise: str) -> Goal:
-    """Return a guard that requires a trace event after the learner took over."""
-
-    def guard(run: Run) -> str:
-        return "" if any(event.step > run.start_step for event in run.events(kind)) else otherwise
-
-    return guard
 
 
 def _learner_decisions(run: Run) -> tuple[Decision, ...]:

@@ -13,14 +13,13 @@ Left out: real time, disks and sockets, which `own_server` covers.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
 
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.invariants import catalogue
 from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.language.library import load_scene, scene_names
@@ -30,7 +29,6 @@ from learnetcd.simulator.language.scene_runner import SceneRunner, play
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
-from learnetcd.simulator.timeline import Timeline
 from learnetcd.student_code import StudentCode, first_divergence
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.verification.model.model_checker import Search
@@ -39,7 +37,7 @@ from learnetcd.verification.model.start_states import start_states
 from learnetcd.verification.random_runs import swarm
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
-from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
+from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run, make_recording
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,14 +51,6 @@ class MemberFailure:
     def step(self) -> int:
         """The step before the failure."""
         return max(0, len(self.recording.decisions) - 1) if self.recording else 0
-
-
-def make_recording(setup: Setup, decisions: Iterable[Decision], title: str) -> Recording:
-    """A run of a learner's members."""
-    timeline = Timeline(setup)
-    for decision in decisions:
-        timeline.decide(decision)
-    return Recording.from_timeline(timeline, title)
 
 
 # --- basic operation ------------------------------------------------------------------------------

@@ -207,10 +207,7 @@ class Run:
 
     def save(self, path: Path, title: str) -> None:
         """Save the run as a recording that the TUI can open."""
-        timeline = Timeline(self.setup)
-        for decision in self.decisions:
-            timeline.decide(decision)
-        path.write_text(Recording.from_timeline(timeline, title).text(), encoding="utf-8")
+        path.write_text(make_recording(self.setup, self.decisions, title).text(), encoding="utf-8")
 
     @staticmethod
     def read(path: Path, hidden_rule: str = "") -> Run:
@@ -303,3 +300,11 @@ def is_learner_action(world: World, decision: Decision) -> bool:
     """
     is_free = isinstance(decision, PassTime | TypeLine)
     return not (is_free or world_queries.is_automatic(world, decision))
+
+
+def make_recording(setup: Setup, decisions: Iterable[Decision], title: str) -> Recording:
+    """Replay decisions to make a recording of them."""
+    timeline = Timeline(setup)
+    for decision in decisions:
+        timeline.decide(decision)
+    return Recording.from_timeline(timeline, title)

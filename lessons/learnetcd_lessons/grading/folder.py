@@ -300,3 +300,9 @@ def open_scene_command(chapter: Chapter, scene: str, folder: Path | None = None)
     is_chapter_scene = scene in chapter.scene_names()
     path = f"{subfolder_name(folder, chapter)}/scenes/{scene}.txt" if is_chapter_scene else scene
     return f"learnetcd tui --scene {path}"
+
+
+def open_in_tui_command(path: Path) -> str:
+    """Return the command that opens a learner's scene or recording in the TUI."""
+    kind = "recording" if path.suffix == RECORDING_SUFFIX else "scene"
+    return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"

@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.content.chapter import chapters, ids_of
+from learnetcd_lessons.content.chapter import all_ids, chapters
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 
@@ -23,9 +23,7 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
             f"Nothing was imported, because {folder.PROGRESS_FILE} is corrupt."
         ) from None
     lessons_dir = progress.folder
-    ids = {
-        folder.path_of(lessons_dir, id_): id_ for chapter in chapters() for id_ in ids_of(chapter)
-    }
+    ids = {folder.path_of(lessons_dir, id_): id_ for id_ in all_ids()}
     subfolders = {
         folder.chapter_dir(source, chapter).name: folder.chapter_dir(lessons_dir, chapter).name
         for chapter in chapters()

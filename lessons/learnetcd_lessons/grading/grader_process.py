@@ -39,6 +39,7 @@ from learnetcd_lessons.checks.fault_seeds import personal_seeds
 from learnetcd_lessons.checks.own_member import MemberFailure
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import MEMBER_FILE, Chapter, chapters, exercise_by_id
+from learnetcd_lessons.grading.folder import open_in_tui_command
 
 CPU_LIMIT_S = 5
 """The CPU time limit. A correct solution takes a fraction of a second."""
@@ -145,8 +146,7 @@ def grade_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
         return ExerciseResult(True, "Your program is correct in every fault scenario.")
     file = recording_path(exercise, path)
     run.save(file, exercise.title)
-    watch = f"learnetcd tui --recording {path.parent.name}/{file.name}"
-    return ExerciseResult(False, f"{mistake}\nWatch it: {watch}")
+    return ExerciseResult(False, f"{mistake}\n{open_in_tui_command(file)}")
 
 
 def grade_lab_stage(exercise: LabStage, path: Path) -> ExerciseResult:

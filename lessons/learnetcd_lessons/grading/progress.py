@@ -22,6 +22,7 @@ from learnetcd.text import read_text
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     Chapter,
+    all_ids,
     chapters,
     first_edition_ids,
     ids_of,
@@ -159,8 +160,7 @@ class Progress:
     def ids(self) -> list[str]:
         """Return all exercise and quiz IDs in order, starting with those of the selected path."""
         first = PATHS[self.path].ids() if self.path in PATHS else []
-        others = (id_ for chapter in chapters() for id_ in ids_of(chapter))
-        return list(dict.fromkeys([*first, *others]))
+        return list(dict.fromkeys([*first, *all_ids()]))
 
     def next_id(self, after: str = "") -> str | None:
         """The next open exercise: after the given one, or else from the start."""

@@ -23,7 +23,7 @@ from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError,
 from learnetcd_lessons.checks.typed_commands import read_run
 from learnetcd_lessons.checks.verdict import ExerciseResult, result_from_error
 from learnetcd_lessons.content.chapter import Chapter
-from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
+from learnetcd_lessons.grading.folder import RECORDING_SUFFIX, open_in_tui_command
 
 
 def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
@@ -193,9 +193,3 @@ def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) ->
             "all rules on. Find a failure that the missing rule would have prevented."
         )
     return ""
-
-
-def open_in_tui_command(path: Path) -> str:
-    """Return the command that opens a learner's scene or recording in the TUI."""
-    kind = "recording" if path.suffix == RECORDING_SUFFIX else "scene"
-    return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"

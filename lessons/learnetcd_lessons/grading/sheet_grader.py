@@ -10,7 +10,11 @@ from learnetcd_lessons.checks.exercise import Predict, Right
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import QUIZ, Chapter
 from learnetcd_lessons.grading import answer_sheet, explanations
-from learnetcd_lessons.grading.folder import RECORDING_SUFFIX, open_scene_command
+from learnetcd_lessons.grading.folder import (
+    RECORDING_SUFFIX,
+    open_in_tui_command,
+    open_scene_command,
+)
 
 
 def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> ExerciseResult:
@@ -35,12 +39,11 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
         narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
         file = path.with_name(f"{path.stem}.question-{number}{RECORDING_SUFFIX}")
         run.save(file, f"{exercise.title} ({number})")
-        watch = f"learnetcd tui --recording {path.parent.name}/{file.name} --step {asked_at}"
         feedback = (
             f"Question {number}: incorrect. "
             f"{explanations.explain_prediction(round_, answer, correct)}"
         )
-        wrong.append(f"{feedback}\n{narration}\nWatch it: {watch}")
+        wrong.append(f"{feedback}\n{narration}\n{open_in_tui_command(file)} --step {asked_at}")
     blocks = {n: answer_sheet.format_prediction(n, exercise.rounds[n - 1]) for n in new}
     return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
 

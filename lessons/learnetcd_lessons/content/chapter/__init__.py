@@ -28,8 +28,10 @@ from learnetcd_lessons.content.chapter.chapter import (
 from learnetcd_lessons.content.chapter.definition import HEADING, read_chapter
 from learnetcd_lessons.content.chapter.ids import (
     QUIZ,
+    all_ids,
     chapter_by_id,
     exercise_by_id,
+    exercise_or_none,
     first_edition_ids,
     ids_by_label,
     ids_of,
@@ -48,9 +50,9 @@ from learnetcd_lessons.content.chapter.programs import (
 
 __all__ = [
     "EXERCISE_DIRECTIVE", "EXPECTED_FEEDBACK", "HEADING", "LAB_FILE", "MEMBER_FILE", "QUIZ",
-    "SOLUTION", "WITHHELD_COMMAND", "Attempt", "Chapter", "assemble_member", "chapter_by_id",
-    "chapter_by_number", "chapters", "exercise_by_id", "exercise_names_in_text",
-    "exercises_by_part", "first_edition_ids", "has_stub_file", "ids_by_label", "ids_of",
-    "is_optional", "is_scene_exercise", "label_of", "read_chapter", "suffix", "tiny_edition_files",
-    "title_of",
+    "SOLUTION", "WITHHELD_COMMAND", "Attempt", "Chapter", "all_ids", "assemble_member",
+    "chapter_by_id", "chapter_by_number", "chapters", "exercise_by_id", "exercise_names_in_text",
+    "exercise_or_none", "exercises_by_part", "first_edition_ids", "has_stub_file", "ids_by_label",
+    "ids_of", "is_optional", "is_scene_exercise", "label_of", "read_chapter", "suffix",
+    "tiny_edition_files", "title_of",
 ]  # fmt: skip

@@ -68,4 +68,14 @@ def label_of(id_: str) -> str:
 
 def ids_by_label() -> dict[str, str]:
     """Map the label of every exercise and quiz to its ID, in reading order."""
-    return {label_of(id_): id_ for chapter in chapters() for id_ in ids_of(chapter)}
+    return {label_of(id_): id_ for id_ in all_ids()}
+
+
+def all_ids() -> list[str]:
+    """Return the IDs of all exercises and quizzes, in chapter order."""
+    return [id_ for chapter in chapters() for id_ in ids_of(chapter)]
+
+
+def exercise_or_none(id_: str) -> Exercise | None:
+    """Return the exercise with this ID, or None if it is a quiz."""
+    return None if id_.endswith(QUIZ) else exercise_by_id(id_)[1]
