@@ -26,7 +26,7 @@ LAB_FILE = f"{LAB_FOLDER}/raft.py"
 
 def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:
     """Map each part of a member to the exercises that implement it, latest first."""
-    by_part = dict[str, list[tuple[Chapter, Code]]]()
+    by_part: dict[str, list[tuple[Chapter, Code]]] = {}
     for chapter in chapters():
         for exercise in chapter.exercises:
             if isinstance(exercise, Code) and exercise.part:
