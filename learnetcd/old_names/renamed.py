@@ -933,6 +933,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "clusters": "find_clusters",
         "formed": "form_clusters",
         "holds_all_together": "is_single_point_of_failure",
+        "join_with_and(names)": "items",
         "joined": "join_existing_hosts",
         "leads_to": "url_reaches_listener",
         "listed": "join_with_and",
