@@ -5,7 +5,7 @@
         async for change in etcd.watch("/config", after=await etcd.now()):
             ...
 
-    Client(["https://..."], shown=Credentials(ca_file="ca.pem", username="alice", password="..."))
+    Client(urls, credentials=Credentials(ca_file="ca.pem", username="alice", password="..."))
 
 This client uses the v2 API, and works with both learnetcd and etcd. For the v3 API, see
 `learnetcd.client.v3`.

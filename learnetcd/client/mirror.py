@@ -1,6 +1,6 @@
 """Mirrors: a local copy of a directory, kept up to date by a watch.
 
-    async with open_nursery() as nursery:
+    async with trio.open_nursery() as nursery:
         backends = await Mirror.of(etcd, "/services/web")
         nursery.start_soon(backends.follow)
         ...

@@ -12,8 +12,8 @@ Clients keep a mirror of the list, which tracks every change.
 **Not guaranteed**: a listed service was alive a few seconds ago but may have died since, so callers
 must handle failed calls. Because only the leader expires keys, a member that is partitioned from
 the cluster keeps listing dead services. A mirror switches to another member after 10 s without an
-event. If you need the current list, use a linearizable read (`files(..., quorum=True)`), which a
-partitioned member cannot serve.
+event. If you need the current list, use a linearizable read (`client.files(..., quorum=True)`),
+which a partitioned member cannot serve.
 """
 
 from __future__ import annotations

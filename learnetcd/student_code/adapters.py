@@ -1,7 +1,7 @@
 """Adapters: plug pure functions into a member.
 
     the core                    the adapter                             your function
-    handle_append(raft, ...)   Follower(term, log, commit_index)  ->   append_entries(...)
+    replication.handle_append   Follower(term, log, commit_index)  ->   append_entries(...)
                                 AppendAnswer(...)                  <-
     raft.log, raft.promises     applied and traced
 
@@ -9,7 +9,7 @@ An adapter converts the member's state to plain values, calls your function, and
 It applies incorrect results too, so that you can observe their consequences. An impossible result,
 such as removing a committed entry, fails an assertion and stops the member.
 
-Each adapter takes a function `ask(name, *question)`, which calls either your code alone, or both
+Each adapter takes a function `invoke(name, *question)`, which calls either your code alone, or both
 your code and the reference in order to compare them (`divergence`).
 
 A real member's log grows long and is compacted after a snapshot. In those cases, `append_entries`

@@ -25,7 +25,7 @@ from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.values import Command, Key, Refuse, Remove, Write
 
 Invoker = Callable[..., CallResult]
-"""`ask(name, *question)` calls the named function and returns its result."""
+"""`invoke(name, *question)` calls the named function and returns its result."""
 
 
 def build_store_adapter(invoke: Invoker) -> Callable[..., Event | EtcdError]:

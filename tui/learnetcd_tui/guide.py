@@ -1,6 +1,6 @@
 """The guide: a lesson's pages, shown next to the cluster. A page may open its own cluster.
 
-    guide = Guide([Page("When votes split", "All three may wake ...", open=scene("split"))])
+    guide = Guide([Page("When votes split", "All three may wake ...", open=open_split_scene)])
     Application(Controller(guide.page.open()), guide=guide)
 
 A page may check the run after each action (`check_run`: has the goal been reached?) and may ask a

@@ -11,7 +11,7 @@
         then=[put("/lock", "me", lease=lease)],
         otherwise=[get("/lock")],
     )
-    print("it is mine" if done else f"{done.answers[0].value} has it")
+    print("it is mine" if done else f"{done.results[0].value} has it")
 
 The key space is flat. `/x` and `/x/y` are unrelated, except that one is a prefix of the other.
 

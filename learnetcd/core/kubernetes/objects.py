@@ -1,6 +1,6 @@
 """Short descriptions of stored Kubernetes objects and of changes to them.
 
-    name_of(key, value)              ConfigMap default/hello
+    format_object_name(key, value)   ConfigMap default/hello
     describe_contents(value)         data.greeting=world
     describe_changes(before, after)  spec.replicas: 1 → 3
     writer_name(after, before)       kubectl-scale

@@ -27,7 +27,7 @@ also known in advance:
         value = message.term
         if value:
             out += b"\x08"
-            number = fitting(value)
+            number = pack1(value)
             if number < 128: out.append(number)
             else: out += varint(number)
         else: out += b"\x08\x00"

@@ -1,6 +1,6 @@
 """The gRPC gateway client, which converts between v3 messages and HTTP.
 
-    ask(client, "kv/put", PutRequest(b"a", b"1"), PutResponse)
+    send_request(client, "kv/put", PutRequest(b"a", b"1"), PutResponse)
 
     POST /v3/kv/put  {"key":"YQ==","value":"MQ=="}        200  {"header":{"revision":"2",...}}
 

@@ -3,7 +3,7 @@
     cluster = HeldCluster(settings_of_all, seed=7)
     await cluster.run()                                  # in a nursery, until cancelled
     await cluster.start(1)                               # its ports are open, its files are there
-    cluster.place(1).clock.set(1100)                     # time passes only so
+    cluster.slots[1].clock.set(1100)                     # time passes only so
     await cluster.deliver_timer(1)                   # S1 campaigns and sends vote requests
     await cluster.deliver_message(2, vote_request)   # ... and wait at S2 until they may come in
 

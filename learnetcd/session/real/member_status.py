@@ -2,7 +2,7 @@
 
     status_of(member, at) ->  {"role": "leader", "term": 2, "entries": [[4, 2, "x=1"], ...], ...}
                                  |  over HTTP, from one process to another
-    view_of(seen)         <------+
+    build_member_view(...) <-----+
 
 A server with a trace stream serves this status at `/debug/member`, and an attached session draws it
 like any other member. The status includes only the last few entries and the first few keys, so it

@@ -4,7 +4,7 @@
                           random runs   ->   scenes that name the mutant   ->   unit tests
     run_swarm(...)         one seed after the other, until time is up or one finds something
     run_crash_points(...)  the same with workloads of a disk, until enough crashes were tried
-    explore(...)           the model checker, in two ways: one level by level, one at random
+    run_model_search(...)  the model checker, in two ways: one level by level, one at random
 
 A `pool` executes the runs. They are deterministic, so each finding can be reproduced from its seed.
 """

@@ -2,7 +2,7 @@
 
     cards.question_card("Who leads?", ("S1", "S2", "S3"), on_answer)
 
-Clicking a button calls, for example, `answer("B")` and displays the result below the buttons,
+Clicking a button calls, for example, `on_answer("B")` and displays the result below the buttons,
 replacing any previous result.
 
 This module requires ipywidgets, from the `lab` extra. A notebook that is only viewed, not run,

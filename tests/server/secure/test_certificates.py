@@ -25,8 +25,8 @@ def test_user_certificate_can_be_added_later_with_the_same_ca(
     folder = tmp_path / "pki"
     assert cli.main(["certs", str(folder), "--client", "alice", "--client", "root"]) == 0
     output = capsys.readouterr().out
-    assert f"for root:\n  --ca-file={folder}/ca.pem" in output
-    assert f"with etcdctl:\n  --cacert={folder}/ca.pem \\\n  --cert={folder}/root.pem" in output
+    assert f"the same for the v2 API:\n  --ca-file={folder}/ca.pem" in output
+    assert f"for root, with etcdctl:\n  --cacert={folder}/ca.pem \\\n  --cert={folder}/root.pem" in output
     authority = (folder / "ca.pem").read_bytes()
     assert cli.main(["certs", str(folder), "--client", "bob"]) == 0
     assert "for a member" not in capsys.readouterr().out
