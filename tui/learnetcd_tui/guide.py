@@ -1,7 +1,7 @@
 """The guide: a lesson's pages, shown next to the cluster. A page may open its own cluster.
 
-    guide = Guide([Page("When votes split", "All three may wake ...", open=open_split_scene)])
-    Application(Controller(guide.page.open()), guide=guide)
+    guide = Guide([Page("When votes split", "All three may wake ...", open_session=open_split)])
+    Application(Controller(guide.page.open_session()), guide=guide)
 
 A page may check the run after each action (`check_run`: has the goal been reached?) and may ask a
 multiple-choice question (`check_answer`). The lessons supply the pages and the correct answers; the

@@ -26,7 +26,10 @@ def test_user_certificate_can_be_added_later_with_the_same_ca(
     assert cli.main(["certs", str(folder), "--client", "alice", "--client", "root"]) == 0
     output = capsys.readouterr().out
     assert f"the same for the v2 API:\n  --ca-file={folder}/ca.pem" in output
-    assert f"for root, with etcdctl:\n  --cacert={folder}/ca.pem \\\n  --cert={folder}/root.pem" in output
+    assert (
+        f"for root, with etcdctl:\n  --cacert={folder}/ca.pem \\\n  --cert={folder}/root.pem"
+        in output
+    )
     authority = (folder / "ca.pem").read_bytes()
     assert cli.main(["certs", str(folder), "--client", "bob"]) == 0
     assert "for a member" not in capsys.readouterr().out
