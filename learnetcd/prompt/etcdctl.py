@@ -412,11 +412,11 @@ class _SimulatedClient(EndpointClient):
     ) -> Iterator[StreamedResponse]:
         host, connection = self._host, self._host.connection
         deadline_ms = None if deadline is None else round(deadline * 1000)
-        status, body = host.perform(lambda: connection.post(endpoint, request, deadline_ms))
+        response = host.perform(lambda: connection.post(endpoint, request, deadline_ms))
 
         def chunks() -> Iterator[bytes]:
-            yield body
+            yield response.body
             while request.waits and (more := host.perform(lambda: connection.read(deadline_ms))):
                 yield more
 
-        yield StreamedResponse(status, {}, chunks(), endpoint)
+        yield StreamedResponse(response.status, {}, chunks(), endpoint)

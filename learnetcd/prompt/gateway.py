@@ -1,4 +1,4 @@
-"""A client's connection to a simulated member, in place of a server's socket and gateway."""
+"""A client's connection to a simulated member. It also does a server's part, as for `Status`."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from typing import cast
 
 from learnetcd.core.member.api_v3.v3_clients import header, is_serializable
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
-from learnetcd.core.member.request import MemberResponse, Outcome, V3MemberResponse
+from learnetcd.core.member.request import MemberResponse
 from learnetcd.core.member.request import Request as MemberRequest
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
+from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from learnetcd.core.wire.rpcpb.maintenance import (
@@ -23,21 +23,20 @@ from learnetcd.core.wire.rpcpb.maintenance import (
     HashKVRequest,
     StatusRequest,
 )
-from learnetcd.core.wire.rpcpb.watch import WatchRequest
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import ConnectionFailedError, DeadlineExceededError
-from learnetcd.etcd.v3 import gateway, state
-from learnetcd.etcd.v3.message_json import from_json, to_json
+from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.v3 import state
+from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.prompt import endpoints, hints, membership
-from learnetcd.prompt.scheduler import Scheduler, Steps, Wait, is_up
-from learnetcd.simulator import world_queries
+from learnetcd.prompt.scheduler import Scheduler, Steps, Wait
+from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Decision, Submit
+from learnetcd.simulator.gateway import GatewayCall, stream_line
 from learnetcd.simulator.language import maintenance_commands
 from learnetcd.simulator.world import World
 
-CLUSTER_ID = 0xCDF818194E3A8C32
-"""That of an etcd with the default settings."""
 FIRST_HEARTBEAT_MS = 100
 
 
@@ -64,23 +63,18 @@ class Connection:
 
     def post(
         self, endpoint: Endpoint, request: Request, deadline: int | None
-    ) -> Steps[tuple[int, bytes]]:
-        """Send a gateway request, and return the status and the body, or a stream's first line."""
-        method = gateway.method_for_path(request.path)
-        assert method is not None, f"the gateway has no {request.path}"
-        message = from_json(method.request, (request.body or "").encode())
-        if isinstance(message, WatchRequest):
-            message = cast("Message", message.create_request)
+    ) -> Steps[HttpResponse]:
+        """Send a gateway request. The response to a stream has its first line."""
+        call = GatewayCall(request.path, (request.body or "").encode())
         member = endpoints.member_at(endpoint)
         if not self.world.alive(member):
             self.member = member if member in self.world.member_ids else self.member
             host, port = endpoint.address
             raise ConnectionFailedError(f"dial tcp {host}:{port}: connect: connection refused")
         try:
-            response = yield from self.call(member, message, deadline)
+            return call.respond((yield from self.call(member, call.message, deadline)))
         except RpcError as error:
-            return gateway.http_status(error.status), gateway.error_body(error.status).encode()
-        return 200, _stream_line(response) if method.streaming else _encode(response).encode()
+            return call.respond(error)
 
     def read(self, deadline: int | None) -> Steps[bytes]:
         """Wait for more of a watch's stream. Return nothing if it has ended.
@@ -91,19 +85,18 @@ class Connection:
         assert request is not None, "no watch is open"
 
         def has_news() -> bool:
-            record = self.world.clients[request.request_id]
-            if len(record.notices) > self._events_read or not record.watches:
+            if self.world.clients[request.request_id].has_news(self._events_read):
                 return True
             is_late = deadline is not None and self.world.now >= deadline
             return is_late and not (
-                is_up(self.world, request.member)
+                calls.is_up(self.world, request.member)
                 and world_queries.reaches_a_quorum(self.world, request.member)
             )
 
         yield Wait(has_news, is_idle=True)
         events = self.world.clients[request.request_id].notices[self._events_read :]
         self._events_read += len(events)
-        return b"".join(_stream_line(cast("Message", event)) for event in events)
+        return b"".join(map(stream_line, events))
 
     # -- v3 calls -------------------------------------------------------------------------------
 
@@ -137,18 +130,13 @@ class Connection:
             case _ if isinstance(message, membership.REQUESTS):
                 return (yield from membership.handle(self, member, message, deadline))
         request = V3Request(cast("LoggedRequest | UnloggedRequest", message))
-        response = yield from self.submit(member, request, deadline)
-        if not isinstance(response, V3MemberResponse):
-            cause = response.error.cause if response.error else ""
-            raise RpcError(Status(Code.UNAVAILABLE, cause))
-        if response.refused is not None:
-            raise RpcError(response.refused.status)
-        if isinstance(message, RangeRequest) and not cast("RangeResponse", response.response).count:
+        response = unwrap_response((yield from self.submit(member, request, deadline)))
+        if isinstance(message, RangeRequest) and not cast("RangeResponse", response).count:
             self.miss_hint = hints.miss_hint(self.world, member, message)
         if not isinstance(message, UnloggedRequest):
             for decision in maintenance_commands.plan_size_updates(self.world, []):
                 yield from self.decide(getattr(decision, "member", member), decision)
-        return cast("Message", response.response)
+        return response
 
     def _wait_for_first_heartbeat(self, member: int) -> Steps[None]:
         """A new cluster's first command starts at the election, before the followers know of it."""
@@ -187,7 +175,7 @@ class Connection:
             world = self.world
             known = world.member(member).raft.leader if world.alive(member) else 0
             is_cut = bool({(member, known), (known, member)} & world.cuts)
-            leads = is_up(world, known) and world_queries.role_name(world, known) == "leader"
+            leads = calls.is_up(world, known) and world_queries.role_name(world, known) == "leader"
             return known if leads and not is_cut else 0
 
         yield from self.wait_for(lambda: bool(leader()), deadline)
@@ -202,7 +190,7 @@ class Connection:
 
     def decide(self, member: int, decision: Decision) -> Steps[Decision]:
         """Have a decision executed that needs a running member."""
-        executed = yield Wait(lambda: not is_up(self.world, member), decision=decision)
+        executed = yield Wait(lambda: not calls.is_up(self.world, member), decision=decision)
         if executed is None:
             raise ConnectionFailedError("connection refused")
         return executed
@@ -217,29 +205,22 @@ class Connection:
         self._request = self.scheduler.current.request = sent
         self._events_read = 0
         self.scheduler.client_names[sent.request_id] = self.client_name
-        yield Wait(lambda: sent.request_id not in self.world.clients.pending, deadline)
-        response = self.world.clients[sent.request_id].answer
-        if response is None or (deadline is not None and self.world.now >= deadline):
+
+        def is_answered() -> bool:
+            return world_queries.has_response(self.world, sent.request_id)
+
+        yield Wait(is_answered, deadline)
+        if not is_answered() or (deadline is not None and self.world.now >= deadline):
             yield from self.scheduler.cancel(sent)
             raise DeadlineExceededError
-        if response.outcome is Outcome.UNKNOWN and response.error is None:
+        try:
+            return calls.response_to(self.world, sent.request_id)
+        except calls.ConnectionLostError:
             broken = ConnectionFailedError("EOF")
             broken.may_have_been_received = True
-            raise broken
-        return response
+            raise broken from None
 
 
 def _is_linearizable_read(message: RangeRequest | TxnRequest) -> bool:
     is_read = isinstance(message, RangeRequest) or is_read_only(message)
     return is_read and not is_serializable(message)
-
-
-def _encode(message: Message) -> str:
-    """Encode a response, adding a cluster ID, which simulated members lack."""
-    if (head := getattr(message, "header", None)) and not head.cluster_id:
-        message = replace(message, header=replace(head, cluster_id=CLUSTER_ID))  # type: ignore[type-var]
-    return to_json(message)
-
-
-def _stream_line(message: Message) -> bytes:
-    return f'{{"result":{_encode(message)}}}\n'.encode()

@@ -15,7 +15,8 @@ from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_t
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
-from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
+from learnetcd.simulator import calls
+from learnetcd.simulator.decisions import Decision, TypeLine
 from learnetcd.simulator.language.scene_commands import YOU
 
 
@@ -142,11 +143,10 @@ def _plan_line(history: History, line: str) -> Iterator[Decision]:
         shell, world = shell_at(history, timeline.step), timeline.world
         if not shell.is_running_line:
             return
-        decision = shell.scheduler.wanted_decision()
+        wake_at = shell.wake_at()
+        decision = shell.scheduler.wanted_decision() or (
+            world.next_decision() if wake_at is None else calls.next_decision(world, wake_at)
+        )
         if decision is None:
-            due_at, wake_at = world.next_at(), shell.wake_at()
-            if wake_at is not None and (due_at is None or wake_at < due_at):
-                decision = PassTime(wake_at)
-            elif (decision := world.next_decision()) is None:
-                return
+            return
         yield decision

@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
 from learnetcd.prompt.syntax import ShellError
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Cancel, Decision, FireTimer, Submit
+from learnetcd.simulator import calls, world_queries
+from learnetcd.simulator.decisions import Decision, FireTimer, Submit
 from learnetcd.simulator.world import World
 
 MAX_COMMANDS_AT_ONCE = 1_000
@@ -113,15 +113,17 @@ class Scheduler:
             self.tasks.remove(task)
             if task.renewals is not None:
                 self.end(task.renewals, 0)
-            if task.request and is_open(self.world, task.request):
+            if task.request and self.world.clients[task.request.request_id].is_open:
                 self.start(self.cancel(task.request), task.job, task.report).is_daemon = True
 
     def cancel(self, request: Submit) -> Steps[int]:
         """Close the connection of a request, if it is still open."""
-        yield Wait(
-            lambda: not (is_open(self.world, request) and is_up(self.world, request.member)),
-            decision=Cancel(request.member, request.request_id),
-        )
+
+        def is_moot() -> bool:
+            is_open = self.world.clients[request.request_id].is_open
+            return not (is_open and calls.is_up(self.world, request.member))
+
+        yield Wait(is_moot, decision=calls.cancel(self.world, request.request_id))
         return 0
 
     def sleep(self, seconds: float, *, is_idle: bool = False) -> Steps[None]:
@@ -160,7 +162,7 @@ class Scheduler:
         for task in self.tasks:
             decision = None if task.is_stopped else task.wait.decision
             if isinstance(decision, Submit):
-                return replace(decision, request_id=self.world.clients.last_id + 1)
+                return calls.submit(self.world, decision.member, decision.request, decision.client)
             if decision is not None:
                 return decision
         return None
@@ -197,16 +199,6 @@ class Scheduler:
         except ShellError as error:
             task.report(error)
             self.end(task, 1)
-
-
-def is_up(world: World, member: int) -> bool:
-    """Whether a member can accept a request."""
-    return world.alive(member) and not world.paused(member)
-
-
-def is_open(world: World, request: Submit) -> bool:
-    """Whether a request still awaits its response or further events."""
-    return request.request_id in (*world.clients.pending, *world.clients.watching)
 
 
 def is_settled(world: World) -> bool:

@@ -21,5 +21,5 @@ events, replay it, try a different outcome, and inspect it without disturbing it
 Modules, in reading order: `request_syntax`, `setup`, `network`, `machine`, `clients`, `world`,
 `transitions`, `interventions`, `schedule`, `world_queries`, `digest`, `timeline`, `step_sizes`,
 `class_vote`, `recording`, `share`, `plaintext_secrets`, `live_recorder`, `formatting`,
-`statelines`, `sentences`.
+`statelines`, `sentences`, `calls`, `gateway`.
 """

@@ -11,7 +11,7 @@ may take effect later, or may never do so. Only a refused connection proves that
 Records are stored in request order, and request ids increase (except in a live run). Lookups can
 therefore use binary search, and a fork shares all but the last few records.
 
-Left out: retries, which are up to the code that drives the world.
+Left out: retries, which are up to the code that drives the world (see `calls`).
 """
 
 from __future__ import annotations
@@ -63,6 +63,15 @@ class ClientRecord:
             return "watching"
         is_one_shot = isinstance(self.request, WatchRequest) and not self.request.stream
         return "told" if self.notices and is_one_shot else "ended"
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the client still waits for the response, or for further events."""
+        return self.answer is None or self.watches
+
+    def has_news(self, received: int) -> bool:
+        """Whether a watch has more events than its client has received, or has ended."""
+        return len(self.notices) > received or not self.watches
 
 
 class Clients(Mapping[int, ClientRecord]):

@@ -13,5 +13,6 @@ Modules, in reading order: `services` (the table of RPCs), `frames`, `headers` (
 `message_json`, `gateway` (the JSON equivalent), `pieces` (encoding a large response incrementally),
 `gateway_errors` (parsing gateway errors); `state` (member status and the member list); `membership`
 (membership changes); `fragments` (splitting a large watch response); `request_lines` (formatting a
-request for curl and etcdctl); `lock_queue` (the keys behind locks and elections).
+request for curl and etcdctl); `lock_queue` (the keys behind locks and elections); `outcomes` (a
+member's response as a message or an error).
 """

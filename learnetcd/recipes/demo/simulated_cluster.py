@@ -13,8 +13,8 @@ program has its own connection to the members, which can fail separately:
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
-from contextlib import asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
+from contextlib import asynccontextmanager, contextmanager, suppress
 from itertools import count
 from math import inf
 from typing import cast
@@ -24,14 +24,13 @@ from trio.testing import MockClock
 
 from learnetcd.client.client import RESPONSE_TIMEOUT_S
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import MemberResponse, Outcome
-from learnetcd.core.raft.roles import Leader
+from learnetcd.core.member.request import MemberResponse
 from learnetcd.core.store.event import Event
 from learnetcd.etcd.api.api import Api
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result, Submission
 from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.net.http_client import NoResponseError, NotConnectedError
-from learnetcd.recipes.demo.simulated_gateway import parse_gateway_request
+from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import (
     Cancel,
@@ -40,6 +39,7 @@ from learnetcd.simulator.decisions import (
     PassTime,
     Submit,
 )
+from learnetcd.simulator.gateway import GatewayCall
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
@@ -97,12 +97,7 @@ class SimulatedCluster:
     @property
     def leader(self) -> int | None:
         """The leader, if any. If there are two, the one with the higher term."""
-        leaders = [
-            (raft.term, member)
-            for member in self.world.alive_ids
-            if isinstance((raft := self.world.member(member).raft).role, Leader)
-        ]
-        return max(leaders)[1] if leaders else None
+        return world_queries.leader_of_latest_term(self.world) or None
 
     def decide(self, decision: Decision) -> None:
         """Execute a decision now."""
@@ -121,6 +116,15 @@ class SimulatedCluster:
         while not predicate(record := self.world.clients[request_id]):
             await self._changed.wait()
         return record
+
+
+@contextmanager
+def response_timeout() -> Iterator[None]:
+    """Give up after as long as the client does on a real connection."""
+    with trio.move_on_after(RESPONSE_TIMEOUT_S) as waiting:
+        yield
+    if waiting.cancelled_caught:
+        raise NoResponseError(f"no response within {RESPONSE_TIMEOUT_S:g} s")
 
 
 def lowercase_headers(response: Result) -> HttpResponse:
@@ -168,22 +172,19 @@ class SimulatedTransport:
         body: bytes = b"",
     ) -> HttpResponse:
         """Send a request and wait for its response."""
-        with trio.move_on_after(RESPONSE_TIMEOUT_S):
+        with response_timeout():
             result, request_id = await self._send(url, method, path, headers or {}, body)
             if isinstance(result, Submission):
                 result = result.respond(await self._wait_for_response(url, request_id))
-            return lowercase_headers(result)
-        raise NoResponseError(f"no response within {RESPONSE_TIMEOUT_S:g} s")
+        return lowercase_headers(result)
 
     async def start_request(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[HttpResponse, WatchBody]:
         """Send a request that has a streaming response."""
-        with trio.move_on_after(RESPONSE_TIMEOUT_S) as waiting:
+        with response_timeout():
             result, request_id = await self._send(url, method, path, headers, body)
             response = await self._wait_for_response(url, request_id)
-        if waiting.cancelled_caught:
-            raise NoResponseError(f"no response within {RESPONSE_TIMEOUT_S:g} s")
         assert isinstance(result, Submission), "the member sends the pieces"
         head = lowercase_headers(result.respond(response))
         return head, WatchBody(self, url, result, request_id, head.body)
@@ -209,7 +210,7 @@ class SimulatedTransport:
         if world.paused(member):
             await trio.sleep_forever()
         if path.startswith("/v3/"):
-            result: Result = parse_gateway_request(path, body)
+            result: Result = GatewayCall(path, body).submission()
             if path == "/v3/lease/keepalive":  # only the leader can serve this
                 member = world.member(member).known_leader or member
                 if world.paused(member):
@@ -225,13 +226,11 @@ class SimulatedTransport:
         return result, request_id
 
     async def _wait_for_response(self, url: str, request_id: int) -> MemberResponse:
-        record = await self.wait_for_record(
-            url, request_id, lambda client: client.answer is not None
-        )
-        assert record.answer is not None
-        if record.answer.outcome is Outcome.UNKNOWN and record.answer.error is None:
-            raise NoResponseError("the connection broke")
-        return record.answer
+        await self.wait_for_record(url, request_id, lambda client: client.answer is not None)
+        try:
+            return calls.response_to(self.cluster.world, request_id)
+        except calls.ConnectionLostError:
+            raise NoResponseError("the connection broke") from None
 
     async def wait_for_record(
         self, url: str, request_id: int, predicate: Callable[[ClientRecord], bool]
@@ -271,11 +270,7 @@ class WatchBody:
         record = await self._transport.wait_for_record(
             self._url,
             self._request_id,
-            lambda client: (
-                len(client.notices) > self._delivered
-                or not client.watches
-                or self._has_lost_leader()
-            ),
+            lambda client: client.has_news(self._delivered) or self._has_lost_leader(),
         )
         if len(record.notices) == self._delivered:
             return b""

@@ -42,10 +42,10 @@ from learnetcd.core.wire.rpcpb.kv import (
 from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
 from learnetcd.etcd.v3 import lock_queue
+from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.callers import Client
-from learnetcd.server.v3.member_requests import unwrap_response
 from learnetcd.server.v3.member_watch import wait_for_events
 from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK, LocalClient
 

@@ -11,13 +11,13 @@ from __future__ import annotations
 from typing import cast
 
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
-from learnetcd.core.member.request import MemberResponse, Outcome, V3MemberResponse
+from learnetcd.core.member.request import Outcome
 from learnetcd.core.mvcc.account_rules import ANONYMOUS, Caller
 from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.etcd.api.meters import Meters
+from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.server.member_driver import MemberDriver
 
 
@@ -42,19 +42,3 @@ def count_failure(meters: Meters, message: Message) -> None:
         meters.failed_reads += 1
     else:
         meters.failed_proposals += 1
-
-
-def unwrap_response(response: MemberResponse) -> Message:
-    """Return the response message in a `MemberResponse`, raising `RpcError` if there is none."""
-    if isinstance(response, V3MemberResponse) and response.response is not None:
-        return response.response
-    raise RpcError(failure_status(response))
-
-
-def failure_status(response: MemberResponse) -> Status:
-    """Return why a request was rejected, or why its outcome is unknown."""
-    if isinstance(response, V3MemberResponse):
-        assert response.refused is not None, f"neither a response nor a reason: {response}"
-        return response.refused.status
-    assert response.error is not None, f"a request was done without a response: {response}"
-    return Status(Code.UNAVAILABLE, response.error.cause)

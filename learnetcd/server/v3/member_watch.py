@@ -18,10 +18,10 @@ from learnetcd.core.store.event import Event as V2Event
 from learnetcd.core.wire.rpcpb.errors import RpcError, Status
 from learnetcd.core.wire.rpcpb.values import Event
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
+from learnetcd.etcd.v3.outcomes import failure_status
 from learnetcd.server.failures import log_failed_request
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import INTERNAL_ERROR
-from learnetcd.server.v3.member_requests import failure_status
 
 
 async def wait_for_events(

@@ -45,6 +45,7 @@ from learnetcd.core.wire.rpcpb.watch import (
 from learnetcd.duration import parse_duration
 from learnetcd.etcd.v3.fragments import split_into_fragments
 from learnetcd.etcd.v3.frames import REQUEST_OVERHEAD
+from learnetcd.etcd.v3.outcomes import failure_status, unwrap_response
 from learnetcd.etcd.v3.pieces import is_large
 from learnetcd.etcd.v3.services import path_of
 from learnetcd.server.failures import log_failed_request
@@ -53,7 +54,6 @@ from learnetcd.server.options.settings import Settings
 from learnetcd.server.pacing import yield_if_slice_expired
 from learnetcd.server.v3.call import INTERNAL_ERROR, Call
 from learnetcd.server.v3.callers import Authenticator
-from learnetcd.server.v3.member_requests import failure_status, unwrap_response
 
 MAX_UNSENT_RESPONSES = 128
 """The maximum number of responses buffered per stream."""

@@ -15,9 +15,12 @@ from typing import TypeVar
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import Cancel, Decision, PassTime, Submit
+from learnetcd.etcd.v3.outcomes import unwrap_response
+from learnetcd.simulator import calls
+from learnetcd.simulator.decisions import Decision, PassTime
 from learnetcd.simulator.kubernetes.errors import InternalError, Timeout
 from learnetcd.simulator.world import World
 
@@ -46,49 +49,45 @@ class Connection:
         request_id = self.send(request)
         clients = self.world.clients
         if not self.run(REQUEST_TIMEOUT_MS, until=lambda: clients[request_id].answer is not None):
-            self.decide(Cancel(self.member, request_id))
+            self.decide(calls.cancel(self.world, request_id))
         reply = clients[request_id].answer
         if not isinstance(reply, V3MemberResponse):
             self._fail_over()
             raise Timeout("etcdserver: request timed out")
-        if reply.refused is not None:
-            raise InternalError(str(reply.refused))
-        assert isinstance(reply.response, kind), f"{request} was answered by {reply.response}"
-        return reply.response
+        try:
+            response = unwrap_response(reply)
+        except RpcError as error:
+            raise InternalError(str(error)) from None
+        assert isinstance(response, kind), f"{request} was answered by {response}"
+        return response
 
     def send(self, request: LoggedRequest | UnloggedRequest) -> int:
         """Send a request without waiting, and return its ID."""
         if not self.world.alive(self.member):
             self._fail_over()
-        request_id = self.world.clients.last_id + 1
-        self.decide(Submit(self.member, request_id, V3Request(request), self.client))
-        return request_id
+        sent = calls.submit(self.world, self.member, V3Request(request), self.client)
+        self.decide(sent)
+        return sent.request_id
 
     def responses(self, watch_id: int) -> Iterator[WatchResponse]:
         """Yield a watch's responses, until it has been idle for a while or its member crashes."""
         clients, received = self.world.clients, 0
-
-        def has_update() -> bool:
-            return len(clients[watch_id].notices) > received or not clients[watch_id].watches
-
-        while self.run(WATCH_TIMEOUT_MS, until=has_update):
+        while self.run(WATCH_TIMEOUT_MS, until=lambda: clients[watch_id].has_news(received)):  # noqa: B023
             if len(clients[watch_id].notices) == received:
                 return
             response = clients[watch_id].notices[received]
             assert isinstance(response, WatchResponse), "this is a v3 watch"
             received += 1
             yield response
-        self.decide(Cancel(clients[watch_id].member, watch_id))
+        self.decide(calls.cancel(self.world, watch_id))
 
     def run(self, ms: int, until: Callable[[], bool] = lambda: False) -> bool:
         """Run the cluster for at most `ms`, and return whether `until` came true."""
         end = self.world.now + ms
         while not until():
-            decision = self.world.next_decision()
-            if decision is None or (self.world.next_at() or 0) > end:
-                self.decide(PassTime(end))
+            self.decide(decision := calls.next_decision(self.world, end))
+            if isinstance(decision, PassTime):
                 return False
-            self.decide(decision)
         return True
 
     def decide(self, decision: Decision) -> None:
@@ -99,6 +98,5 @@ class Connection:
         self.decisions.append(decision)
 
     def _fail_over(self) -> None:
-        running = [member for member in self.world.alive_ids if not self.world.paused(member)]
-        later = [member for member in running if member > self.member]
-        self.member = (later or running or [self.member])[0]
+        running = [member for member in self.world.alive_ids if calls.is_up(self.world, member)]
+        self.member = calls.fail_over(self.member, running)

@@ -12,7 +12,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TypeVar
 
-from learnetcd.core.member.request import MemberResponse, V3MemberResponse
+from learnetcd.core.member.request import MemberResponse
+from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Code
 from learnetcd.core.wire.rpcpb.kv import (
     DeleteRangeResponse,
@@ -27,18 +28,10 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
+from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd_lessons.checks.connection import Connection, Refused
 
-Response = TypeVar(
-    "Response",
-    DeleteRangeResponse,
-    LeaseGrantResponse,
-    LeaseKeepAliveResponse,
-    LeaseRevokeResponse,
-    PutResponse,
-    RangeResponse,
-    TxnResponse,
-)
+Response = TypeVar("Response", bound=Message)
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,9 +143,10 @@ class V3Client(Connection):
 
     def _unwrap_response(self, kind: type[Response], result: MemberResponse) -> Response:
         """Return the message in a response, and note its revision."""
-        response = result.response if isinstance(result, V3MemberResponse) else None
+        response = unwrap_response(result)
         assert isinstance(response, kind), f"the request has a {kind.__name__}"
-        self.revision = response.header.revision if response.header else self.revision
+        if header := getattr(response, "header", None):
+            self.revision = header.revision
         return response
 
 

@@ -14,7 +14,7 @@ from contextlib import suppress
 from learnetcd.core.member.request import MemberResponse, Outcome, V3MemberResponse
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.simulator import world_queries
+from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.scene_file import parse
@@ -130,7 +130,7 @@ class Connection:
         if self._requests > limit:
             raise UserError(f"your program is still running after {limit} requests.")
         self._execute(command)
-        request_id = max(self._runner.world.clients)
+        request_id = self._runner.world.clients.last_id
         for when in (name, f"request {self._requests}"):
             self._execute(self._scheduled_commands.pop(when, ""))
         return request_id
@@ -179,8 +179,7 @@ class Connection:
     def _switch_member(self) -> None:
         """Switch to the next live member."""
         names = [member_name(number) for number in sorted(self._runner.world.alive_ids)]
-        later = [name for name in names if name > self.member]
-        self.member = (later or names)[0]
+        self.member = calls.fail_over(self.member, names)
 
     def _execute(self, commands: str) -> None:
         for text in filter(None, commands.split("; ")):

@@ -1,0 +1,65 @@
+"""A call to a simulated member: submit a request, wait, give up, and read the outcome.
+
+    sent = calls.submit(world, 1, request)
+    world.decide(sent)
+    while world.clients[sent.request_id].answer is None and world.now < deadline:
+        world.decide(calls.next_decision(world, deadline))
+    calls.response_to(world, sent.request_id)
+
+These functions only return decisions, because each client executes them in its own way: the
+apiserver in a loop like this one, the prompt as tasks, the demos under trio, and the exercises as
+scene commands.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeVar
+
+from learnetcd.core.member.request import MemberResponse, Outcome, Request
+from learnetcd.simulator.decisions import Cancel, Decision, PassTime, Submit
+from learnetcd.simulator.world import World
+
+Name = TypeVar("Name", int, str)
+
+
+class ConnectionLostError(Exception):
+    """The connection closed without a response. The request may still take effect."""
+
+
+def is_up(world: World, member: int) -> bool:
+    """Whether a member can accept a request."""
+    return world.alive(member) and not world.paused(member)
+
+
+def submit(world: World, member: int, request: Request, client: str = "") -> Submit:
+    """The decision that sends a request, with the next request ID."""
+    return Submit(member, world.clients.last_id + 1, request, client)
+
+
+def next_decision(world: World, deadline: int) -> Decision:
+    """What happens next while a client waits: whatever is due, or else its deadline passes."""
+    decision = world.next_decision()
+    return PassTime(deadline) if decision is None or (world.next_at() or 0) > deadline else decision
+
+
+def cancel(world: World, request_id: int) -> Cancel:
+    """The decision by which a client gives up on a request, or closes its watch."""
+    return Cancel(world.clients[request_id].member, request_id)
+
+
+def response_to(world: World, request_id: int) -> MemberResponse:
+    """Return what the member has sent, or raise `ConnectionLostError` if it has sent nothing.
+
+    A member that times out does respond: with an error, and an unknown outcome.
+    """
+    response = world.clients[request_id].answer
+    if response is None or (response.outcome is Outcome.UNKNOWN and response.error is None):
+        raise ConnectionLostError
+    return response
+
+
+def fail_over(member: Name, candidates: Sequence[Name]) -> Name:
+    """The member to try after one that has failed: the next candidate, or else the first."""
+    later = [candidate for candidate in candidates if candidate > member]
+    return (later or candidates or [member])[0]

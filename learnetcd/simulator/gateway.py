@@ -1,0 +1,66 @@
+"""The JSON gateway of a simulated member, for the clients that speak HTTP to a real one."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import cast
+
+from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.core.member.request import MemberResponse, V3MemberResponse
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import RpcError
+from learnetcd.core.wire.rpcpb.watch import WatchRequest
+from learnetcd.etcd.api import responses
+from learnetcd.etcd.api.http import HttpResponse, Submission
+from learnetcd.etcd.v3 import gateway
+from learnetcd.etcd.v3.message_json import from_json, to_json
+from learnetcd.etcd.v3.outcomes import unwrap_response
+
+CLUSTER_ID = 0xCDF818194E3A8C32
+"""That of an etcd with the default settings."""
+
+
+class GatewayCall:
+    """The message in an HTTP request, and the HTTP response for its result."""
+
+    def __init__(self, path: str, body: bytes) -> None:
+        """Parse a request that one of our own clients has built."""
+        method = gateway.method_for_path(path)
+        assert method is not None, f"the gateway has no {path}"
+        self._is_streaming = method.streaming
+        self.message = from_json(method.request, body)
+        if isinstance(self.message, WatchRequest):
+            self.message = cast("Message", self.message.create_request)
+
+    def respond(self, result: Message | RpcError) -> HttpResponse:
+        """Encode a result. The body of a stream is its first line."""
+        if isinstance(result, RpcError):
+            body = gateway.error_body(result.status).encode()
+            return HttpResponse(gateway.http_status(result.status), (responses.JSON,), body)
+        body = stream_line(result) if self._is_streaming else _encode(result).encode()
+        return HttpResponse(200, (), body)
+
+    def submission(self) -> Submission:
+        """The call in the form that the v2 API has, if the member handles it by itself."""
+        request = V3Request(cast("LoggedRequest | UnloggedRequest", self.message))
+        return Submission(request, self._respond_for_member, stream_line)
+
+    def _respond_for_member(self, response: MemberResponse) -> HttpResponse:
+        if not isinstance(response, V3MemberResponse) and response.error is None:
+            return HttpResponse(503, (), b"the member is not there")
+        try:
+            return self.respond(unwrap_response(response))
+        except RpcError as error:
+            return self.respond(error)
+
+
+def stream_line(message: object) -> bytes:
+    """Encode one response in a stream."""
+    return f'{{"result":{_encode(cast("Message", message))}}}\n'.encode()
+
+
+def _encode(message: Message) -> str:
+    """Encode a response, adding a cluster ID, which simulated members lack."""
+    if (head := getattr(message, "header", None)) and not head.cluster_id:
+        message = replace(message, header=replace(head, cluster_id=CLUSTER_ID))  # type: ignore[type-var]
+    return to_json(message)
