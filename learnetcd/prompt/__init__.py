@@ -11,7 +11,7 @@ include the transcript, although it is stored nowhere.
 Modules, in reading order: `prompt`, `follower`, `shell`, `terminals`, `scheduler`, `etcdctl`,
 `gateway`, `membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `arithmetic`,
 `utilities`, `filters`, `job_control`, `faults`, `pasted`, `hints`, `tables`, `completion`,
-`kubectl`, `api_calls`, `kubectl_output`.
+`kubectl`, `api_calls`, `kubectl_output`, `journal`.
 """
 
 from learnetcd.prompt.faults import is_scene_command

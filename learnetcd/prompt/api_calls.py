@@ -1,14 +1,13 @@
 """Calls to the simulated apiserver, from a task of the prompt's shell.
 
-The apiserver's code blocks, so it is run as `etcdctl` is: abandoned at each new request, and run
-again with the responses so far.
+The apiserver's code blocks, so it runs with a `Journal`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
 from learnetcd.core.wire.proto3 import Message
@@ -16,7 +15,8 @@ from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.ctl.failures import RequestError
 from learnetcd.errors import UserError
 from learnetcd.prompt import gateway
-from learnetcd.prompt.scheduler import Interrupted, Steps, Wait
+from learnetcd.prompt.journal import Journal
+from learnetcd.prompt.scheduler import Interrupted, Result, Steps, Wait
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.kubernetes import errors
@@ -30,7 +30,6 @@ from learnetcd.simulator.world import World
 if TYPE_CHECKING:
     from learnetcd.prompt.interpreter import Context
 
-Result = TypeVar("Result")
 
 TIMEOUT_MS = 8_000
 
@@ -39,24 +38,15 @@ class CommandError(Exception):
     """A command ends with this message."""
 
 
-class _Abandoned(BaseException):
-    """The apiserver has sent a request whose response is not known yet."""
+class _TaskConnection(Connection):
+    """The apiserver's connection to etcd, which leaves the requests to a task."""
 
-
-class _ReplayedConnection(Connection):
-    """Repeats known responses, and abandons its caller at the first new request."""
-
-    def __init__(self, world: World, responses: list[Message | errors.ApiError]) -> None:
+    def __init__(self, world: World, send: Callable[[Message], Message]) -> None:
         super().__init__(world)
-        self._responses = iter(responses)
+        self._send = send
 
     def call(self, request: LoggedRequest | UnloggedRequest, kind: type[Response]) -> Response:
-        response = next(self._responses, None)
-        if response is None:
-            raise _Abandoned(request)
-        if isinstance(response, errors.ApiError):
-            raise response.with_traceback(None)
-        return cast("Response", response)
+        return cast("Response", self._send(request))
 
 
 class Caller:
@@ -84,23 +74,23 @@ class Caller:
     ) -> Steps[Result]:
         """Run an operation between the two notes that describe it to the pictures."""
         yield from self._note(Note(f"API call: {verb} {kind}.", self._name, verb, kind, version))
-        responses: list[Message | errors.ApiError] = []
+        journal = Journal(errors.ApiError)
+
+        def send(request: Message) -> Message:
+            return journal.perform(lambda: self._send(request))
+
         end = Note("The API call has ended.", self._name, outcome=OK)
-        while True:
-            try:
-                result = operation(
-                    ApiServer(_ReplayedConnection(self.context.scheduler.world, responses))
-                )
-            except _Abandoned as abandoned:
-                responses.append((yield from self._send(abandoned.args[0])))
-            except (errors.ApiError, UserError, CommandError) as error:
-                is_known = isinstance(error, errors.ApiError)
-                outcome = failure_note("", error).outcome if is_known else "failed"
-                yield from self._note(replace(end, outcome=outcome))
-                raise
-            else:
-                yield from self._note(end)
-                return result
+        try:
+            result = yield from journal.run(
+                lambda: operation(ApiServer(_TaskConnection(self.context.scheduler.world, send)))
+            )
+        except (errors.ApiError, UserError, CommandError) as error:
+            is_known = isinstance(error, errors.ApiError)
+            outcome = failure_note("", error).outcome if is_known else "failed"
+            yield from self._note(replace(end, outcome=outcome))
+            raise
+        yield from self._note(end)
+        return result
 
     def _note(self, note: Note) -> Steps[None]:
         """Record a note. Replays compare its sentence, which therefore must not be reworded."""
@@ -110,13 +100,13 @@ class Caller:
         ):
             raise Interrupted  # the line is from a recording that was made without kubectl
 
-    def _send(self, request: Message) -> Steps[Message | errors.ApiError]:
+    def _send(self, request: Message) -> Steps[Message]:
         member, deadline = self.member, self.context.scheduler.world.now + TIMEOUT_MS
         try:
             yield from self._connection.find_leader(member, deadline)
             return (yield from self._connection.call(member, request, deadline))
         except RequestError:
-            return errors.Timeout("etcdserver: request timed out")
+            raise errors.Timeout("etcdserver: request timed out") from None
         except RpcError as error:
-            is_timeout = "timed out" in error.status.message
-            return (errors.Timeout if is_timeout else errors.InternalError)(error.status.message)
+            kind = errors.Timeout if "timed out" in str(error) else errors.InternalError
+            raise kind(str(error)) from None

@@ -1,18 +1,13 @@
 """`learnetcd etcdctl` as a task: the real command code, on a simulated host.
 
-That code blocks, but a web page has no threads to block in. So when it first asks its host for
-something that takes time, it is abandoned. Once the result is known, it runs again from its start,
-and receives the results so far from a journal.
-
-    run 1    put x 1 ... send the request                 abandoned; the cluster runs
-    run 2    put x 1 ... send the request, print OK       the journal has the response
+That code blocks, so it runs with a `Journal`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
@@ -35,7 +30,8 @@ from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
 from learnetcd.ctl.v3.supervision import GRACE
 from learnetcd.prompt import endpoints, hints, pasted
 from learnetcd.prompt.gateway import Connection
-from learnetcd.prompt.scheduler import Interrupted, Steps, Wait
+from learnetcd.prompt.journal import RESTART, Journal
+from learnetcd.prompt.scheduler import Interrupted, Result, Steps, Wait
 from learnetcd.prompt.streams import Terminal, Writer
 from learnetcd.prompt.syntax import UnsupportedError
 from learnetcd.simulator import world_queries
@@ -45,7 +41,6 @@ from learnetcd.text import bytes_to_text, text_to_bytes
 if TYPE_CHECKING:
     from learnetcd.prompt.interpreter import Context
 
-Result = TypeVar("Result")
 
 ACTORS = ("watch", "lock", "elect", "lease keep-alive")
 """The verbs that keep running. Each such command is a client of its own in the pictures."""
@@ -67,14 +62,6 @@ class _ProgramByShortName(Program):
 PROGRAM = _ProgramByShortName(ETCDCTL.name, ETCDCTL.summary, ETCDCTL.verbs, ETCDCTL.flags)
 
 
-_RESTART = object()
-"""The result of an action after which the command starts anew, with an empty journal."""
-
-
-class _Abandoned(BaseException):
-    """The command has asked for a result that is not in the journal yet."""
-
-
 def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     """Run the words after `etcdctl`, and return the exit code."""
     if context.variables.get("ETCDCTL_API") == "2":
@@ -87,8 +74,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         return 1
     context.hint_once(hints.NO_TLS if typed != arguments else "")
     host = SimulatedHost(context, arguments)
-    while (ended := host.run_from_start()) is None:
-        yield from host.await_result()
+    ended = yield from host.journal.run(host.run_from_start)
     if ended.exit_code:
         context.stderr.write(ended.text)
     if host.was_interrupted:
@@ -161,20 +147,14 @@ class SimulatedHost(Host):
         if self._has_default_endpoints:
             urls = map(endpoints.client_url, endpoints.current_voters(scheduler.world))
             self._environment["ETCDCTL_ENDPOINTS"] = ",".join(urls)
-        self._journal: list[Any] = []  # Any: each result has the type that its caller expects
-        self._position = 0
-        self._pending: Steps[object] | None = None
+        self.journal = Journal(RequestError, OSError, Interrupted)
         self._empty_lines = 0
 
-    # -- the journal ----------------------------------------------------------------------------
-
-    def run_from_start(self) -> CommandEnded | None:
-        """Run the command until it ends, or return None if it needs another result."""
-        self._position, token = 0, CURRENT_HOST.set(self)
+    def run_from_start(self) -> CommandEnded:
+        """Run the command until it ends."""
+        token = CURRENT_HOST.set(self)
         try:
             line.execute(self._arguments, program=PROGRAM)
-        except _Abandoned:
-            return None
         except CommandEnded as ended:
             return ended
         except KeyboardInterrupt:
@@ -184,39 +164,13 @@ class SimulatedHost(Host):
             CURRENT_HOST.reset(token)
         return CommandEnded(0)
 
-    def await_result(self) -> Steps[None]:
-        """Do what the command has asked for, and add the result to the journal."""
-        assert self._pending is not None, "the command waits for nothing"
+    def perform(self, action: Callable[[], Steps[Result]]) -> Result:
+        """Return the result of an action that takes time. The command expects Python's Ctrl+C."""
         try:
-            result = yield from self._pending
-            self._journal = [] if result is _RESTART else [*self._journal, result]
-        except (RequestError, OSError) as error:
-            self._journal.append(error)
+            return self.journal.perform(action)
         except Interrupted:
             self.was_interrupted = True
-            self._journal.append(KeyboardInterrupt())
-        self._pending = None
-
-    def perform(self, action: Callable[[], Steps[Result]]) -> Result:
-        """Return the result of an action that takes time, or abandon this run to perform it."""
-        if self._pending is None and self._position == len(self._journal):
-            self._pending = action()
-        return cast("Result", self._replay())
-
-    def once(self, action: Callable[[], Result]) -> Result:
-        """Perform an instant action in the first run that reaches it, and repeat its result."""
-        if self._pending is None and self._position == len(self._journal):
-            self._journal.append(action())
-        return cast("Result", self._replay())
-
-    def _replay(self) -> object:
-        if self._pending is not None:  # this also stops the `finally` blocks of an abandoned run
-            raise _Abandoned
-        result = self._journal[self._position]
-        self._position += 1
-        if isinstance(result, BaseException):
-            raise result.with_traceback(None)
-        return result
+            raise KeyboardInterrupt from None
 
     # -- time and streams -----------------------------------------------------------------------
 
@@ -227,7 +181,7 @@ class SimulatedHost(Host):
 
     def now(self) -> float:
         """The cluster's clock."""
-        return self.once(lambda: self._scheduler.world.now / 1000)
+        return self.journal.once(lambda: self._scheduler.world.now / 1000)
 
     def sleep(self, seconds: float) -> None:
         """Let simulated time pass."""
@@ -239,7 +193,7 @@ class SimulatedHost(Host):
     def _sleep_and_restart(self, seconds: float) -> Steps[object]:
         """Each round of `keep-alive` is like its first, so its journal need not grow."""
         yield from self._scheduler.sleep(seconds, is_idle=True)
-        return _RESTART
+        return RESTART
 
     def read_line(self) -> bytes:
         """Read a line of a transaction."""
@@ -273,7 +227,7 @@ class SimulatedHost(Host):
         self._write_once(self._context.stderr, text)
 
     def _write_once(self, writer: Writer, text: str) -> None:
-        self.once(lambda: writer.write(text))
+        self.journal.once(lambda: writer.write(text))
 
     # -- the cluster ----------------------------------------------------------------------------
 
@@ -321,9 +275,9 @@ class SimulatedHost(Host):
             return renewed
 
         try:
-            yield self.once(start)
+            yield self.journal.once(start)
         finally:
-            self.once(self._stop_renewals)
+            self.journal.once(self._stop_renewals)
 
     def _stop_renewals(self) -> None:
         """End the task that renews the command's session, if it has one."""
@@ -378,7 +332,7 @@ class _RenewedSession(Session):
 
     @property
     def seconds_left(self) -> float:
-        return self._host.once(lambda: self._host.seconds_left(self))
+        return self._host.journal.once(lambda: self._host.seconds_left(self))
 
     def wait_until_invalid(self) -> None:
         def wait() -> Steps[None]:
@@ -400,7 +354,7 @@ class _SimulatedClient(EndpointClient):
         return self._host.now() + (request.limit_s or self.settings.total_timeout)
 
     def _endpoint_order(self) -> list[int]:
-        preferred = self._host.once(self._host.preferred_member)
+        preferred = self._host.journal.once(self._host.preferred_member)
         return sorted(
             super()._endpoint_order(),
             key=lambda number: endpoints.member_at(self.endpoints[number]) != preferred,
