@@ -8,15 +8,17 @@ The commands are those of `learnetcd etcdctl`, with a simulated host. Each typed
 of the run, and the output is computed from the run. Rewinding, branching and sharing therefore
 include the transcript, although it is stored nowhere.
 
-Modules, in reading order: `prompt`, `follower`, `shell`, `terminals`, `scheduler`, `etcdctl`,
-`gateway`, `membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `arithmetic`,
-`utilities`, `filters`, `job_control`, `faults`, `pasted`, `hints`, `tables`, `completion`,
-`kubectl`, `api_calls`, `kubectl_output`, `journal`.
+| package | contents |
+|---|---|
+| `shell` | a small `sh`, whose commands run in simulated time |
+| `cluster` | the commands that reach the cluster: `etcdctl`, `kubectl` and faults |
+
+Modules, in reading order: `prompt`, `follower`, `terminals`, `completion`, `tables`.
 """
 
-from learnetcd.prompt.faults import is_scene_command
-from learnetcd.prompt.interpreter import can_run
+from learnetcd.prompt.cluster.faults import is_scene_command
 from learnetcd.prompt.prompt import Prompt
-from learnetcd.prompt.streams import PromptLine
+from learnetcd.prompt.shell.interpreter import can_run
+from learnetcd.prompt.shell.streams import PromptLine
 
 __all__ = ["Prompt", "PromptLine", "can_run", "is_scene_command"]

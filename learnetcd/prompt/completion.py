@@ -11,7 +11,7 @@ from learnetcd.ctl.v3 import completion
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.programs import ETCDCTL
 from learnetcd.ctl.v3.settings import FORMATS
-from learnetcd.prompt import endpoints, faults, hints
+from learnetcd.prompt.cluster import endpoints, etcdctl_lines, faults
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
 
@@ -37,7 +37,7 @@ def complete(text: str, world: World) -> tuple[str, ...]:
         line = re.sub(r"^(\$ |sudo |ETCDCTL_\S+ )*\S*etcdctl ", "", command)
         words = completion.candidates(line, {}, ETCDCTL, lambda flags, key: _keys(world, key))
         if " " not in line:
-            words = [word for word in words if word not in hints.REAL_VERBS]
+            words = [word for word in words if word not in etcdctl_lines.REAL_VERBS]
         if " " not in command:
             words = [*SHELL_COMMANDS[:1], *words, *SHELL_COMMANDS[1:]]
     before = text[: len(text) - len(start)]

@@ -6,7 +6,7 @@ after a rewind or on another branch, a new one observes the run from its start.
 
 from __future__ import annotations
 
-from learnetcd.prompt.shell import Shell
+from learnetcd.prompt.shell.shell import Shell
 from learnetcd.session.run_tree import History
 from learnetcd.simulator.decisions import Decision, TypeLine
 

@@ -7,10 +7,11 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.prompt import completion, faults
+from learnetcd.prompt import completion
+from learnetcd.prompt.cluster import faults
 from learnetcd.prompt.follower import shell_at, shell_through
-from learnetcd.prompt.shell import PS1
-from learnetcd.prompt.streams import PromptLine
+from learnetcd.prompt.shell.shell import PS1
+from learnetcd.prompt.shell.streams import PromptLine
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History

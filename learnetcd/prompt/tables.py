@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from learnetcd.prompt.streams import PromptLine
+from learnetcd.prompt.shell.streams import PromptLine
 
 USUAL_WIDTH = 78
 BORDER = re.compile(r"(\+-+)+\+")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.prompt.scheduler import Job, Scheduler
+from learnetcd.prompt.shell.scheduler import Job, Scheduler
 from learnetcd.transcript_format import NAME, OWN_TERMINAL
 
 INTERRUPT, SUSPEND, RESUME, END_OF_INPUT = "^C", "^Z", "fg", "^D"

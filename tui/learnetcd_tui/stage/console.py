@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from learnetcd.prompt import Prompt, PromptLine
-from learnetcd.prompt.shell import PS1
+from learnetcd.prompt.shell.shell import PS1
 from learnetcd.prompt.tables import fit_tables
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd_tui.canvas import Line, width_of, wrap

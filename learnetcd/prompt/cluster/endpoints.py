@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 
+from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.simulator import world_queries
@@ -47,7 +48,12 @@ def current_voters(world: World) -> tuple[int, ...]:
     return tuple(sorted(world.member(leader).raft.configuration.voters))
 
 
-def latest_store(world: World) -> Mvcc | None:
-    """The v3 store of the running member that has applied the most."""
+def latest_member(world: World) -> Member | None:
+    """The running member that has applied the most."""
     members = world_queries.running_members(world)
-    return max(members, key=lambda member: member.applied_index).v3.store if members else None
+    return max(members, key=lambda member: member.applied_index, default=None)
+
+
+def latest_store(world: World) -> Mvcc | None:
+    """That member's v3 store."""
+    return member.v3.store if (member := latest_member(world)) else None

@@ -10,11 +10,13 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
-from learnetcd.prompt import hints, job_control, terminals
-from learnetcd.prompt.interpreter import Context, run_script
-from learnetcd.prompt.scheduler import Job, Scheduler, Steps, Wait, is_settled
-from learnetcd.prompt.streams import Pipe, Reader, Terminal, Transcript
-from learnetcd.prompt.syntax import IncompleteInputError, Script, ShellError, parse
+from learnetcd.prompt import terminals
+from learnetcd.prompt.cluster import etcdctl_lines
+from learnetcd.prompt.shell import hints, job_control
+from learnetcd.prompt.shell.interpreter import Context, run_script
+from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait, is_settled
+from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript
+from learnetcd.prompt.shell.syntax import IncompleteInputError, Script, ShellError, parse
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision, TypeLine
@@ -199,7 +201,7 @@ class Shell:
 
         def steps() -> Steps[int]:
             scheduler = self.scheduler
-            if hints.mentions_etcdctl(script) and not scheduler.world.clients.last_id:
+            if etcdctl_lines.mentions_etcdctl(script) and not scheduler.world.clients.last_id:
                 yield Wait(
                     lambda: world_queries.has_leader(scheduler.world),
                     scheduler.world.now + FIRST_ELECTION_MS,

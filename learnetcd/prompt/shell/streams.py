@@ -7,8 +7,8 @@ from bisect import bisect_right
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, Protocol
 
-from learnetcd.prompt.scheduler import Steps, Wait
-from learnetcd.prompt.syntax import ShellError
+from learnetcd.prompt.shell.scheduler import Steps, Wait
+from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.text import printable
 from learnetcd.transcript_format import NAME, OWN_TERMINAL
 

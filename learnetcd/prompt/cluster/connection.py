@@ -29,8 +29,8 @@ from learnetcd.ctl.failures import ConnectionFailedError, DeadlineExceededError
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.v3 import state
 from learnetcd.etcd.v3.outcomes import unwrap_response
-from learnetcd.prompt import endpoints, hints, membership
-from learnetcd.prompt.scheduler import Scheduler, Steps, Wait
+from learnetcd.prompt.cluster import endpoints, etcdctl_lines, membership
+from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Decision, Submit
 from learnetcd.simulator.gateway import GatewayCall, stream_line
@@ -132,7 +132,7 @@ class Connection:
         request = V3Request(cast("LoggedRequest | UnloggedRequest", message))
         response = unwrap_response((yield from self.submit(member, request, deadline)))
         if isinstance(message, RangeRequest) and not cast("RangeResponse", response).count:
-            self.miss_hint = hints.miss_hint(self.world, member, message)
+            self.miss_hint = etcdctl_lines.miss_hint(self.world, member, message)
         if not isinstance(message, UnloggedRequest):
             for decision in maintenance_commands.plan_size_updates(self.world, []):
                 yield from self.decide(getattr(decision, "member", member), decision)
@@ -158,7 +158,7 @@ class Connection:
         if self.world.setup.api == "v3" and "own-entry-before-read" in raft.config.rules.broken:
             return  # the entry would hide what the missing rule does; v2 recordings contain it
         if raft.log.term_at(raft.log.last_index) != raft.term:
-            self._hint(hints.FIRST_ENTRY)
+            self._hint(etcdctl_lines.FIRST_ENTRY)
             yield from self.submit(member, V3Request(AlarmRequest()), deadline)
 
     def reach(self, member: int, deadline: int | None) -> Steps[None]:

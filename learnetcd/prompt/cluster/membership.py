@@ -18,14 +18,14 @@ from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
 from learnetcd.core.wire.rpcpb.maintenance import MoveLeaderRequest, MoveLeaderResponse
 from learnetcd.etcd.api.member_changes import check_promote
 from learnetcd.etcd.v3 import membership
-from learnetcd.prompt import endpoints
-from learnetcd.prompt.scheduler import Steps, Wait
+from learnetcd.prompt.cluster import endpoints
+from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import StartMember, Transfer
 from learnetcd.simulator.setup import are_valid_ids
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.gateway import Connection
+    from learnetcd.prompt.cluster.connection import Connection
 
 REQUESTS = (
     *(cluster.MemberListRequest, cluster.MemberAddRequest, cluster.MemberRemoveRequest),

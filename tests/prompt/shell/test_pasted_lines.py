@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.prompt import Prompt, PromptLine, hints, is_scene_command
+from learnetcd.prompt import Prompt, PromptLine, is_scene_command
+from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.prompt.tables import fit_tables
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import TypeLine
@@ -66,7 +67,7 @@ def test_tls_gets_one_note(prompt):
     prompt.run(f"get a --endpoints=https://127.0.0.1:2379 {TLS}")
     prompt.run("ETCDCTL_CACERT=/pki/ca.crt etcdctl get a")
     assert texts(prompt.lines()) == ["OK", "a", "1", "a", "1"]
-    assert texts(prompt.lines(), "hint") == [hints.NO_TLS]
+    assert texts(prompt.lines(), "hint") == [etcdctl_lines.NO_TLS]
 
 
 @pytest.mark.parametrize(

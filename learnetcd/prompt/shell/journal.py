@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import cast
 
-from learnetcd.prompt.scheduler import Result, Steps
+from learnetcd.prompt.shell.scheduler import Result, Steps
 
 RESTART = object()
 """The result of an action after which the code starts again, with an empty journal."""

@@ -7,20 +7,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
-from learnetcd.prompt import (
-    arithmetic,
-    etcdctl,
-    faults,
-    filters,
-    hints,
-    job_control,
-    kubectl,
-    pasted,
-    utilities,
-)
-from learnetcd.prompt.scheduler import Job, Scheduler, Steps, Task, Wait
-from learnetcd.prompt.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
-from learnetcd.prompt.syntax import (
+from learnetcd.prompt.cluster import etcdctl, etcdctl_lines, faults, kubectl
+from learnetcd.prompt.shell import arithmetic, filters, hints, job_control, pasted, utilities
+from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Task, Wait
+from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
+from learnetcd.prompt.shell.syntax import (
     AS_TEXT,
     MAX_DEPTH,
     NAME,
@@ -121,7 +112,7 @@ class Context:
             except utilities.UsageError as error:
                 self.stderr.write(f"{name}: {error}\n")
                 return error.exit_code
-        if (etcdctl_arguments := hints.etcdctl_arguments(words)) is not None:
+        if (etcdctl_arguments := etcdctl_lines.etcdctl_arguments(words)) is not None:
             return (yield from etcdctl.run(inner, etcdctl_arguments))
         advice = hints.unknown_command_hint(name)
         if hints.is_shell_builtin(words) or not isinstance(self.stdout, Terminal):
@@ -145,8 +136,8 @@ def can_run(line: str) -> bool:
     for command in commands:
         words = [] if command.keyword else [literal(word) for word in command.words]
         if words and words[0] not in (*BUILTINS, *functions) and not faults.is_fault(words):
-            arguments = hints.etcdctl_arguments(words)
-            if arguments is None or hints.reason_for_real_machine(arguments):
+            arguments = etcdctl_lines.etcdctl_arguments(words)
+            if arguments is None or etcdctl_lines.reason_for_real_machine(arguments):
                 return False
     return True
 

@@ -11,14 +11,15 @@ import re
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from learnetcd.prompt import hints
-from learnetcd.prompt.scheduler import Steps
-from learnetcd.prompt.streams import Pipe, Reader
-from learnetcd.prompt.syntax import NAME, UnsupportedError
+from learnetcd.prompt.cluster import etcdctl_lines
+from learnetcd.prompt.shell import hints
+from learnetcd.prompt.shell.scheduler import Steps
+from learnetcd.prompt.shell.streams import Pipe, Reader
+from learnetcd.prompt.shell.syntax import NAME, UnsupportedError
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}
 COMPARISONS = {
@@ -213,7 +214,7 @@ def _clear(context: Context, arguments: list[str]) -> int:
 
 
 def _help(context: Context, arguments: list[str]) -> Steps[int]:
-    if arguments and hints.etcdctl_arguments(arguments) is not None:
+    if arguments and etcdctl_lines.etcdctl_arguments(arguments) is not None:
         return (yield from context.run(["etcdctl", "help", *arguments]))
     context.stdout.write(hints.HELP)
     return 0

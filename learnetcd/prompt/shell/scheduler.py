@@ -11,7 +11,7 @@ from collections.abc import Callable, Generator
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
-from learnetcd.prompt.syntax import ShellError
+from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Decision, FireTimer, Submit
 from learnetcd.simulator.world import World

@@ -14,21 +14,22 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.ctl.failures import RequestError
 from learnetcd.errors import UserError
-from learnetcd.prompt import gateway
-from learnetcd.prompt.journal import Journal
-from learnetcd.prompt.scheduler import Interrupted, Result, Steps, Wait
+from learnetcd.prompt.cluster.connection import Connection
+from learnetcd.prompt.shell.journal import Journal
+from learnetcd.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.kubernetes import errors
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
-from learnetcd.simulator.kubernetes.connection import Connection, Response
+from learnetcd.simulator.kubernetes.connection import Connection as BlockingConnection
+from learnetcd.simulator.kubernetes.connection import Response
 from learnetcd.simulator.kubernetes.narration import OK, failure_note
 from learnetcd.simulator.kubernetes.objects import ApiObject
 from learnetcd.simulator.kubernetes.watch_cache import stored_objects
 from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 
 TIMEOUT_MS = 8_000
@@ -38,7 +39,7 @@ class CommandError(Exception):
     """A command ends with this message."""
 
 
-class _TaskConnection(Connection):
+class _TaskConnection(BlockingConnection):
     """The apiserver's connection to etcd, which leaves the requests to a task."""
 
     def __init__(self, world: World, send: Callable[[Message], Message]) -> None:
@@ -55,7 +56,7 @@ class Caller:
     def __init__(self, context: Context, name: str, member: int = 0) -> None:
         """The apiserver uses `member`, or else the leader."""
         self.context, self._name, self._member = context, name, member
-        self._connection = gateway.Connection(context.scheduler, name, context.hint)
+        self._connection = Connection(context.scheduler, name, context.hint)
 
     @property
     def member(self) -> int:

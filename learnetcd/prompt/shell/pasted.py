@@ -12,7 +12,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from learnetcd.prompt.syntax import NAME, UnsupportedError
+from learnetcd.prompt.shell.syntax import NAME, UnsupportedError
 
 TLS_FLAGS = ("--cacert", "--cert", "--key")
 TLS_SWITCHES = ("--insecure-skip-tls-verify", "--insecure-transport")

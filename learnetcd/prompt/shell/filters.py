@@ -9,15 +9,15 @@ from decimal import Decimal
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from learnetcd.prompt import hints
-from learnetcd.prompt.scheduler import Steps
-from learnetcd.prompt.streams import Reader
-from learnetcd.prompt.syntax import UnsupportedError
-from learnetcd.prompt.utilities import UsageError, open_input, parse_number, parse_options
+from learnetcd.prompt.shell import hints
+from learnetcd.prompt.shell.scheduler import Steps
+from learnetcd.prompt.shell.streams import Reader
+from learnetcd.prompt.shell.syntax import UnsupportedError
+from learnetcd.prompt.shell.utilities import UsageError, open_input, parse_number, parse_options
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 REGEX_TOKEN = re.compile(r"\[\^?\]?[^\]]*\]|\\.|.", re.DOTALL)
 

@@ -28,18 +28,19 @@ from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, Program
 from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
 from learnetcd.ctl.v3.supervision import GRACE
-from learnetcd.prompt import endpoints, hints, pasted
-from learnetcd.prompt.gateway import Connection
-from learnetcd.prompt.journal import RESTART, Journal
-from learnetcd.prompt.scheduler import Interrupted, Result, Steps, Wait
-from learnetcd.prompt.streams import Terminal, Writer
-from learnetcd.prompt.syntax import UnsupportedError
+from learnetcd.prompt.cluster import endpoints, etcdctl_lines
+from learnetcd.prompt.cluster.connection import Connection
+from learnetcd.prompt.shell import pasted
+from learnetcd.prompt.shell.journal import RESTART, Journal
+from learnetcd.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
+from learnetcd.prompt.shell.streams import Terminal, Writer
+from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 
 ACTORS = ("watch", "lock", "elect", "lease keep-alive")
@@ -68,11 +69,11 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         return _get_from_v2(context, arguments)
     typed, arguments = list(arguments), pasted.without_tls(arguments)
     _check_variables(context)
-    if reason := hints.reason_for_real_machine(arguments):
+    if reason := etcdctl_lines.reason_for_real_machine(arguments):
         context.stderr.write(f"Error: {reason}, so it cannot run on a simulated cluster\n")
-        context.hint(hints.REAL_MACHINE)
+        context.hint(etcdctl_lines.REAL_MACHINE)
         return 1
-    context.hint_once(hints.NO_TLS if typed != arguments else "")
+    context.hint_once(etcdctl_lines.NO_TLS if typed != arguments else "")
     host = SimulatedHost(context, arguments)
     ended = yield from host.journal.run(host.run_from_start)
     if ended.exit_code:
@@ -82,7 +83,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     if ended.exit_code and isinstance(context.stderr, Terminal):
         world, member = context.scheduler.world, host.connection.member
         is_misaddressed = host.address_hint and (not member or "unhealthy" in ended.text)
-        hint = hints.error_hint(world, arguments, ended.text, member)
+        hint = etcdctl_lines.error_hint(world, arguments, ended.text, member)
         context.hint(host.address_hint if is_misaddressed else hint)
     elif split_verb(PROGRAM, arguments)[0] == "get":
         context.hint(host.connection.miss_hint)
@@ -96,7 +97,7 @@ def _check_variables(context: Context) -> None:
         if name == variable or not value or (name, value) == ("API", "3"):
             continue
         if name in TLS_VARIABLES:
-            context.hint_once(hints.NO_TLS)
+            context.hint_once(etcdctl_lines.NO_TLS)
         elif name not in VARIABLES:
             raise UnsupportedError(f"{variable}={value}", f"Type `unset {variable}`.")
         elif variable not in context.exported:
@@ -107,11 +108,10 @@ def _get_from_v2(context: Context, arguments: Sequence[str]) -> int:
     """Read a member's own copy of a v2 key, which involves no other member."""
     if len(arguments) != 2 or arguments[0] != "get" or arguments[1].startswith("-"):
         raise UnsupportedError("this command with ETCDCTL_API=2", "It has only `get KEY` for v2.")
-    members = world_queries.running_members(context.scheduler.world)
-    if not members:
+    if (member := endpoints.latest_member(context.scheduler.world)) is None:
         context.stderr.write("Error:  client: etcd cluster is unavailable or misconfigured\n")
         return KEY_NOT_FOUND
-    member, key = max(members, key=lambda one: one.applied_index), "/" + arguments[1].lstrip("/")
+    key = "/" + arguments[1].lstrip("/")
     if (node := member.node_at(key)) is None:
         context.stderr.write(f"Error:  100: Key not found ({key}) [{member.store.etcd_index}]\n")
         return KEY_NOT_FOUND
@@ -201,7 +201,7 @@ class SimulatedHost(Host):
         def read() -> Steps[str]:
             stdin = self._context.stdin
             if stdin.is_terminal and not stdin.label:
-                self._context.hint(hints.READS_TRANSACTION)
+                self._context.hint(etcdctl_lines.READS_TRANSACTION)
             stdin.label = TRANSACTION_PARTS[self._empty_lines]
             text = yield from stdin.read_line()
             self._empty_lines += not text.strip()
@@ -236,9 +236,9 @@ class SimulatedHost(Host):
         world = self._scheduler.world
         for endpoint in settings.endpoints:
             if endpoints.member_at(endpoint) not in world.member_ids:
-                self.address_hint = hints.address_hint(world, endpoint.text)
+                self.address_hint = etcdctl_lines.address_hint(world, endpoint.text)
             elif endpoint.scheme == "https":
-                self._context.hint_once(hints.NO_TLS)
+                self._context.hint_once(etcdctl_lines.NO_TLS)
         return _SimulatedClient(settings, self)
 
     def preferred_member(self) -> int:

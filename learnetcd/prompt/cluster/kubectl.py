@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.errors import UserError
-from learnetcd.prompt.api_calls import Caller, CommandError
-from learnetcd.prompt.kubectl_output import FORMATS, KINDS, format_objects, resource, title
-from learnetcd.prompt.scheduler import Steps
+from learnetcd.prompt.cluster.api_calls import Caller, CommandError
+from learnetcd.prompt.cluster.kubectl_output import FORMATS, KINDS, format_objects, resource, title
+from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.simulator.kubernetes import errors
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.controllers import sync_deployment, sync_replica_set
@@ -25,7 +25,7 @@ from learnetcd.simulator.language.kubernetes_commands import REPLICAS
 from learnetcd.simulator.language.scene_commands import YOU
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 HELP = """\
 This kubectl talks to a simulated apiserver, which has these commands:

@@ -1,36 +1,25 @@
-"""What the prompt says in addition to etcdctl: what it cannot run, and what to try next."""
+"""Which lines are etcdctl commands, which of those can be simulated, and advice about them."""
 
 from __future__ import annotations
 
-import re
 import shlex
 from collections.abc import Sequence
 
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.ctl.flags import UsageError
-from learnetcd.ctl.v3 import hints as etcdctl_hints
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL
 from learnetcd.ctl.verbs import HELP as HELP_FLAG
 from learnetcd.errors import did_you_mean
-from learnetcd.prompt import endpoints, faults, pasted
-from learnetcd.prompt.scheduler import Job
-from learnetcd.prompt.syntax import Script, ShellError, commands_in, literal
+from learnetcd.prompt.cluster import endpoints
+from learnetcd.prompt.shell import pasted
+from learnetcd.prompt.shell.syntax import Script, ShellError, commands_in, literal
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
 
-HELP = """\
-Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
-  put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
-  lease grant 5    lock shop    elect main me    member list    endpoint status
-`sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
-Kubernetes: kubectl get pods    kubectl help
-Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
-"""
-READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
 READS_TRANSACTION = (
     'Type conditions such as value("x") = "1", then the requests for success, then those for '
     "failure. An empty line ends each part."
@@ -38,11 +27,7 @@ READS_TRANSACTION = (
 FIRST_ENTRY = (
     "A new leader must commit an entry before it serves reads, so `alarm list` runs first."
 )
-FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
-FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc and base64."
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
-NO_CONTAINERS = "There are no containers here, so the command runs directly."
-GOING_BACK = "To try again, go back to an earlier step and type a different command there."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
 FILES, ACCOUNTS = "works on files", "needs a server that checks passwords and certificates"
@@ -58,35 +43,6 @@ REAL_FLAGS = {
     **dict.fromkeys(("snapshot", "data-dir"), FILES),
     "explain": "asks a real server for its trace",
 }
-SHELL_BUILTINS = re.compile(
-    r"\.|(un)?alias|break|builtin|cd|command|continue|declare|eval|exec|exit|getopts|let|local"
-    r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
-)
-ADVICE = {
-    "jq|yq": f"Try `-w fields` with grep and cut. {FILTERS}",
-    "awk|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
-    "curl|wget|nc": "HTTP needs a real machine. Here, try `endpoint health` or `endpoint status`.",
-    "systemctl|service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate|stop": FAULTS,
-    "etcd|ps|journalctl": "The members are simulated. `endpoint status` shows their state.",
-    "etcdutl": f"`etcdutl` works on a member's files, so it needs a real machine. {REAL_MACHINE}",
-    "learnetcd|python3?|kubeadm|ssh|openssl|apt(-get)?|brew": "It needs a real machine.",
-    "undo|reset|back|rewind": GOING_BACK,
-    "run|settle|next|step": "To let time pass, type `sleep 3`.",
-    "delete|remove": "To delete a key, type `del KEY`.",
-    "alias": "The word `etcdctl` is optional here, and so are certificates.",
-    "exit|quit|logout": "Press Esc to leave the prompt.",
-}
-"""What to do instead of a command that the prompt lacks, by a pattern for its name."""
-TYPOGRAPHY = {
-    r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
-    "Flags start with two hyphens: --prefix.",
-    r"[“”„]|(?:^|[\s=(])[‘’]": "This line has curly quotes, which are ordinary characters. "
-    "Only \" and ' quote.",
-    r"\xa0": "This line has a no-break space. A real shell would not split words there.",
-    r"\\ +$": "A backslash continues a line only if no space follows it.",
-    r"^# *(sudo |ETCDCTL_\S+ )*etcdctl ": "A line that starts with # is a comment.",
-}
-"""What web pages and word processors do to commands."""
 
 
 def etcdctl_arguments(words: Sequence[str]) -> list[str] | None:
@@ -126,34 +82,6 @@ def reason_for_real_machine(arguments: Sequence[str]) -> str:
     return next((f"`--{flag}` {REAL_FLAGS[flag]}" for flag in flags if flag in REAL_FLAGS), "")
 
 
-def is_shell_builtin(words: Sequence[str]) -> bool:
-    """Whether a command would change the shell itself, so that later commands depend on it."""
-    return any(SHELL_BUILTINS.fullmatch(text) for text in (words[0], " ".join(words)))
-
-
-def unknown_command_hint(name: str) -> str:
-    """Advice about a command that the prompt lacks."""
-    for pattern, advice in ADVICE.items():
-        if re.fullmatch(pattern, name):
-            return advice
-    if SHELL_BUILTINS.fullmatch(name):
-        return ""
-    known = etcdctl_hints.hint(name, ETCDCTL.name).strip()
-    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS]
-    return known or did_you_mean(name, names) or "Type `help`."
-
-
-def typography_notes(line: str) -> list[str]:
-    """Notes on the characters of a typed line that are not what they look like."""
-    unquoted = re.sub(r"'[^']*'|\"[^\"]*\"", "x", line)
-    return [note for pattern, note in TYPOGRAPHY.items() if re.search(pattern, unquoted)]
-
-
-def unfinished_hint(wanted: str) -> str:
-    """Say what an unfinished command waits for."""
-    return f"Waiting for {wanted}. Ctrl+C cancels the command."
-
-
 def miss_hint(world: World, member: int, request: RangeRequest) -> str:
     """Advice after a read that has found no key."""
     key = bytes_to_text(request.key)
@@ -176,11 +104,6 @@ def address_hint(world: World, address: str) -> str:
     """Advice about an endpoint that belongs to no member."""
     example = endpoints.client_url(min(world.member_ids)).removeprefix("http://")
     return f"No member is at {address!r}. Leave out the endpoints, or use one such as {example}."
-
-
-def job_hint(job: Job) -> str:
-    """Announce a background job."""
-    return f"Job {job.number} keeps running. `kill %{job.number}` or Ctrl+C stops it."
 
 
 def error_hint(world: World, arguments: Sequence[str], error: str, member: int) -> str:

@@ -11,12 +11,12 @@ import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from learnetcd.prompt.scheduler import Job, Scheduler, Steps, Wait
-from learnetcd.prompt.syntax import ShellError, UnsupportedError
-from learnetcd.prompt.utilities import UsageError
+from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait
+from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
+from learnetcd.prompt.shell.utilities import UsageError
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 FOREGROUND_MS = 20_000
 """A command that takes longer moves to the background, unless it is a long `sleep`."""

@@ -13,12 +13,12 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
-from learnetcd.prompt.scheduler import Steps, Wait
-from learnetcd.prompt.syntax import ShellError
+from learnetcd.prompt.shell.scheduler import Steps, Wait
+from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator.language import scene_commands
 
 if TYPE_CHECKING:
-    from learnetcd.prompt.interpreter import Context
+    from learnetcd.prompt.shell.interpreter import Context
 
 MEMBER_VERBS = ("crash", "restart", "pause", "resume")
 VERBS = (*MEMBER_VERBS, "partition", "heal")

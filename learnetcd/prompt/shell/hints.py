@@ -1,0 +1,89 @@
+"""What the shell says besides a command's output: what it cannot run, and what to try next."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from learnetcd.ctl.v3 import hints as etcdctl_hints
+from learnetcd.ctl.v3.programs import ETCDCTL
+from learnetcd.errors import did_you_mean
+from learnetcd.prompt.cluster import faults
+from learnetcd.prompt.cluster.etcdctl_lines import REAL_MACHINE
+from learnetcd.prompt.shell.scheduler import Job
+
+HELP = """\
+Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
+  put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
+  lease grant 5    lock shop    elect main me    member list    endpoint status
+`sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
+Kubernetes: kubectl get pods    kubectl help
+Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
+"""
+READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
+FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
+FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc and base64."
+NO_CONTAINERS = "There are no containers here, so the command runs directly."
+GOING_BACK = "To try again, go back to an earlier step and type a different command there."
+SHELL_BUILTINS = re.compile(
+    r"\.|(un)?alias|break|builtin|cd|command|continue|declare|eval|exec|exit|getopts|let|local"
+    r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
+)
+ADVICE = {
+    "jq|yq": f"Try `-w fields` with grep and cut. {FILTERS}",
+    "awk|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "curl|wget|nc": "HTTP needs a real machine. Here, try `endpoint health` or `endpoint status`.",
+    "systemctl|service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate|stop": FAULTS,
+    "etcd|ps|journalctl": "The members are simulated. `endpoint status` shows their state.",
+    "etcdutl": f"`etcdutl` works on a member's files, so it needs a real machine. {REAL_MACHINE}",
+    "learnetcd|python3?|kubeadm|ssh|openssl|apt(-get)?|brew": "It needs a real machine.",
+    "undo|reset|back|rewind": GOING_BACK,
+    "run|settle|next|step": "To let time pass, type `sleep 3`.",
+    "delete|remove": "To delete a key, type `del KEY`.",
+    "alias": "The word `etcdctl` is optional here, and so are certificates.",
+    "exit|quit|logout": "Press Esc to leave the prompt.",
+}
+"""What to do instead of a command that the prompt lacks, by a pattern for its name."""
+TYPOGRAPHY = {
+    r"(?:^|\s)[–—−]\S": "This line has a long dash, which starts an argument and not a flag. "
+    "Flags start with two hyphens: --prefix.",
+    r"[“”„]|(?:^|[\s=(])[‘’]": "This line has curly quotes, which are ordinary characters. "
+    "Only \" and ' quote.",
+    r"\xa0": "This line has a no-break space. A real shell would not split words there.",
+    r"\\ +$": "A backslash continues a line only if no space follows it.",
+    r"^# *(sudo |ETCDCTL_\S+ )*etcdctl ": "A line that starts with # is a comment.",
+}
+"""What web pages and word processors do to commands."""
+
+
+def is_shell_builtin(words: Sequence[str]) -> bool:
+    """Whether a command would change the shell itself, so that later commands depend on it."""
+    return any(SHELL_BUILTINS.fullmatch(text) for text in (words[0], " ".join(words)))
+
+
+def unknown_command_hint(name: str) -> str:
+    """Advice about a command that the prompt lacks."""
+    for pattern, advice in ADVICE.items():
+        if re.fullmatch(pattern, name):
+            return advice
+    if SHELL_BUILTINS.fullmatch(name):
+        return ""
+    known = etcdctl_hints.hint(name, ETCDCTL.name).strip()
+    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS]
+    return known or did_you_mean(name, names) or "Type `help`."
+
+
+def typography_notes(line: str) -> list[str]:
+    """Notes on the characters of a typed line that are not what they look like."""
+    unquoted = re.sub(r"'[^']*'|\"[^\"]*\"", "x", line)
+    return [note for pattern, note in TYPOGRAPHY.items() if re.search(pattern, unquoted)]
+
+
+def unfinished_hint(wanted: str) -> str:
+    """Say what an unfinished command waits for."""
+    return f"Waiting for {wanted}. Ctrl+C cancels the command."
+
+
+def job_hint(job: Job) -> str:
+    """Announce a background job."""
+    return f"Job {job.number} keeps running. `kill %{job.number}` or Ctrl+C stops it."
