@@ -130,7 +130,7 @@ def check(
     >>> check([write, early, late], register, 0, steps=2).finding
     <Linearizable.UNKNOWN: 'unknown'>
 
-    `verification.events.judge` takes histories in the form of Jepsen, Knossos and Porcupine.
+    `verification.jepsen_history` takes histories in the form of Jepsen, Knossos and Porcupine.
     """
     return Search(operations, model, initial).run(steps)
 
