@@ -42,7 +42,7 @@ def test_a_class_is_listed_with_the_methods_that_it_inherits(pages, module: str,
     """`Session` defines all of its methods, whereas `Cluster` inherits most."""
     methods = {
         attribute
-        for attribute, method in inspect.getmembers(
+        for attribute, method in inspect.getmembers_static(
             getattr(import_module(module), name), inspect.isfunction
         )
         if method.__module__.startswith("learnetcd.") and method.__name__ == attribute  # no alias
