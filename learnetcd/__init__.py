@@ -1,20 +1,27 @@
 """learnetcd: etcd, written to be read.
 
-| folder | contents |
-|---|---|
-| `tiny/` | the tiny edition: a whole etcd in 800 lines of code; start here |
-| `core/` | the textbook: the logic of one member, as pure functions (Raft, the store, the member) |
-| `etcd/` | etcd's own files, peer protocol and HTTP interface, as values |
-| `server/` | sockets, clock, TLS, proxy, discovery: everything needed to run a real member |
-| `net/` | TLS and the HTTP client, which the server and the Python client share |
-| `simulator/` | a deterministic simulation of a whole cluster, and its invariants |
-| `session/` | the model that all views share: rewinding, explanations, the stage |
-| `figures/` | diagrams of a run, as SVG and text |
-| `student_code/` | runs a student's own Raft in place of ours |
-| `verification/` | model checker, random runs, mutants, crash points, fault injection |
-| `client/`, `recipes/`, `ctl/`, `widgets/` | the libraries and tools for users |
-| `cli/` | the command line, with one module per command |
+| group | folder | contents |
+|---|---|---|
+| etcd | `tiny/` | the tiny edition: a whole etcd in 800 lines of code; start here |
+| | `core/` | the logic of one member, as pure functions: Raft, the stores, the member |
+| | `etcd/` | etcd's files, peer protocol, HTTP and gRPC interfaces, as values |
+| | `server/`, `net/` | sockets, clock and TLS: everything needed to run a real member |
+| clients | `ctl/` | `etcdctl`, `etcdutl` and the v2 `ctl` |
+| | `client/`, `recipes/` | the Python client, and locks, elections and queues built on it |
+| stepping | `simulator/` | a deterministic cluster, its invariants, scenes and their language |
+| | `session/` | one run that a user steps, rewinds and queries |
+| | `prompt/` | typed `etcdctl` and `kubectl` lines, on a simulated cluster |
+| views | `stage/`, `playground/` | a run as pictures with captions; a cluster with sliders |
+| | `controller/` | the keys and actions that the terminal and the browser share |
+| | `widgets/`, `figures/` | the views in a browser or a notebook; SVG and text figures |
+| | `data_files/` | `replay`'s report on a real member's files |
+| course | `raft_lab/` | the tests of the lab in which a student writes Raft |
+| | `student_code/` | runs a student's functions in place of the full edition's |
+| apparatus | `cli/` | the command line |
+| | `verification/`, `bench/` | searches for bugs; measurements of speed and memory |
+| | `old_names/` | aliases that keep programs for earlier releases working |
 
+The terminal application, the lessons, the lectures and the site are separate packages.
 `docs/architecture.md` shows the layers and gives a reading order.
 """
 

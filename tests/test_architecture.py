@@ -114,7 +114,7 @@ OWNERS = {
     "trio": {
         *("net", "server", "client", "recipes", "recipes.demo"),
         *("verification.fault_injection", "bench", "lectures"),
-        *("tiny", "verification.tiny", "raft_lab"),
+        *("tiny", "verification.tiny"),
     },
     "dns": {"server"},
     "prompt_toolkit": {"ctl"},
