@@ -22,11 +22,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session import (
@@ -620,13 +618,13 @@ class Session:
         """Give a leader an entry of its term if it has none, and return whether it needed one.
 
         Without one it serves no linearizable read, and in the paper's Raft it appends none by
-        itself. Like the prompt, this sends `alarm list`, which changes nothing.
+        itself.
         """
         leader = world_queries.leader_of_latest_term(self._world)
         raft = world_queries.raft_of(self._world, leader) if leader else None
         if raft is None or raft.log.last_term == raft.term or self._world.paused(leader):
             return False
-        self._submit(leader, V3Request(AlarmRequest()))
+        self._perform(decisions.AppendNoOp(leader), member=leader)
         return True
 
     def add_member(self, member: int) -> int:

@@ -27,6 +27,7 @@ from learnetcd.core.member.inputs import (
     Input,
     LeaderForgotten,
     MessageReceived,
+    NoOpAsked,
     PeerUnreachable,
     RulesChanged,
     SnapshotReported,
@@ -43,6 +44,7 @@ from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.etcd.peer import messages
 from learnetcd.simulator.decisions import (
+    AppendNoOp,
     Campaign,
     Crash,
     Cut,
@@ -94,7 +96,9 @@ def apply_intervention(world: World, decision: Decision) -> None:
     match decision:
         case Drop() | Hold() | Release() | Duplicate():
             _tamper_with_message(world, decision)
-        case Campaign() | SetTimer() | Transfer() | ForgetLeader() | TellUnreachable():
+        case (
+            Campaign() | SetTimer() | Transfer() | ForgetLeader() | AppendNoOp() | TellUnreachable()
+        ):
             _command_member(world, decision)
         case Receive() | TellDelivered():
             _deliver_external(world, decision)
@@ -149,7 +153,8 @@ def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplica
 
 
 def _command_member(
-    world: World, decision: Campaign | SetTimer | Transfer | ForgetLeader | TellUnreachable
+    world: World,
+    decision: Campaign | SetTimer | Transfer | ForgetLeader | AppendNoOp | TellUnreachable,
 ) -> None:
     """Give one member a command from outside the protocol."""
     machine = world.active_machine(decision.member)
@@ -163,6 +168,8 @@ def _command_member(
             instruction = TransferAsked(at, target)
         case ForgetLeader():
             instruction = LeaderForgotten(at)
+        case AppendNoOp():
+            instruction = NoOpAsked(at)
         case TellUnreachable(_, peer):
             instruction = PeerUnreachable(at, peer)
         case _:

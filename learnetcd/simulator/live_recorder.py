@@ -41,6 +41,7 @@ from learnetcd.core.member.inputs import (
     Input,
     LeaderForgotten,
     MessageReceived,
+    NoOpAsked,
     PeerUnreachable,
     RequestCancelled,
     RequestSubmitted,
@@ -61,6 +62,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.peer import messages
 from learnetcd.simulator.decisions import (
+    AppendNoOp,
     ApplyCommitted,
     Campaign,
     Cancel,
@@ -223,6 +225,8 @@ def input_to_decision(member: int, input: Input) -> Decision:
             return Transfer(member, target)
         case LeaderForgotten():
             return ForgetLeader(member)
+        case NoOpAsked():
+            return AppendNoOp(member)
         case PeerUnreachable(_, peer):
             return TellUnreachable(member, peer)
         case SnapshotReported(_, peer, _):

@@ -51,9 +51,24 @@ def short_text(text: str) -> str:
     return next((name for start, name in INTERNAL.items() if text.startswith(start)), text)
 
 
+def lease_label(lease: int) -> str:
+    """A lease ID as etcdctl prints it, without most of its leading zeros.
+
+    >>> lease_label(7), lease_label(10), lease_label(0x694DA2A880F33704)
+    ('7', '…000a', '694da2a880f33704')
+    """
+    return f"…{lease:04x}" if 10 <= lease < 1 << 16 else f"{lease:x}"
+
+
+def with_lease_labels(text: str) -> str:
+    """Respell the lease ID in a request or a response, which has it in decimal."""
+    pattern = r"^((?:grant |revoke |keep |get the TTL of )?lease )(\d{2,9})\b"
+    return re.sub(pattern, lambda match: match[1] + lease_label(int(match[2])), text)
+
+
 def short_request(text: str) -> str:
     """A request without its options: `put x=1`, `grant lease 7`, `txn`."""
-    text = text.removeprefix("v3 ")
+    text = with_lease_labels(text.removeprefix("v3 "))
     if text.startswith(("if ", "at once ")):
         return "txn"
     return re.split(r" \(| (?:as|at|for|from|to|until) ", text, maxsplit=1)[0]

@@ -25,9 +25,7 @@ from learnetcd.simulator.setup import V3
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
 
-FIRST_ENTRY = (
-    "A new leader must commit an entry before it serves reads, so `alarm list` goes first."
-)
+FIRST_ENTRY = "A new leader must commit an entry before it serves reads, so it appends a no-op."
 
 
 def choose_member(controller: Controller, text: str) -> None:

@@ -128,6 +128,11 @@ class LeaderForgotten(Timed):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class NoOpAsked(Timed):
+    """Append the no-op entry that a leader of the paper's Raft omits. Used for teaching."""
+
+
+@fast_dataclass(frozen=True, slots=True)
 class ElectionTimerSet(Timed):
     """Set the election timer to fire `ticks` ticks from now. Used for teaching."""
 
@@ -156,6 +161,7 @@ Input = (
     | CampaignAsked
     | TransferAsked
     | LeaderForgotten
+    | NoOpAsked
     | ElectionTimerSet
     | RulesChanged
 )

@@ -55,6 +55,7 @@ from learnetcd.core.member.inputs import (
     Input,
     LeaderForgotten,
     MessageReceived,
+    NoOpAsked,
     PeerUnreachable,
     RequestCancelled,
     RequestSubmitted,
@@ -219,6 +220,8 @@ class Member:
                 raft.transfer(input.target)
             case LeaderForgotten():
                 raft.forget_leader()
+            case NoOpAsked():
+                proposals.propose_no_op(self)
             case ElectionTimerSet():
                 raft.set_election_timer(input.ticks)
             case RulesChanged():

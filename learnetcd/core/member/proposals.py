@@ -44,6 +44,7 @@ Read next: `apply`.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -77,6 +78,12 @@ def propose(member: Member, request_id: int, payload: bytes | ConfigChange) -> b
     else:
         propose_held(member)
     return not reason
+
+
+def propose_no_op(member: Member) -> None:
+    """Propose an empty entry, for which no client waits."""
+    with suppress(ProposalDroppedError):  # the core traces the reason
+        member.raft.propose(b"")
 
 
 def handle_forwarded(member: Member, message: ForwardProposal) -> None:

@@ -8,6 +8,7 @@ from typing import cast
 
 from learnetcd.core.member.api_v3.v3_clients import header, is_serializable
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
+from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import MemberResponse
 from learnetcd.core.member.request import Request as MemberRequest
 from learnetcd.core.mvcc.hash_kv import hash_kv
@@ -22,6 +23,7 @@ from learnetcd.core.wire.rpcpb.maintenance import (
     DefragmentResponse,
     HashKVRequest,
     StatusRequest,
+    StatusResponse,
 )
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.ctl.exchange import Request
@@ -32,9 +34,10 @@ from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.prompt.cluster import endpoints, etcdctl_lines, membership
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.simulator import calls, world_queries
-from learnetcd.simulator.decisions import Decision, Submit
+from learnetcd.simulator.decisions import AppendNoOp, Decision, Submit
 from learnetcd.simulator.gateway import GatewayCall, stream_line
 from learnetcd.simulator.language import maintenance_commands
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 FIRST_HEARTBEAT_MS = 100
@@ -110,11 +113,7 @@ class Connection:
         server = self.world.member(member)
         match message:
             case StatusRequest():
-                status = state.status(server)
-                if status.dbSize:
-                    return status
-                size = maintenance_commands.estimate_bytes_in_use(server)  # no file is tracked
-                return replace(status, dbSize=size, dbSizeInUse=size)
+                return _status(server)
             case HashKVRequest():
                 keys = server.v3.store.keys
                 return replace(hash_kv(keys, message.revision), header=header(server))
@@ -154,12 +153,26 @@ class Connection:
         A leader serves reads only after committing such an entry. In the paper's Raft, it appends
         none by itself, so the first read after an election would time out.
         """
-        raft = self.world.member((yield from self.find_leader(member, deadline))).raft
-        if self.world.setup.api == "v3" and "own-entry-before-read" in raft.config.rules.broken:
-            return  # the entry would hide what the missing rule does; v2 recordings contain it
-        if raft.log.term_at(raft.log.last_index) != raft.term:
-            self._hint(etcdctl_lines.FIRST_ENTRY)
+        leader = yield from self.find_leader(member, deadline)
+        raft = self.world.member(leader).raft
+        if raft.log.term_at(raft.log.last_index) == raft.term:
+            return
+        if self.world.setup.api != V3:  # stored runs of such clusters contain this request
+            self._hint(etcdctl_lines.ALARM_AS_NO_OP)
             yield from self.submit(member, V3Request(AlarmRequest()), deadline)
+        elif "own-entry-before-read" not in raft.config.rules.broken:  # it would hide the effect
+            self._hint(etcdctl_lines.NO_OP)
+            index = raft.log.last_index + 1
+            yield from self.decide(leader, AppendNoOp(leader))
+
+            def is_over() -> bool:
+                world = self.world
+                return not world.alive(member) or world.member(member).applied_index >= index
+
+            yield Wait(is_over, deadline)
+            if not is_over():
+                raise DeadlineExceededError
+            yield from self.reach(member, deadline)
 
     def reach(self, member: int, deadline: int | None) -> Steps[None]:
         """Wait until a member accepts requests. A paused one leaves the client waiting."""
@@ -219,6 +232,18 @@ class Connection:
             broken = ConnectionFailedError("EOF")
             broken.may_have_been_received = True
             raise broken from None
+
+
+def _status(member: Member) -> StatusResponse:
+    """A member's status, with the sizes and the quota that the pictures show."""
+    status, in_use = state.status(member), maintenance_commands.estimate_bytes_in_use(member)
+    size = status.dbSize or in_use  # not every run tracks the files
+    return replace(
+        status,
+        dbSize=size,
+        dbSizeInUse=status.dbSizeInUse or min(size, in_use),
+        dbSizeQuota=member.config.quota_bytes,
+    )
 
 
 def _is_linearizable_read(message: RangeRequest | TxnRequest) -> bool:

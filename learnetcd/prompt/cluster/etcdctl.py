@@ -78,6 +78,8 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     ended = yield from host.journal.run(host.run_from_start)
     if ended.exit_code:
         context.stderr.write(ended.text)
+    if isinstance(context.stdout, Terminal):
+        context.hint_once(etcdctl_lines.output_hint(context.scheduler.world, arguments))
     if host.was_interrupted:
         raise Interrupted
     if ended.exit_code and isinstance(context.stderr, Terminal):

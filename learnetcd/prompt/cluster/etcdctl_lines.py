@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Sequence
 
@@ -24,8 +25,16 @@ READS_TRANSACTION = (
     'Type conditions such as value("x") = "1", then the requests for success, then those for '
     "failure. An empty line ends each part."
 )
-FIRST_ENTRY = (
-    "A new leader must commit an entry before it serves reads, so `alarm list` runs first."
+NO_OP = "A new leader must commit an entry before it serves reads, so it appends a no-op."
+ALARM_AS_NO_OP = (
+    "A new leader must commit an entry before it serves reads. etcd's appends a no-op; "
+    "here, the prompt sends `alarm list` in its place."
+)
+HEALTH_CHECK = "A health check reads a key and lists the alarms, which adds an entry to the log."
+VERSIONS = "This is etcdctl 3.6, and the members are etcd 3.4. The versions need not match."
+ALL_ENDPOINTS = (
+    "Here, `endpoint status` reports on every member. A real etcdctl asks only one by default. "
+    "To get one result, type `endpoint status --endpoints=:2379`."
 )
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
@@ -106,6 +115,14 @@ def address_hint(world: World, address: str) -> str:
     return f"No member is at {address!r}. Leave out the endpoints, or use one such as {example}."
 
 
+def output_hint(world: World, arguments: Sequence[str]) -> str:
+    """Explain what may surprise a reader in a command's output, or in its effect on the log."""
+    name, _ = split_verb(ETCDCTL, arguments)
+    if name == "endpoint health" and world_queries.has_leader(world):
+        return HEALTH_CHECK
+    return VERSIONS if name in ("version", "endpoint status") else ""
+
+
 def error_hint(world: World, arguments: Sequence[str], error: str, member: int) -> str:
     """Advice after etcdctl's error. `member` was the last to be contacted, or 0."""
     name, _ = split_verb(ETCDCTL, arguments)
@@ -117,6 +134,15 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         return "Here, `watch` is etcdctl's. To repeat a command, press ↑ and Enter."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
         return _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
+    if "unhealthy cluster" in error:
+        down = [member_name(one) for one in world.member_ids if not world.alive(one)]
+        cause = f" Down: {', '.join(down)}." if down else ""
+        return f"One unhealthy endpoint fails the check, even if a majority still works.{cause}"
+    if (
+        name in ("compact", "compaction")
+        and len(re.findall(r"(?<!\S)\d+", " ".join(arguments))) > 1
+    ):
+        return ALL_ENDPOINTS
     store = endpoints.latest_store(world)
     if "lease not found" in error or "bad lease ID" in error:
         return "`lease list` shows this cluster's leases, and Tab completes their IDs."
@@ -128,7 +154,7 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         return "The first column of `member list` has the IDs. S1's is 1."
     if "malformed comparison" in error or "invalid txn" in error or error.startswith("Error: EOF"):
         return READS_TRANSACTION
-    if "etcdserver" in error or "exit status" in error or "expired" in error or not error:
+    if re.search("etcdserver|exit status|expired|connection refused|EOF", error) or not error:
         return ""
     return f"Usage: etcdctl {name} {verb.arguments.strip()}".strip()
 

@@ -14,7 +14,14 @@ from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.errors import UserError
 from learnetcd.prompt.cluster.api_calls import Caller, CommandError
-from learnetcd.prompt.cluster.kubectl_output import FORMATS, KINDS, format_objects, resource, title
+from learnetcd.prompt.cluster.kubectl_output import (
+    FORMATS,
+    KINDS,
+    container_name,
+    format_objects,
+    resource,
+    title,
+)
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.simulator.kubernetes import errors
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
@@ -37,6 +44,7 @@ This kubectl talks to a simulated apiserver, which has these commands:
 NO_CONTROLLERS = "No controller runs by itself here. Type `reconcile` to run them once."
 NO_ROLLOUT = "Rolling updates are not simulated, so the Pods keep their image."
 NO_COLLECTOR = "The garbage collector is not simulated, so the objects that it owned remain."
+NO_NODES = "There are no nodes here, so no Pod ever runs or gets ready. Ages are not recorded."
 ONE_NAMESPACE = f"The simulated apiserver has only the namespace `{NAMESPACE}`."
 
 NAMESPACE_FLAG = Flag(("namespace", "n"), FlagKind.TEXT, "")
@@ -186,7 +194,10 @@ def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[
                 yield from caller.call("list", kind, partial(ApiServer.list, kind=kind))
             ).items
     pods = caller.cached("Pod") if any(item.kind == "Deployment" for item in items) else []
-    context.stdout.write(format_objects(items, targets, flags, pods))
+    names = context.scheduler.container_names
+    context.stdout.write(format_objects(items, targets, flags, pods, names))
+    if flags.get("output", "") in ("", "wide") and any(item.kind != "Lease" for item in items):
+        context.hint_once(NO_NODES)
     if not items and flags.get("output", "") in ("", "wide"):
         where = "" if flags.get("all-namespaces") else f" in {namespace} namespace."
         context.stderr.write(f"No resources found{where}\n")
@@ -222,6 +233,9 @@ def _create(caller: Caller, flags: dict[str, Value], operands: list[str], verb: 
         raise CommandError(
             f'error: failed to create deployment: {resource(kind)} "{name}" already exists'
         ) from None
+    if kind == "Deployment":  # kubectl names the container after its image
+        container = re.split("[:@]", item.image.rpartition("/")[2])[0]
+        caller.context.scheduler.container_names[name] = container or name
     caller.context.stdout.write(f"{title(item)} created\n")
     caller.context.hint(NO_CONTROLLERS if kind == "Deployment" else "")
 
@@ -252,15 +266,20 @@ def _scale(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Step
 
 
 def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
-    """Each simulated Pod has one container, which answers to any name."""
     if operands[:1] != ["image"]:
         raise UsageError("only `kubectl set image` is simulated")
-    image = operands[-1].partition("=")[2]
+    container, _, image = operands[-1].partition("=")
     if not image:
         raise UsageError("at least one image update is required")
     for kind, name in _parse_targets(operands[1:-1]):
         if kind == "Lease":
             raise CommandError("error: the object is not a pod or does not have a pod template")
+        for item in caller.cached(kind):
+            known = container_name(item, caller.context.scheduler.container_names)
+            if item.name == name and container not in (known, "*"):
+                raise CommandError(
+                    f'error: unable to find container named "{container}"; expected "{known}"'
+                )
         patch = partial(ApiServer.patch, kind=kind, name=name, image=image)
         item = yield from caller.call("patch", kind, patch)
         caller.context.stdout.write(f"{title(item)} image updated\n")

@@ -46,18 +46,27 @@ KINDS = {"po": "Pod", "deploy": "Deployment", "rs": "ReplicaSet"} | {
 """The kind for each way to write it."""
 
 
+def container_name(item: ApiObject, created: Mapping[str, str]) -> str:
+    """The name of an object's only container, which its stored value omits."""
+    if item.kind == "Pod" and not item.owner:
+        return item.name
+    deployment = item.owner or item.name
+    return created.get(deployment, deployment)
+
+
 def format_objects(
     items: Sequence[ApiObject],
     targets: Sequence[tuple[str, str]],
     flags: Mapping[str, Value],
     pods: Sequence[ApiObject],
+    container_names: Mapping[str, str],
 ) -> str:
     """Format what was found for some kinds and names. `pods` are all that exist."""
     output = flags.get("output", "")
     if output == "name":
         return "".join(f"{title(item)}\n" for item in items)
     if output in ("yaml", "json"):
-        bodies = list(map(_body, items))
+        bodies = [_body(item, container_name(item, container_names)) for item in items]
         listing = {
             "apiVersion": "v1",
             "items": bodies,
@@ -107,10 +116,15 @@ def _table(rows: Sequence[Sequence[str]]) -> str:
     return "".join("   ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows)
 
 
-def _body(item: ApiObject) -> values.Object:
+def _body(item: ApiObject, container: str) -> values.Object:
     body = values.decode(encode(item))
     assert isinstance(body, dict), "it has just been encoded"
     body["metadata"]["resourceVersion"] = str(item.resource_version)
+    if item.kind != "Lease":
+        spec = body.setdefault("spec", {})
+        if item.kind != "Pod":
+            spec = spec.setdefault("template", {}).setdefault("spec", {})
+        spec.setdefault("containers", [{}])[0]["name"] = container
     return body
 
 

@@ -91,6 +91,8 @@ class Scheduler:
         """Who sent each request, for the pictures."""
         self.peer_urls: dict[int, tuple[str, ...]] = {}
         """The URLs that `member add` and `member update` have set."""
+        self.container_names: dict[str, str] = {}
+        """The names that `kubectl create` has given to containers, by Deployment."""
         self.job_count = 0
         self._commands_at = (0, 0)
 

@@ -265,7 +265,8 @@ class Shell:
             is_due = is_due or is_settled(world) or world.now >= self._idle_since + IDLE_MS
         if is_due:
             self._foreground, self._input.pipe.is_closed = None, True
-            keeps = f"The command keeps {job.terminal}'s terminal until {key_for(job, INTERRUPT)}."
+            stop = key_for(job, INTERRUPT)
+            keeps = f"The command keeps {job.terminal}'s terminal until it ends. {stop} stops it."
             self.transcript.add("hint", keeps if job.terminal else hints.job_hint(job))
 
 

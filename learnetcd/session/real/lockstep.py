@@ -22,6 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.simulator.decisions import (
+    AppendNoOp,
     ApplyCommitted,
     Campaign,
     Cancel,
@@ -113,7 +114,7 @@ class Lockstep:
                 await cluster.deliver_input(member, PeerUnreachable, peer)
             case Report(member, peer):
                 await cluster.deliver_snapshot_report(member, peer)
-            case Campaign() | SetTimer() | Transfer() | ForgetLeader():
+            case Campaign() | SetTimer() | Transfer() | ForgetLeader() | AppendNoOp():
                 for member, input in expected_inputs:
                     cluster.feed(member, input)
             case Crash(member):

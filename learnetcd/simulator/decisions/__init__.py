@@ -35,6 +35,7 @@ from learnetcd.simulator.decisions.due import (
     Sync,
 )
 from learnetcd.simulator.decisions.external import (
+    AppendNoOp,
     Campaign,
     Cancel,
     ForgetLeader,
@@ -78,6 +79,7 @@ from learnetcd.simulator.decisions.parsing import KINDS, parse
 
 __all__ = [
     "KINDS",
+    "AppendNoOp",
     "ApplyCommitted",
     "Campaign",
     "Cancel",

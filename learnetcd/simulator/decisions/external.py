@@ -75,6 +75,14 @@ class ForgetLeader(Decision):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class AppendNoOp(Decision):
+    """A leader appends the no-op entry with which etcd's leaders start their terms."""
+
+    form = "no-op S{member}"
+    member: int
+
+
+@fast_dataclass(frozen=True, slots=True)
 class TellUnreachable(Decision):
     """A member's transport reports that `peer` is unreachable."""
 
@@ -165,6 +173,7 @@ EXTERNAL: tuple[type[Decision], ...] = (
     SetTimer,
     Transfer,
     ForgetLeader,
+    AppendNoOp,
     TellUnreachable,
     Receive,
     TellDelivered,

@@ -393,6 +393,8 @@ export class Stage {
     this.#next.ariaDisabled = String(isOver);
     const canSwitch = this.script.interactive || this.script.other;
     if (this.beat) this.#badge.show(this.beat, (canSwitch && this.script.switch?.label) || "");
+    const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
+    this.#promptOffer.textContent = `Type ${tools}`;
     this.#promptOffer.hidden = !this.script.prompt || !this.#prompt.element.hidden || !this.#isAtEnd;
     this.element.classList.toggle("has-prompt", !this.#prompt.element.hidden);
     // In an exercise, "Start over" takes the place of Undo.

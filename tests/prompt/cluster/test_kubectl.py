@@ -59,7 +59,9 @@ def test_an_object_has_the_mod_revision_of_its_key(prompt):
     prompt.run("kubectl set image deploy/web nginx=nginx:1.28")
     body = json.loads(output(prompt, "kubectl get deployment/web -o json"))
     assert body == yaml.safe_load(output(prompt, "kubectl -n default get deploy web -oyaml"))
-    assert body["spec"]["template"]["spec"]["containers"] == [{"image": "nginx:1.28"}]
+    assert body["spec"]["template"]["spec"]["containers"] == [
+        {"image": "nginx:1.28", "name": "nginx"}
+    ]
     stored = json.loads(output(prompt, "get /registry/deployments/default/web -w json"))
     assert body["metadata"]["resourceVersion"] == str(stored["kvs"][0]["mod_revision"])
 

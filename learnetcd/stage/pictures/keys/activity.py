@@ -8,6 +8,7 @@ from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.rpcpb.kv import Compare, RequestOp, TxnRequest, TxnResponse
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Row, Text, Tone
+from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
 from learnetcd.stage.pictures.keys.clients import Client, Run
@@ -19,7 +20,7 @@ from learnetcd.stage.pictures.keys.versions import (
     revision_of,
     value_text,
 )
-from learnetcd.text import format_lease_id, shorten, text_to_bytes
+from learnetcd.text import shorten, text_to_bytes
 
 NOTE_WIDTH = 44
 MAX_ARROWS = 3
@@ -121,7 +122,7 @@ class ClientActivityDrawing:
             keys = list(beliefs.knowledge(self._client.exchanges))[-MAX_ARROWS:]
             current = (latest_version(self._run.store, key) for key in keys)
             attached = [version for version in current if version and version.lease == lease]
-            label = f"lease {shorten(format_lease_id(lease), 6)}"
+            label = f"lease {shorten(lease_label(lease), 6)}"
             self._draw_arrows(attached, label, "muted", is_outgoing=True)
 
     def _draw_watch(self, watch: Exchange) -> None:

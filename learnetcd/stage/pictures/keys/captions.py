@@ -10,11 +10,12 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeRequest,
 )
 from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.versions import Version, key_text, revision_of
-from learnetcd.text import count, format_lease_id
+from learnetcd.text import count
 
 RAFT_NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
 """Raft's captions describe these best."""
@@ -111,13 +112,13 @@ def _describe_result(who: str, exchange: Exchange, unit: str) -> str:
         case DeleteRangeResponse(deleted=deleted), _ if not written:
             return f"{who} deletes {count(deleted, 'key')}{f' {at}' if deleted else ''}."
         case LeaseGrantResponse(ID=lease, TTL=ttl), _:
-            return f"{who} gets lease {format_lease_id(lease)}, which lasts {count(ttl, 'second')}."
+            return f"{who} gets lease {lease_label(lease)}, which lasts {count(ttl, 'second')}."
         case LeaseKeepAliveResponse(ID=lease, TTL=ttl), _:
             if ttl <= 0:
-                return f"{who} cannot renew lease {format_lease_id(lease)}, because it has ended."
-            return f"{who} renews lease {format_lease_id(lease)} for {count(ttl, 'second')}."
+                return f"{who} cannot renew lease {lease_label(lease)}, because it has ended."
+            return f"{who} renews lease {lease_label(lease)} for {count(ttl, 'second')}."
         case _, LeaseRevokeRequest(ID=lease):
-            return f"{who} revokes lease {format_lease_id(lease)}, which deletes its keys."
+            return f"{who} revokes lease {lease_label(lease)}, which deletes its keys."
         case _, CompactionRequest(revision=revision):
             return (
                 f"{who} compacts the store, which discards the history before revision {revision}."
@@ -126,9 +127,7 @@ def _describe_result(who: str, exchange: Exchange, unit: str) -> str:
         return f"{who}'s request to {exchange.text} succeeds."
     if written[0].value is None:
         return f"{who} deletes {key_text(written[0].key)} {at}."
-    lease_text = (
-        f", attached to lease {format_lease_id(written[0].lease)}" if written[0].lease else ""
-    )
+    lease_text = f", attached to lease {lease_label(written[0].lease)}" if written[0].lease else ""
     return f"{who} writes {written[0]} {at}{lease_text}."
 
 
@@ -143,7 +142,7 @@ def _describe_store_change(run: Run) -> str:
             if isinstance(event, LeaseEnded) and (
                 event.revision > known if event.keys else member == store.member.id
             ):
-                ends = f"Lease {format_lease_id(event.lease)} ends"
+                ends = f"Lease {lease_label(event.lease)} ends"
                 if not event.keys:
                     return f"{ends}, but no key is attached to it."
                 keys = count(len(event.keys), "key") if event.keys[1:] else key_text(event.keys[0])

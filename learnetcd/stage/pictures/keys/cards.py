@@ -14,12 +14,13 @@ from dataclasses import replace
 
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
 from learnetcd.stage.board import Card, Text
+from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown, ttl_countdown
 from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
-from learnetcd.text import count, format_lease_id, shorten
+from learnetcd.text import count, shorten
 
 LINE_WIDTH = 26
 MAX_KEYS = 4
@@ -58,7 +59,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
     lease = beliefs.assumed_lease_id(client)
     if not lease or client.watch or client.exchanges[-1].seen:
         return []
-    belief = _code(f"has lease {shorten(format_lease_id(lease), 6)}")
+    belief = _code(f"has lease {shorten(lease_label(lease), 6)}")
     leases = run.store.member.v3.store.leases
     if lease not in leases:
         return [belief, Text("but it has ended", "bad")]

@@ -16,6 +16,7 @@ from learnetcd.core.wire.rpcpb import kv
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.stage.labels import with_lease_labels
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
     Version,
@@ -187,7 +188,7 @@ def request_text(message: Message | None) -> str:
         case kv.TxnRequest():
             return "transaction"
         case _:
-            return shorten(describe_request(message), REQUEST_WIDTH)
+            return shorten(with_lease_labels(describe_request(message)), REQUEST_WIDTH)
 
 
 def operation_of(op: kv.RequestOp) -> Message | None:

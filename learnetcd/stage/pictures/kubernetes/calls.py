@@ -44,6 +44,8 @@ class Intent(NamedTuple):
 
 DIRECT = Intent("etcdctl", "request")
 """The intent of a request that bypasses the apiserver."""
+ANY_KIND = "object"
+"""The kind of a typed command that lists several, such as `kubectl get all`."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -103,6 +105,12 @@ class Call:
         """Whether etcd has yet to respond."""
         return not self.error and any(access.record.answer is None for access in self.accesses)
 
+    @property
+    def listed(self) -> int:
+        """How many objects a list has found."""
+        accesses = self.accesses if self.intent.kind == ANY_KIND else self.accesses[-1:]
+        return sum(len(access.found or ()) for access in accesses)
+
     def is_in_beat(self, situation: BeatContext) -> bool:
         """Whether it belongs to the beat that is being drawn."""
         return self.last_step > situation.before.step or self.is_waiting
@@ -112,14 +120,25 @@ def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
     """Return the latest calls, oldest first."""
     calls: list[Call] = []
     open_calls: dict[str, Call] = {}  # by client
+    typed_list: Call | None = None
+    listed_kinds: set[str] = set()
     for step, event in _events(situation):
         match event:
             case TypeLine():
                 open_calls.clear()
+                typed_list = None
+            case Note(verb="list", kind=kind) if (
+                typed_list and typed_list.actor == event.client and kind not in listed_kinds
+            ):
+                typed_list.intent = typed_list.intent._replace(kind=ANY_KIND)
+                open_calls[event.client] = typed_list
+                listed_kinds.add(kind)
             case Note(verb=verb, kind=kind) if verb:
                 intent = Intent(program_of(verb, kind), verb, kind, event.resource_version)
                 calls.append(Call(event.client or intent.program, intent, step))
                 open_calls[event.client] = calls[-1]
+                typed_list = calls[-1] if verb == "list" and event.is_quiet else None
+                listed_kinds = {kind}
             case Note(outcome=outcome) if outcome and event.client in open_calls:
                 ended = open_calls.pop(event.client)
                 ended.error, ended.last_step = "" if outcome == OK else outcome, step

@@ -85,7 +85,7 @@ def build_call_card(
     if call.intent.verb == "compact" and keys.compact_revision > 0:
         return card(request, f"before revision {keys.compact_revision}")
     if call.intent.verb == "list" and last.found is not None:
-        return card(request, f"got {texts.count(len(last.found), call.intent.kind)}")
+        return card(request, f"got {texts.count(call.listed, call.intent.kind)}")
     if call.intent.verb == "get" and last.found:
         kv, now = last.found[0], keys.get(last.key)
         has = f"has {texts.summarize(kv.value).text or texts.short_name(kv.key)}"

@@ -108,7 +108,8 @@ def describe(situation: BeatContext) -> str:
                 return f"{actor} tries to {access.write.verb} {name}, and gets {access.error}."
             if access.found is not None and not name:
                 kind = call.intent.kind if call.intent.verb == "list" else "object"
-                return f"{actor} lists the {kind}s, and finds {len(access.found) or 'none'}."
+                found = call.listed if call.intent.verb == "list" else len(access.found)
+                return f"{actor} lists the {kind}s, and finds {found or 'none'}."
             if access.found:
                 return f"{actor} reads {name}, at resourceVersion {access.found[0].mod_revision}."
             if access.found is not None:
