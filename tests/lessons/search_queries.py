@@ -17,6 +17,7 @@ SECTIONS = {
     "monitoring": (19, "metrics"),
     "fencing": (15, "Fencing tokens"),
     "k8s": (20, "Kubernetes"),
+    "kube": (20, "Kubernetes"),
     "Error: etcdserver: mvcc: database space exceeded": (19, "NOSPACE"),
     SLOW_REQUEST_LOG_LINE: (2, "outage"),
     "rpc error: code = OutOfRange desc = etcdserver: mvcc: required revision has been compacted": (

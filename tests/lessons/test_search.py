@@ -13,6 +13,7 @@ from learnetcd_lessons.search.entries import course_index, plain
 from learnetcd_lessons.search.index import stem_line
 from learnetcd_lessons.search.synonyms import SYNONYMS
 from learnetcd_lessons.terminal import menu
+from learnetcd_lessons.terminal.sections import OTHER_SCENE, open_section
 from learnetcd_tui.app import Application
 from tests.lessons.search_queries import OTHERS, SECTIONS
 from tests.tui.screen_helpers import play
@@ -102,3 +103,13 @@ def test_the_tui_builds_no_index_until_something_is_typed():
     course_index.cache_clear()
     play(new_app(), "s")
     assert course_index.cache_info().currsize == 0
+
+
+@pytest.mark.parametrize(("heading", "has_note"), [("The real thing", True), ("", False)])
+def test_a_section_says_so_if_the_picture_is_not_its_own(heading, has_note):
+    _, guide = open_section(chapter_by_number(20), heading, None)
+    assert guide.page.text.startswith(OTHER_SCENE) == has_note
+
+
+def test_a_scene_of_a_chapter_is_found_by_its_title():
+    assert course_index().search("Adding a second control-plane node")[0].chapter == 20

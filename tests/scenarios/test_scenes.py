@@ -140,3 +140,9 @@ def test_a_binary_scene_file_is_rejected(tmp_path):
     (tmp_path / "picture.txt").write_bytes(b"\x89PNG\xff\xfe")
     with pytest.raises(UserError, match="is not valid UTF-8"):
         load_scene(str(tmp_path / "picture.txt"))
+
+
+def test_a_topic_is_not_mistaken_for_a_misspelled_scene():
+    with pytest.raises(UserError, match="lesson search") as raised:
+        load_scene("kubernetes")
+    assert "Did you mean" not in str(raised.value)

@@ -10,10 +10,11 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from difflib import get_close_matches
 from functools import cache
 from importlib.resources import files
 
-from learnetcd.errors import UserError, did_you_mean
+from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.search import keywords_of, search
@@ -24,6 +25,9 @@ from learnetcd.text import read_text, user_path
 FOLDER = files("learnetcd.simulator") / "scenes"
 
 SUFFIX = ".txt"
+
+TYPO_SIMILARITY = 0.7
+"""Among so many names, a lower limit finds one for almost any word."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -60,11 +64,10 @@ def load_scene(name: str) -> Scene:
         return parse(path.stem, read_text(path, "scene"))
     matches = [scene.name for scene in search(name, scenes(), lambda scene: scene.claim)]
     hint = f"Related scenes: {', '.join(matches[:8])}." if len(matches) > 1 else ""
-    hint = hint or (
-        f"Did you mean {matches[0]!r}?" if matches else did_you_mean(name, scene_names())
-    )
+    matches = matches or get_close_matches(name, scene_names(), n=1, cutoff=TYPO_SIMILARITY)
+    hint = hint or (f"Did you mean {matches[0]!r}?" if matches else "")
     sentences = [f"There is no scene {name!r}.", hint]
-    sentences.append(f"`learnetcd check scenes` lists all {len(scene_names())} of them.")
+    sentences.append("To search all scenes and lessons, run `learnetcd lesson search WORD`.")
     raise UserError(" ".join(sentence for sentence in sentences if sentence))
 
 

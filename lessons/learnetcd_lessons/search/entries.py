@@ -1,7 +1,7 @@
 """The entries of the course's index: each section, each scene and each term of the glossary.
 
-A section is found by its prose and its transcripts, and by the claims of its scenes and the titles
-of its exercises. Solutions and the answers to quizzes are left out.
+A section is found by its prose and its transcripts, and by the titles and claims of its scenes and
+the titles of its exercises. Solutions and the answers to quizzes are left out.
 """
 
 from __future__ import annotations
@@ -63,7 +63,8 @@ def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.TerminalPart(_, text):
             return f"```\n{text}\n```"
         case lesson.ScenePart(name):
-            return parse_header(chapter.scene_text(name))["claim"]
+            header = parse_header(chapter.scene_text(name))
+            return f"{header.get('title', '')}\n\n{header['claim']}"
         case lesson.ExercisePart(name):
             exercise = chapter.exercise(name)
             return f"Exercise {chapter.label_of(exercise)}: {exercise.title}."

@@ -15,6 +15,7 @@ SYNONYMS = {
     "even number": "odd size",
     "how many nodes": "cluster odd size",
     "k8s": "Kubernetes",
+    "kube": "Kubernetes",
     "leader keeps changing": "slow disk, disruptive follower",
     "lost quorum": "losing the quorum",
     "master": "leader",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -10,6 +11,8 @@ from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import guide, played
 from learnetcd_tui.guide import Guide
+
+OTHER_SCENE = "(This page has no scene. The picture shows another part of the chapter.)"
 
 
 def headings(chapter: Chapter) -> list[str]:
@@ -43,6 +46,9 @@ def open_section(chapter: Chapter, heading: str, lessons_dir: Path | None) -> tu
     earlier = known[: known.index(heading) + 1] if heading else []
     position = next((titles.index(name) for name in reversed(earlier) if name in titles), 0)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
+    if position and not pages[position].open_session:
+        page = replace(pages[position], text=f"{OTHER_SCENE}\n\n{pages[position].text}")
+        pages = (*pages[:position], page, *pages[position + 1 :])
     if position and openers:
         return openers[-1](), Guide(pages, position)
     return played(chapter.scene(chapter.referenced_scenes()[0])), Guide(pages, position)
