@@ -160,5 +160,5 @@ def _open_stage_at(session: Session, step: int, caption: str) -> None:
 
 
 def _title(timeline: Timeline) -> str:
-    settings = Settings.of(timeline.world)
-    return f"{count(settings.members, 'member')}, {settings.election_ms / 1000:g} s timeout"
+    """Name only what no command can change, which excludes the number of members."""
+    return f"Election timeout: {Settings.of(timeline.world).election_ms / 1000:g} s"

@@ -16,6 +16,7 @@ from learnetcd.playground.sliders import (
     open_shared_cluster,
 )
 from learnetcd.session.session import Session
+from learnetcd.stage import Stage
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 
 
@@ -111,3 +112,7 @@ def test_a_slider_keeps_the_clusters_keys_and_gets_no_beats():
 def test_a_value_that_no_slider_has_is_rejected():
     with pytest.raises(UserError, match=r"Members must be one of 1, .* not 9"):
         move_slider(open_cluster(), "members", 9)
+
+
+def test_the_title_states_no_size_that_a_membership_change_would_outdate():
+    assert "member" not in Stage(open_cluster()).view().title
