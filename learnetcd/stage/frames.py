@@ -97,6 +97,11 @@ VIOLATIONS = {
     "votes are durable": "A vote was sent before it was on disk",
     "acknowledgements are durable": "An entry was acknowledged before it was on disk",
     "one change at a time": "Two membership changes overlapped",
+    "configuration follows the log": "A member has the wrong list of members",
+    "durable log": "A member lost an entry that it had saved",
+    "memory matches disk": "A member relies on an entry that is not on its disk",
+    "same content": "Two members stored different data at the same revision",
+    "complete watches": "A watcher missed a change or received a wrong one",
 }
 """Plain words for a violated invariant, by its name."""
 

@@ -157,6 +157,8 @@ class Client:
     state: ClientState
     response: str
     """`OK`, the value that was read, or the error; empty while the client waits."""
+    name: str = "client"
+    """The sender, as on its card in the other pictures."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -279,6 +281,8 @@ class StageView:
     """No recorded beat lies ahead. `Stage.next` still works: the cluster keeps running."""
     picture: str = "raft"
     switch: PictureSwitch | None = None
+    has_left_scene: bool = False
+    """The run has departed from the scene's script, so the rest of its story will not be told."""
 
 
 def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape

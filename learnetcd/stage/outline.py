@@ -37,6 +37,7 @@ from learnetcd.stage.pictures.catalog import (
     picture_of_new_cluster,
 )
 from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.senders import name_clients, name_sender
 from learnetcd.stage.spans import Span, recorded_span
 from learnetcd.stage.steps import MINOR_KINDS
 from learnetcd.stage.typist import in_second_person
@@ -99,7 +100,8 @@ class Passage:
         elif self.parts:
             # A part with a label, such as an election or a commit, is the one to report.
             labeled = [part for part in self.parts if part.text.label] or self.parts
-            text = labeled[-1].text
+            text, names = labeled[-1].text, self.situation.client_names
+            text = text._replace(caption=name_sender(text.caption, labeled[-1].span, names))
         else:
             text = opening_text(frame_from_world(self.situation.world))
         if self._picture and self.parts and text.kind not in NEWS:
@@ -118,6 +120,9 @@ class Passage:
     @cached_property
     def beat(self) -> Beat:
         """The frames, the flights and the text."""
+        return name_clients(self._build_beat(), self.situation.client_names)
+
+    def _build_beat(self) -> Beat:
         situation = self.situation
         if not self.parts:
             return replace(
@@ -203,6 +208,11 @@ class Outline:
     def end(self) -> World:
         """The world after the last part."""
         return self.parts[-1].span.after if self.parts else self.origin
+
+    def has_left_scene(self, step: int) -> bool:
+        """Whether the run has departed from the script by a step, and so misses some captions."""
+        shared, written = self.storyboard, self.history.storyboard
+        return step > len(shared.decisions) and len(shared.captions) < len(written.captions)
 
     def _follow_branch(self) -> None:
         timeline = self.history.timeline

@@ -122,6 +122,7 @@ class Stage:
                 at_end=not session.steps_ahead,
                 picture=picture,
                 switch=_build_picture_switch(picture, outline),
+                has_left_scene=outline.has_left_scene(step),
             )
 
     def beats(self, first: int = 0, last: int | None = None) -> tuple[Beat, ...]:

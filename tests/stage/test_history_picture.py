@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_runner import play
@@ -124,3 +125,12 @@ def test_every_library_scene_can_be_drawn_and_described():
                 assert_well_formed(history.draw(situation))
                 assert len(history.describe(situation).split()) <= 16, name
                 before = world.fork()
+
+
+def test_a_client_keeps_its_card_when_its_request_scrolls_out():
+    session = played(chapter_by_number(9).scene("lagging-follower"))
+    session.seek(session.view().length)
+    for line in ("etcdctl put x 9", "etcdctl get x"):
+        Prompt(session).enter(line)
+    ann = next(row for row in Stage(session).view().beat.board.rows if row.label == "Ann")
+    assert ann.card.lines[0].text == "put x=2: OK"

@@ -9,8 +9,10 @@ from learnetcd.core.kubernetes.values import encode
 from learnetcd.core.kubernetes.writes import build_transaction
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RequestOp, TxnRequest
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Submit
+from learnetcd.simulator.language.scene_file import parse
 from learnetcd.stage import Beat, Stage
 from learnetcd.stage.board import Board
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -111,3 +113,25 @@ def test_a_write_is_dashed_until_it_commits_and_hides_hundreds_of_system_objects
     assert tiles(board) == [("ConfigMap hello", "5", "hi", "filled")]
     assert [row.label for row in board.rows] == ["ConfigMap hello", "…", "kubectl"]
     assert board.rows[1].notes[0].text == "300 more keys"
+
+
+def actors(beat: Beat) -> list[str]:
+    return [row.label for row in beat.board.rows if row.id.startswith("actor")]
+
+
+def test_a_named_user_of_kubectl_has_one_name_on_cards_and_in_captions():
+    text = "claim: A claim.\npicture: kubernetes\nstart: elect S1\n\n"
+    text += "Script: kubectl S1 create deployment web replicas=2 image=v1\n"
+    text += "Script: kubectl S1 get deployment web\n"
+    beats = Stage(played(parse("mine", text))).beats()
+    assert {actor for beat in beats for actor in actors(beat)} == {"Script"}
+    assert any(beat.caption.startswith("Script asks to create") for beat in beats)
+    assert not [beat.caption for beat in beats if "kubectl" in beat.caption]
+
+
+def test_typing_kubectl_takes_over_the_card_of_an_unnamed_kubectl():
+    session = played(chapter_by_number(20).scene("second-node"))
+    session.seek(session.view().length)
+    assert actors(Stage(session).view().beat) == ["kubectl"]
+    Prompt(session).enter("kubectl get pods")
+    assert actors(Stage(session).view().beat) == ["You"]

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import json
+import re
 from itertools import pairwise
 
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session, StepSize
+from learnetcd.simulator.invariants import ALL
 from learnetcd.simulator.language import library
 from learnetcd.stage import CLIENT, Beat, Stage, scripts, to_json
+from learnetcd.stage.frames import violation_text
 from learnetcd.stage.model import MAX_CAPTION_WORDS
 
 
@@ -129,3 +133,19 @@ def test_healing_without_a_partition_reports_nothing_to_heal() -> None:
     stage, _ = elected()
     stage.session.full().heal()
     assert (stage.view().beat.label, "nothing to heal" in stage.view().beat.caption) == ("", True)
+
+
+@pytest.mark.parametrize("invariant", ALL)
+def test_every_violation_is_stated_as_its_consequence(invariant):
+    assert "invariant" not in violation_text(invariant.name)
+
+
+@pytest.mark.parametrize(("prefix", "name"), [("Ann$ ", "Ann"), ("", "You")])
+def test_the_raft_picture_calls_a_client_by_its_name(prefix, name):
+    stage, _ = elected()
+    Prompt(stage.session).enter(f"{prefix}etcdctl put x 1")
+    stage.show("raft")
+    beats = stage.beats()
+    assert {client.name for beat in beats for client in beat.after.clients} == {name}
+    assert any(beat.caption.startswith(f"{name} send") for beat in beats)
+    assert not [beat.caption for beat in beats if re.search("client|You sends", beat.caption)]

@@ -68,14 +68,14 @@ def tiles(board: Board, key: str) -> list[tuple[str, str, str]]:
 @pytest.mark.parametrize(
     ("commands", "expected"),
     [
-        (BOTH_READ, ("plain", "has x=a", "from revision 2")),
-        (f"{BOTH_READ}; Ann: v3 put S1 y=b", ("plain", "has x=a", "from revision 2")),
+        (BOTH_READ, ("plain", "has x=a", "written at revision 2")),
+        (f"{BOTH_READ}; Ann: v3 put S1 y=b", ("plain", "has x=a", "written at revision 2")),
         (f"{BOTH_READ}; Ann: v3 put S1 x=b", ("bad", "has x=a", "stale since revision 3")),
         (f"{BOTH_READ}; Ann: v3 delete S1 x", ("bad", "has x=a", "stale since revision 3")),
         ("Bob: v3 get S1 x; Ann: v3 put S1 x=a", ("bad", "has no x", "stale since revision 2")),
         (
             f"{BOTH_READ}; Ann: v3 put S1 x=b; Bob: v3 get S1 x",
-            ("plain", "has x=b", "from revision 3"),
+            ("plain", "has x=b", "written at revision 3"),
         ),
         (
             f"{BOTH_READ}; Ann: v3 put S1 x=b; Bob: v3 get S1 x revision:2",
@@ -90,7 +90,7 @@ def tiles(board: Board, key: str) -> list[tuple[str, str, str]]:
             ("plain", "wrote x=a", "replaced at revision 3"),
         ),
         ("put S1 x=a; Bob: get S1 x; Ann: put S1 x=b", ("bad", "has x=a", "stale since index 2")),
-        ("Bob: v3 watch S2 x; Ann: v3 put S1 x=a", ("plain", "has x=a", "from revision 2")),
+        ("Bob: v3 watch S2 x; Ann: v3 put S1 x=a", ("plain", "has x=a", "written at revision 2")),
         (
             "Bob: v3 watch S3 x; cut 12|3; Ann: v3 put S1 x=a",
             ("bad", "watches x", "unaware of revision 2"),

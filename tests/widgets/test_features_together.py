@@ -2,7 +2,7 @@
 
 A seeded user makes random moves from a random step of the scene, and each write has a new key.
 
-- After each request, it is on its sender's card and on no other.
+- After each request, it is on its sender's card and on no other. No card denies an earlier one.
 - Rewinding brings back the earlier picture, and a shared run has the same cards and transcript.
 - At the end, `etcdctl get` returns every acknowledged write, and what the picture shows.
 
@@ -74,6 +74,9 @@ class User:
     def world(self):
         return self.session.history.timeline.world
 
+    def decisions(self):
+        return map(self.session.history.timeline.decision, range(1, self.world.step + 1))
+
     def member(self):
         return self.random.choice(self.world.member_ids)
 
@@ -125,6 +128,9 @@ class User:
                 or row.label.startswith(sender)
                 or row.id in watchers
             )
+        names = self.session.history.storyboard.for_run(self.decisions()).client_names
+        senders = {*names.values(), *(record.client for record in self.world.clients.values())}
+        assert not [name for name in senders if "no request yet" in cards(board).get(name, "")]
         if self.picture != "member":  # that one shows only the requests that its member receives
             assert any(label.startswith(sender) for label in cards(board))
 

@@ -153,7 +153,7 @@ def client(request: Client | None, layout: Layout) -> Markup:
         status = status.partition(" at revision ")[0]  # the value matters more
     return Markup(
         draw_rectangle(box, 10, WHITE, color if symbol else INK)
-        + text(0, -16, "client", font_weight=700)
+        + text(0, -16, shorten_to_width(request.name, box.width), font_weight=700)
         + text(0, 0, shorten_to_width(request.request, box.width), font_family=MONO)
         + text(0, 16, shorten_to_width(status, box.width), color)
     )

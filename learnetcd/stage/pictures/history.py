@@ -53,6 +53,8 @@ class Chart:
         self.calls = calls[-MAX_COLUMNS * 2 :]
         while not self._lay_out():
             del self.calls[0]
+        self.latest_calls = {self.names.get(call.id): call for call in sorted(calls, key=_start)}
+        """By client, including the calls that do not fit."""
         self.has_hidden_calls = len(self.calls) < len(calls)
 
     def _last_activity(self, call: Call) -> float:
@@ -69,7 +71,7 @@ class Chart:
         points = [point for point in self.points if point in shown or point.call in self.calls]
         self.columns = Columns(self.calls, points)
         self.lanes: dict[str, list[Call]] = {}
-        for call in sorted(self.calls, key=lambda call: call.start):
+        for call in sorted(self.calls, key=_start):
             name = self.names.get(call.id)
             for number in count_from(1):
                 label = name if name and number == 1 else f"{name or 'Client'} {number}"
@@ -104,6 +106,10 @@ class Chart:
     def name_of(self, call: Call) -> str:
         """The label of the row of a call."""
         return next(name for name, lane in self.lanes.items() if call in lane)
+
+
+def _start(call: Call) -> float:
+    return call.start
 
 
 def draw(situation: BeatContext) -> Board:
@@ -157,9 +163,13 @@ def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
 
 
 def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
-    if not lane:
-        return Row(row, name, Card((Text("no request yet", "muted"),), "muted"))
-    card = wording.build_client_card(chart.situation, lane[-1], chart.point_of.get(lane[-1]))
+    latest = lane[-1] if lane else chart.latest_calls.get(name)
+    if latest is None:  # its requests, if any, are too old or are not for keys
+        last_id = chart.situation.world.clients.last_id
+        has_sent = any(id_ <= last_id and sender == name for id_, sender in chart.names.items())
+        text = "requests not shown" if has_sent else "no request yet"
+        return Row(row, name, Card((Text(text, "muted"),), "muted"))
+    card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
     is_open = any(call.is_indeterminate_write and call not in chart.point_of for call in lane)
     return Row(row, name, card, notes=(Text("may take effect", "active"),) * is_open)
 

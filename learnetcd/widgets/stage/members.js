@@ -178,8 +178,9 @@ export function client(moment) {
     unknown: `? ${shown?.response}`,
   }[state];
   const { width, height } = layout.client;
+  const name = latest?.name ?? "client";
   const rows = latest ? [-18, 0, 18] : [0];
-  const attributes = latest && moment.button(`client ${latest.id}`, `client, ${latest.request}, ${status}`);
+  const attributes = latest && moment.button(`client ${latest.id}`, `${name}, ${latest.request}, ${status}`);
   return [
     ...[...new Set(clients.map((one) => one.member))]
       .filter((id) => layout.ids.includes(id))
@@ -187,7 +188,7 @@ export function client(moment) {
     shape("g", { key: "client", class: `client ${state}`, transform: place(layout.client), ...attributes }, [
       latest && shape("title", {}, `${latest.request}: ${status}`),
       rectangle(width, height, 10),
-      text(0, rows[0], "client", "strong"),
+      text(0, rows[0], fitted(name, width), "strong"),
       latest && text(0, rows[1], abridged(latest.request, width - 2), "code"),
       latest && text(0, rows[2], fitted(status, width), "status"),
     ]),

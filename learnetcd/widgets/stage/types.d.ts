@@ -61,6 +61,7 @@ interface StageClient {
   request: string;
   state: "waiting" | "ok" | "failed" | "unknown" | "watching";
   response: string;
+  name?: string;
 }
 
 interface Frame {
@@ -196,6 +197,8 @@ interface Script {
   counts_from?: number;
   /** The user has changed the past, and can return to the earlier run. */
   can_undo?: boolean;
+  /** The run has departed from the scene's script, so the rest of its story will not be told. */
+  has_left_scene?: boolean;
   /** Whether Python is there to continue the run and to change it. */
   interactive?: boolean;
   /** The run is at the start of a scene whose script Python plays on the first "next". */

@@ -71,12 +71,13 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
 def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
     """The client, with its latest request and the response."""
     target = Target("client", index=client.id) if client else None
+    name = clip_text(client.name if client else "client", max(6, box.width - 4))
     if box.height == 1:
-        grid.put(box.x, box.y, center_text("client", box.width), "here", target)
+        grid.put(box.x, box.y, center_text(name, box.width), "here", target)
         return
     inner = box.width - 2
     _draw_border(grid, box, "┌┐└┘─│", "follower", "", target)
-    grid.put(box.x + 1, box.y, center_text(" client ", inner, "─"), "follower", target)
+    grid.put(box.x + 1, box.y, center_text(f" {name} ", inner, "─"), "follower", target)
     if client is not None:
         outcome = (f"✓ {client.response}", "committed")
         if client.state == "failed":

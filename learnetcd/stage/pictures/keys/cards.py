@@ -153,8 +153,8 @@ TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
 def _known_versions(run: Run, known: Sequence[Version]) -> list[Text]:
     if not known:
         return []
-    revision = max(version.revision for version in known)
-    origin = Text(f"from {run.store.unit} {revision}", "muted")
+    revision = max((version.revision for version in known if version.value is not None), default=0)
+    origin = Text(f"written at {run.store.unit} {revision}" if revision else "up to date", "muted")
     return _stale_versions(run, known) or [_code(_format_versions("has", known)), origin]
 
 

@@ -27,6 +27,9 @@ from learnetcd.simulator.kubernetes.narration import OK, program_of
 from learnetcd.simulator.kubernetes.old_notes import with_data
 from learnetcd.stage.pictures.picture import BeatContext
 
+KUBECTL = "kubectl"
+"""The actor of a kubectl command that has no other name."""
+
 MAX_REQUESTS = 100
 MAX_STEPS = 3_000
 """How far back calls are remembered."""
@@ -122,6 +125,8 @@ def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
     open_calls: dict[str, Call] = {}  # by client
     typed_list: Call | None = None
     listed_kinds: set[str] = set()
+    next_id = situation.world.clients.last_id + 1
+    last_sent = max((record.asked_in for record in situation.world.clients.latest(1)), default=0)
     for step, event in _events(situation):
         match event:
             case TypeLine():
@@ -135,7 +140,11 @@ def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
                 listed_kinds.add(kind)
             case Note(verb=verb, kind=kind) if verb:
                 intent = Intent(program_of(verb, kind), verb, kind, event.resource_version)
-                calls.append(Call(event.client or intent.program, intent, step))
+                actor = event.client or intent.program
+                # The scene names requests, and the call's first one may not have been sent yet.
+                if actor == KUBECTL and step > last_sent:
+                    actor = situation.client_names.get(next_id, actor)
+                calls.append(Call(actor, intent, step))
                 open_calls[event.client] = calls[-1]
                 typed_list = calls[-1] if verb == "list" and event.is_quiet else None
                 listed_kinds = {kind}

@@ -91,7 +91,7 @@ def build_call_card(
         has = f"has {texts.summarize(kv.value).text or texts.short_name(kv.key)}"
         if now is None or now.mod_revision != kv.mod_revision:
             return card(has, f"version {kv.mod_revision} is stale", "bad")
-        return card(has, f"from version {kv.mod_revision}")
+        return card(has, f"written at version {kv.mod_revision}")
     return card(request)
 
 

@@ -11,12 +11,14 @@ from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
+from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Line, Marker, Row, Tile, Tone
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stage.pictures.kubernetes import cards, texts
 from learnetcd.stage.pictures.kubernetes.calls import (
     DIRECT,
+    KUBECTL,
     Call,
     etcd_request_from_record,
     recent_calls,
@@ -97,7 +99,7 @@ def describe(situation: BeatContext) -> str:
                 if name and len(access.found or ()) == 1:
                     return f"{actor} reads the key of {name} from etcd, without the apiserver."
                 return STORE.describe(situation)
-            if call.actor == call.intent.program and call.actor != "kubectl":
+            if call.actor == call.intent.program and call.actor != KUBECTL:
                 actor = (
                     f"The {actor}" if call.intent.verb == "reconcile" else f"The {actor.lower()}"
                 )
@@ -157,6 +159,10 @@ def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> 
         or (call.intent == DIRECT and call.accesses[0].record.outcome != "ended")
         or not all(is_system_object(access.key) for access in call.accesses)
     }
+    yours, unnamed = latest.get(YOU), latest.get(KUBECTL)
+    is_superseded = yours and unnamed and unnamed.last_step < yours.last_step
+    if is_superseded and any(call.actor == YOU and call.intent != DIRECT for call in calls):
+        del latest[KUBECTL]  # the user has taken over kubectl, which needs only one card
     shown = sorted(latest.values(), key=lambda call: call.last_step)[-room:]
     return [call for call in latest.values() if call in shown]
 
