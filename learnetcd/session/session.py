@@ -850,6 +850,11 @@ class Session:
         """How long a real client will keep waiting; empty if that is unknown."""
         return ""
 
+    @property
+    def abandoned_request(self) -> str:
+        """What became of a request whose real client has just given up; empty if none has."""
+        return ""
+
     def full(self) -> Session:
         """Return this session. A read-only one (`read_only`) reports why it can't be stepped."""
         return self

@@ -19,6 +19,7 @@ from time import monotonic
 
 from learnetcd.controller.keys import Key
 from learnetcd.errors import UserError
+from learnetcd.stage import StageView
 from learnetcd.text import count
 from learnetcd_lectures.lecture import AnswerPart, QuestionPart
 from learnetcd_lectures.presentation import Presentation
@@ -77,6 +78,9 @@ class LecturePlayer(Player):
         """The stage as the class may see it."""
         state = super().state(is_guided=is_guided)
         return replace(state, view=self.presentation.spoilers.remove_from_view(state.view))
+
+    def _left_scene_hint(self, view: StageView) -> str:
+        return ""  # a lecturer leaves the script on purpose
 
 
 class Presenter(Application):

@@ -5,8 +5,10 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
+from contextlib import contextmanager
 from urllib.parse import urlsplit
 
 import pytest
@@ -16,6 +18,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
+from learnetcd_tui.stage.player import Player
 from tests.session.live import TIMEOUT_S, Curl, choose_ports, ready_session, step_until, wait_for
 from tests.tui.screen_helpers import play, screen_text
 from tests.tui.test_terminal import COMMAND, PtyApplication, Tmux, is_alive
@@ -322,3 +325,40 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
         play(app, then=step)
         assert write.outcome() == 201
         assert polls
+
+
+@contextmanager
+def waiting_put(session):
+    """An etcdctl whose write waits at a gate, and which gives up at the end of the block."""
+    options = f"--endpoints={session.client_urls[0]}", "--command-timeout=10m"
+    command = [sys.executable, "-m", "learnetcd", "etcdctl", *options, "put", "a", "1"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as client:
+        try:
+            wait_for(session.waiting_requests)
+            yield client
+        finally:
+            client.kill()
+
+
+def test_playing_answers_a_client_well_within_the_timeout_of_etcdctl(folder):
+    with ready_session(folder) as session:
+        player = Player(Controller(session))
+        player.toggle_play()
+        with waiting_put(session) as client:
+            for _ in range(30):  # 3 s on the player's clock
+                player.state()
+                player.tick(0.1)
+            assert client.wait(TIMEOUT_S) == 0
+
+
+@pytest.mark.parametrize(("steps", "outcome"), [(0, "discarded"), (1, "may still commit")])
+def test_the_stage_says_that_a_client_gave_up_and_what_to_do(folder, steps, outcome):
+    with ready_session(folder) as session:
+        player = Player(Controller(session))
+        with waiting_put(session):
+            for _ in range(steps):
+                player.next()
+        wait_for(lambda: "gave up" in player.state().hint)
+        player.next()
+        assert outcome in player.state().hint
+        assert "--command-timeout" in player.state().hint

@@ -279,3 +279,14 @@ def test_a_member_that_has_not_started_cannot_be_selected():
     app = on_stage(Stage.open("grow-from-one").session)
     press(app, "right right", then=click_on(app, "not started"))
     assert state_of(app).selected is None
+
+
+@pytest.mark.parametrize(
+    ("keys", "is_said"), [("", True), ("right right right", False), ("r right", False)]
+)
+def test_the_stage_says_once_that_a_run_has_left_its_scene(keys, is_said):
+    app = on_stage(Stage.open("v3-lock-lost").session)
+    app.controller.stage.next()
+    app.controller.prompt.enter("put file me")
+    assert ("has left the scene" in press(app, keys)) == is_said
+    assert state_of(app).view.has_left_scene == (keys != "r right")

@@ -177,6 +177,11 @@ class LiveSession(Session):
         return True
 
     @property
+    def abandoned_request(self) -> str:
+        """What became of a request whose client has given up, until the next one arrives."""
+        return self._stepper.abandoned_request
+
+    @property
     def greeting(self) -> str:
         """A message that lists the members' URLs and explains why they don't respond yet."""
         first, *others = self.client_urls

@@ -28,6 +28,7 @@ from learnetcd.session.stepper import Stepper
 from learnetcd.session.views import Choice
 from learnetcd.simulator import step_sizes, world_queries
 from learnetcd.simulator.decisions import (
+    Cancel,
     Crash,
     Decision,
     Deliver,
@@ -68,6 +69,8 @@ class LiveStepper(Stepper):
         """In order of arrival."""
         self.pending_error = ""
         """An error that occurred between two actions; the next action raises it."""
+        self.abandoned_request = ""
+        """What became of a request whose client has given up, until the next one arrives."""
         self.request_filter: Callable[[list[WaitingRequest]], list[WaitingRequest]] = list
         """Selects the requests that the user's steps admit (see `filtered`)."""
         self.catch_up_scope: Callable[[], AbstractContextManager[None]] = nullcontext
@@ -254,13 +257,29 @@ class LiveStepper(Stepper):
                     raise UserError(f"{member_name(member)} has stopped: {slot.failure}")
             for member, about in self._thread.call(cluster.external_inputs):
                 decision = input_to_decision(member, about)
+                pending = self.cursor.world.clients.pending
+                if isinstance(decision, Cancel) and decision.request_id in pending:
+                    self.abandoned_request = "The client gave up, but a write may still commit."
                 try:
                     self.execute(decision)
                 except ImpossibleDecisionError:
                     # The simulated copy isn't expecting this input, so it has no effect.
                     if not self.cursor.world.paused(member):
                         self._thread.call(cluster.drop_input, member, about)
-            self.waiting_requests = self._thread.call(cluster.waiting_requests)
+            self._update_waiting_requests(self._thread.call(cluster.waiting_requests))
+
+    def _update_waiting_requests(self, waiting: list[WaitingRequest]) -> None:
+        """Notice the clients that have left a gate without being admitted, and the new ones."""
+        before = {request.request_id: member for member, request in self.waiting_requests}
+        now, world = {request.request_id for _, request in waiting}, self.cursor.world
+        if now - before.keys():
+            self.abandoned_request = ""
+        elif any(
+            world.alive(before[id_]) and world.clients.get(id_) is None
+            for id_ in before.keys() - now
+        ):
+            self.abandoned_request = "The client gave up, and its request was discarded."
+        self.waiting_requests = waiting
 
     def record_startup_inputs(self) -> None:
         """Record the members' startup inputs that the simulated copy doesn't generate itself."""

@@ -27,12 +27,18 @@ if TYPE_CHECKING:
 READING_S = 1.6
 """During play, a finished beat stays this long."""
 
+HURRIED_S = 0.2
+"""The whole length of a beat while a real client waits. etcdctl gives up after 5 s."""
+
 REPLAY_READING_S = 1.0
 MAX_REPLAYED_BEATS = 4
 
 SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
 
 END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
+LEFT_SCENE = "This run has left the scene's story. Press {}."
+MORE_TIME = "To make etcdctl wait longer, add --command-timeout=1h."
+PLAY_FIRST = "Press space and retry, or give etcdctl --command-timeout=1h."
 
 
 class Player:
@@ -56,6 +62,8 @@ class Player:
         self._is_animating = False
         self._has_ended = False
         self._has_switched = False
+        self._left_scene_at: int | None = None
+        """The beat at which the user was told that the run has left the scene."""
         self.console: Console | None = None
         """The etcdctl prompt, once it has been opened."""
         self._replay: list[Beat] = []
@@ -104,7 +112,7 @@ class Player:
         self._last_view = view
         if self.follows_leader and not is_guided:
             self.controller.member = self._default_member().id
-        hint = "" if is_guided else self._hint(view)
+        hint = self._left_scene_hint(view) or ("" if is_guided else self._hint(view))
         session = self.controller.session
         state = StageState(view, hint=hint, hides_future=is_guided, is_live=session.is_live)
         state = replace(state, has_switched=self._has_switched, goals=self.stage.goals())
@@ -134,10 +142,27 @@ class Player:
             return True
         if not self.is_playing or self._last_view is None:
             return False
-        if self._elapsed_s < duration_s(self._last_view.beat) + READING_S:
+        beat = self._last_view.beat
+        is_hurried = self.controller.session.is_live and _has_waiting_client(beat)
+        length_s = HURRIED_S * SPEEDS[self._speed] if is_hurried else duration_s(beat) + READING_S
+        if self._elapsed_s < length_s:
             return False
         self._play_beat()
         return True
+
+    def _left_scene_hint(self, view: StageView) -> str:
+        """Say it once, for two beats, starting when the prompt no longer covers the hint."""
+        session = self.controller.session
+        if not view.has_left_scene or self.open_console:
+            self._left_scene_at = None
+            return ""
+        if self._left_scene_at is None:
+            self._left_scene_at = view.number
+        if view.number > self._left_scene_at + 1:
+            return ""
+        if session.script():
+            return LEFT_SCENE.format("r to restart the scene")
+        return LEFT_SCENE.format("B to return to its branch") if session.branches()[1:] else ""
 
     def _hint(self, view: StageView) -> str:
         session = self.controller.session
@@ -148,9 +173,12 @@ class Player:
         if not isinstance(session, Session):
             return "These servers run on their own. Press I for their events." * session.is_live
         if session.is_live:
-            if any(client.state == "waiting" for client in view.beat.after.clients):
+            if _has_waiting_client(view.beat):
                 waiting = session.countdown or "A client is waiting."
-                return f"{waiting} Press → to step its request."
+                return waiting if self.is_playing else f"{waiting} Press → to step its request."
+            if session.abandoned_request and not session.background:
+                advice = MORE_TIME if self.is_playing else PLAY_FIRST
+                return f"{session.abandoned_request}\n{advice}"
             if session.background and all(
                 member.role != "leader" or not member.up for member in view.beat.after.members
             ):
@@ -310,3 +338,7 @@ class Player:
             prompt = f"type groups such as 1|23, or just Enter to isolate S{controller.member}"
             return replace(key, argument=groups, prompt=prompt)
         return key
+
+
+def _has_waiting_client(beat: Beat) -> bool:
+    return any(client.state == "waiting" for client in beat.after.clients)
