@@ -5,13 +5,13 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 from contextlib import contextmanager
 from urllib.parse import urlsplit
 
 import pytest
+from h2.connection import H2Connection
 
 from learnetcd.cli import main
 from learnetcd.controller.controller import Controller
@@ -329,26 +329,28 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
 
 @contextmanager
 def waiting_put(session):
-    """An etcdctl whose write waits at a gate, and which gives up at the end of the block."""
-    options = f"--endpoints={session.client_urls[0]}", "--command-timeout=10m"
-    command = [sys.executable, "-m", "learnetcd", "etcdctl", *options, "put", "a", "1"]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as client:
-        try:
-            wait_for(session.waiting_requests)
-            yield client
-        finally:
-            client.kill()
+    """A gRPC write that waits at a gate, and whose client gives up at the end of the block."""
+    url, h2 = urlsplit(session.client_urls[0]), H2Connection()
+    h2.initiate_connection()
+    target = {":method": "POST", ":scheme": "http", ":authority": url.netloc}
+    headers = {":path": "/etcdserverpb.KV/Put", "content-type": "application/grpc"}
+    h2.send_headers(1, list((target | headers).items()))
+    h2.send_data(1, b"\0\0\0\0\x03\x0a\x01a", end_stream=True)  # a framed put of the key a
+    with socket.create_connection((url.hostname, url.port), TIMEOUT_S) as client:
+        client.sendall(h2.data_to_send())
+        wait_for(session.waiting_requests)
+        yield
 
 
 def test_playing_answers_a_client_well_within_the_timeout_of_etcdctl(folder):
     with ready_session(folder) as session:
         player = Player(Controller(session))
         player.toggle_play()
-        with waiting_put(session) as client:
+        with waiting_put(session):
             for _ in range(30):  # 3 s on the player's clock
                 player.state()
                 player.tick(0.1)
-            assert client.wait(TIMEOUT_S) == 0
+            assert player.state().view.beat.after.clients[-1].response == "OK"
 
 
 @pytest.mark.parametrize(("steps", "outcome"), [(0, "discarded"), (1, "may still commit")])

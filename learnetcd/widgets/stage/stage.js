@@ -198,7 +198,9 @@ export class Stage {
     this.#prompt.show(script.prompt ?? {}, isBusy);
     if (script.notice && script.interactive) this.pause();
     const hasJustLeft = script.has_left_scene && script.can_undo && !old?.has_left_scene;
-    this.notify(hasJustLeft ? "This run has left the scene's story. Undo returns to it." : (script.notice ?? ""));
+    this.notify(
+      hasJustLeft ? "This run has left the scene's story. Undo returns to it." : (script.notice ?? ""),
+    );
     if (script.answer) this.#popup.open("Explanation", explanation(script.answer));
     else if (old?.question && !script.question) this.#popup.close();
   }
