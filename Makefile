@@ -115,7 +115,8 @@ kubernetes-test: $(VENV)/installed-dev
 # Tests marked `plain` replace a part of the core, so they cannot run on the compiled one.
 fast-test: $(VENV)/installed-dev fast
 	LEARNETCD_COMPILED=1 $(PYTEST) $(addprefix tests/,core etcd paper scenarios session simulator\
-	 controller figures playground prompt stage determinism conformance verification/test_model_checker.py verification/test_swarm.py) $(ARGS)
+	 controller figures playground prompt stage determinism conformance verification/test_model_checker.py verification/test_swarm.py\
+	 server/v3/test_handlers.py) $(ARGS)
 
 determinism: $(VENV)/installed
 	$(INSTALL) pytest hypothesis

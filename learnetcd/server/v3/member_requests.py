@@ -10,6 +10,8 @@ from __future__ import annotations
 
 from typing import cast
 
+import trio
+
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.request import Outcome
 from learnetcd.core.mvcc.account_rules import ANONYMOUS, Caller
@@ -23,14 +25,14 @@ from learnetcd.server.member_driver import MemberDriver
 
 async def execute(driver: MemberDriver, message: Message, caller: Caller = ANONYMOUS) -> Message:
     """Submit a request and wait for its response, raising `RpcError` if it fails."""
-    response = None
+    request = V3Request(cast("LoggedRequest | UnloggedRequest", message), caller)
     try:
-        response = await driver.execute(
-            V3Request(cast("LoggedRequest | UnloggedRequest", message), caller)
-        )
-    finally:  # also if the client has left
-        if response is None or response.outcome is Outcome.UNKNOWN:
-            count_failure(driver.meters, message)
+        response = await driver.execute(request)
+    except trio.Cancelled:  # the client has left, or its deadline has passed
+        count_failure(driver.meters, message)
+        raise
+    if response.outcome is Outcome.UNKNOWN:
+        count_failure(driver.meters, message)
     return unwrap_response(response)
 
 
