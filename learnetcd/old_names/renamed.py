@@ -520,6 +520,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "learnetcd.server.purging": {"DiskUse": "PurgeLimits"},
     "learnetcd.server.secure.certificates": {"Signed": "SignedCertificate"},
+    "learnetcd.server.server": {"Birth": "StartupValues"},
     "learnetcd.server.server_log": {
         "AsJson": "JsonFormatter",
         "AsLine": "LineFormatter",

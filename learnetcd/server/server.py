@@ -25,7 +25,7 @@ from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.garbage_collection import tune_for_server
 from learnetcd.server import server_log
-from learnetcd.server.assembly import Server, assemble
+from learnetcd.server.assembly import Server, StartupValues, assemble
 from learnetcd.server.bootstrap import attributes, preflight
 from learnetcd.server.data_directory import (
     MemberData,
@@ -40,10 +40,12 @@ from learnetcd.server.observe import leadership
 from learnetcd.server.observe.recording import MemberStart, record_nothing
 from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.ports import open_ports, raise_file_limit
+from learnetcd.server.ports import Ports, open_ports, raise_file_limit
 from learnetcd.server.secure.tls_settings import prepare_tls
 from learnetcd.server.shutdown import STOP_SIGNALS, stop_gracefully
 from learnetcd.server.v3.auto_compaction import keep_compacting
+
+__all__ = ["Ports", "Server", "StartupValues", "serve", "serve_blocking"]
 
 THREAD_SWITCH_S = 0.0001
 """The interpreter's thread switch interval. The sync thread needs the GIL to report completion, and
