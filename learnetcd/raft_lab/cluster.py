@@ -149,6 +149,8 @@ class Cluster:
             self._release_replaced_entries(member)
             self._restart(member)
             return
+        if records:
+            member.check_disk_shrank()
         if len(messages) > MAX_OUTBOX:
             raise PropertyError(INTERFACE, f"{member.name} sent {len(messages)} messages at once.")
         # Sorted, because the order of a set of names differs from process to process.

@@ -8,6 +8,8 @@ from collections.abc import Callable
 from random import Random
 
 from learnetcd.raft_lab.cluster import Cluster, Event, Packet
+from learnetcd.raft_lab.member import Member
+from learnetcd.tiny.raft import Entry
 
 MAX_DELIVERIES = 200
 ELECTION_ATTEMPTS = 4
@@ -48,18 +50,22 @@ class Driver:
 
     def deliver_link(self, sender: str, receiver: str) -> None:
         """Deliver what is in flight from one member to another."""
-        for packet in [p for p in self.cluster.in_flight if p[1:3] == (sender, receiver)]:
+        for packet in self.in_flight(sender, receiver):
             self.deliver(packet)
 
     def deliver_latest(self, sender: str, receiver: str) -> None:
         """Let the newest message from one member to another overtake the rest."""
-        for packet in [p for p in self.cluster.in_flight if p[1:3] == (sender, receiver)][-1:]:
+        for packet in self.in_flight(sender, receiver)[-1:]:
             self.deliver(packet)
 
     def repeat_link(self, sender: str, receiver: str) -> None:
         """Deliver everything that one member has ever sent to another, newest first."""
         for packet in [p for p in reversed(self.cluster.messages) if p[1:3] == (sender, receiver)]:
             self.deliver(packet)
+
+    def in_flight(self, sender: str, receiver: str) -> list[Packet]:
+        """The messages from one member to another that have not arrived, oldest first."""
+        return [packet for packet in self.cluster.in_flight if packet[1:3] == (sender, receiver)]
 
     def exchange(
         self,
@@ -116,6 +122,15 @@ class Driver:
     def _random_election(self) -> None:
         self.elect(*self.random.sample(self.names, self.cluster.properties.quorum))
 
+    def _random_term(self) -> None:
+        """A new leader appends some commands, and a few of them reach a few followers."""
+        leader, *voters = self.random.sample(self.names, self.cluster.properties.quorum)
+        self.elect(leader, *voters)
+        if self.members[leader].role == "leader":
+            followers = self.random.sample(voters, self.random.randint(0, len(voters)))
+            self.replicate(leader, *followers, commands=self.random.randrange(3))
+            self.propose(leader, self.random.choice([0, 1, 4]))
+
     def _random_delivery(self) -> None:
         for _ in range(3):
             if self.cluster.in_flight:
@@ -154,10 +169,20 @@ class Driver:
         return self.random.choice(leaders) if leaders else ""
 
     def _run(self, event: Event) -> None:
+        member = self.members[event.member]
+        entries = member.entries
         self.cluster.run(event)
+        if entries and not member.holds(entries[-1]) and not event.is_crash:
+            self._challenge_removal(member, entries)
         if len(self.cluster.properties.commits) > self._challenged_commits:
             self._challenged_commits = len(self.cluster.properties.commits)
             self._challenge_commit()
+
+    def _challenge_removal(self, member: Member, entries: list[Entry]) -> None:
+        """If a follower removed an entry that its leader has, let the leader count its replies."""
+        leader = self.members.get(member.leader)
+        if leader and any(e in leader.entries and not member.holds(e) for e in entries):
+            self.deliver_link(member.name, leader.name)
 
     def _challenge_commit(self) -> None:
         """If a member that lacks the newest committed entry could win an election, let it try.

@@ -4,17 +4,24 @@ This is the only module that touches the student's object. It copies what the in
 plain fields, which the properties and the film then read.
 """
 
+import json
+from collections.abc import Callable
 from copy import copy
+from dataclasses import is_dataclass
+from functools import lru_cache
 from random import Random
-from typing import Any
+from typing import Any, get_type_hints
 
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.rules import PropertyError
+from learnetcd.tiny.codec import conforms, encode
 from learnetcd.tiny.raft import Entry, Message, Record, Snapshot
 
 ROLES = ("follower", "candidate", "leader")
 NO_SNAPSHOT = Snapshot(0, 0, "")
 INTERFACE = "Interface"
+
+field_types: Callable[[Any], dict[str, Any]] = lru_cache(get_type_hints)
 
 
 class Member:
@@ -30,6 +37,8 @@ class Member:
         self.applied_index = 0
         self.state = ""
         """The state machine: all applied commands, in order."""
+        self._unsaved_snapshot = 0
+        """The index of a snapshot that the member took, until its next write."""
 
     @property
     def last(self) -> Entry | Snapshot:
@@ -49,9 +58,28 @@ class Member:
 
     def start(self, random: Random) -> None:
         """Start from the disk."""
-        self.raft = self.module.Raft(self.name, list(self.peers), list(self.disk), random)
-        self.applied_index, self.state = 0, ""
+        saved = [self._read_back(record) for record in self.disk]
+        self.raft = self.module.Raft(self.name, list(self.peers), saved, random)
+        self.applied_index, self.state, self._unsaved_snapshot = 0, "", 0
         self.observe()
+
+    def _read_back(self, record: Record) -> object:
+        """Pass a record through JSON, as the student's copy of `codec.py` does."""
+
+        def build(fields: dict[str, Any]) -> object:
+            kind: Any = getattr(self.module, fields.pop("type", ""), None)
+            if not is_dataclass(kind):
+                raise ValueError("it may hold only strings, numbers, lists and dataclasses")
+            for name, hint in field_types(kind).items():
+                if not conforms(fields[name], hint):
+                    expected = getattr(hint, "__name__", hint)
+                    raise ValueError(f"`{name}` is declared as {expected}")
+            return kind(**fields)  # type: ignore[operator]
+
+        try:
+            return json.loads(encode(record), object_hook=build)
+        except (KeyError, TypeError, ValueError) as error:
+            raise self._misuse(f"the WAL cannot read back {record!r}: {error}.") from None
 
     def handle(self, method: str, *arguments: object) -> tuple[list[Record], list[Message]]:
         """Pass one input to Raft, and take the records and the messages that it has queued."""
@@ -76,10 +104,27 @@ class Member:
         else:
             self.disk += records[:limit]
 
+    def check_disk_shrank(self) -> None:
+        """The first write after `compact` must replace the file, or the WAL grows forever."""
+        index, self._unsaved_snapshot = self._unsaved_snapshot, 0
+        if not index:
+            return
+        first = self.disk[0]
+        if not isinstance(first, self.module.Snapshot) or first.index < index:
+            problem = "`unsaved` did not begin with it"
+        elif any(isinstance(r, self.module.Entry) and 0 < r.index < index for r in self.disk):
+            problem = "the entries that it covers were saved again"
+        else:
+            return
+        raise self._misuse(
+            f"`compact` got a snapshot at index {index}, but {problem}, so the WAL never shrinks."
+        )
+
     def compact(self) -> None:
         """Take a snapshot. As in the server, its records are saved after the next input."""
         index, term = self.applied_index, self.raft.log.term_at(self.applied_index)
         self.raft.compact(self.module.Snapshot(index, term, self.state))
+        self._unsaved_snapshot = index
         self.observe()
         if self.snapshot.index != index:
             raise self._misuse(f"`log.snapshot` is not the one that `compact` got, at {index}.")

@@ -41,12 +41,14 @@ class HealthyNetwork:
         self.cluster, self.goal, self.ticks = cluster, goal, 0
         self.names = [name for name in cluster.names if name not in goal.absent.split()]
         self.members = [cluster.members[name] for name in self.names]
+        # In a bare majority of five, only one of three candidates may be able to win.
+        self.election_patience = PATIENCE_TICKS * max(1, len(goal.absent.split()))
 
     def reach_goal(self) -> None:
         """Raise `PropertyError` if the cluster does not."""
         self.cluster.in_flight.clear()
         while True:
-            if not self._wait_until(self._agreed_leader):
+            if not self._wait_until(self._agreed_leader, self.election_patience):
                 raise self._no_leader()
             leader = self._agreed_leader()
             assert leader
@@ -93,7 +95,7 @@ class HealthyNetwork:
         return None
 
     def _no_leader(self) -> PropertyError:
-        waited = f"after {PATIENCE_TICKS} ticks on a healthy network"
+        waited = f"after {self.election_patience} ticks on a healthy network"
         if not any(member.role == "leader" for member in self.members):
             detail = f"{waited}, there is no leader among {join_with_and(self.names)}."
             return PropertyError(PROGRESS, detail, rules.ELECTIONS)

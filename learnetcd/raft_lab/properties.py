@@ -51,6 +51,8 @@ class Properties:
         """By voter and term: the candidates that it has voted for."""
         self._links: dict[tuple[int, int], tuple[str, int, str]] = {}
         """By index and term: the command, the previous entry's term, and its first holder."""
+        self._removed: set[tuple[int, int]] = set()
+        """The index and the term of each entry that a follower removed in that same term."""
 
     def note_votes(self, member: Member, before: State, messages: list[Message]) -> None:
         """Remember who voted for whom."""
@@ -147,7 +149,8 @@ class Properties:
         if member.role != "leader":
             return rules.FOLLOWER_COMMIT
         if sum(other.holds(entry) for other in self.members.values()) < self.quorum:
-            return rules.LEADER_COMMIT
+            was_removed = (entry.index, entry.term) in self._removed
+            return rules.TRUNCATE if was_removed else rules.LEADER_COMMIT
         newest = member.entries[member.commit_index - member.snapshot.index - 1]
         return rules.OWN_TERM if newest.term != member.term else ""
 
@@ -183,6 +186,8 @@ class Properties:
         for entry in before.entries:
             if member.holds(entry):
                 continue
+            if entry.term == member.term:
+                self._removed.add((entry.index, entry.term))
             if before.role == member.role == "leader":
                 detail = f"{name} removed {describe(entry)} while it was the leader."
                 raise PropertyError("Leader Append-Only", detail, rules.APPEND_ONLY)

@@ -57,16 +57,16 @@ def first_failure(
 
 def run_test(program: Program, test: LabTest, seed: int) -> Failure | None:
     """Run one seed of a test."""
-    cluster, faults = Cluster(program, test.setup(seed)), None
+    cluster, goal, faults = Cluster(program, test.setup(seed)), test.goal_for(seed), None
     try:
         cluster.start()
         test.script(Driver(cluster))
         faults = len(cluster.steps)
-        HealthyNetwork(cluster, test.goal).reach_goal()
+        HealthyNetwork(cluster, goal).reach_goal()
     except PropertyError as error:
         events = [step.event for step in cluster.steps]
         if error.title == PROGRESS:
-            return Failure(test, cluster.setup, events[:faults], test.goal, error)
+            return Failure(test, cluster.setup, events[:faults], goal, error)
         return Failure(test, cluster.setup, events, None, error)
     return None
 

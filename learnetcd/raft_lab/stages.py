@@ -7,6 +7,7 @@ only the fourth takes snapshots.
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from itertools import combinations
 
 from learnetcd.raft_lab.cluster import Setup
 from learnetcd.raft_lab.driver import Driver
@@ -15,6 +16,8 @@ from learnetcd.tiny.raft import MAX_ENTRIES
 
 Script = Callable[[Driver], None]
 QUIET_TICKS = 45
+EVERY_MAJORITY = 8
+"""The seeds that three members need to try each majority with each batch size."""
 
 
 @dataclass(frozen=True)
@@ -32,6 +35,15 @@ class LabTest:
         """The cluster for a seed. Small batches make partly replicated logs common."""
         size, turn = self.sizes[seed % len(self.sizes)], seed // len(self.sizes)
         return Setup(size, seed, self.has_log, (MAX_ENTRIES, 1)[turn % 2])
+
+    def goal_for(self, seed: int) -> Goal:
+        """Without a goal of its own, a test tries the whole cluster and then each bare majority."""
+        if self.goal != Goal():
+            return self.goal
+        size, turn = self.setup(seed).size, seed // len(self.sizes) // 2
+        names = [f"m{number}" for number in range(1, size + 1)]
+        minorities = [(), *combinations(names, (size - 1) // 2)]
+        return Goal(absent=" ".join(minorities[turn % len(minorities)]))
 
 
 STAGES: dict[str, list[LabTest]] = {
@@ -238,6 +250,34 @@ def _late_rejection(run: Driver) -> None:
     run.exchange("m1", "m3", since=since)
 
 
+lab_test("replication", "any majority recovers from conflicting logs", seeds=EVERY_MAJORITY)(
+    _diverge
+)
+
+
+def _diverge_within_a_term(run: Driver) -> None:
+    """m3 leads. The start of m1's log matches, but m1 does not know that it is committed."""
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", commands=2)
+    run.propose("m1", 6)
+    run.elect("m2", "m3", "m4")
+    run.replicate("m2", "m3", "m4", commands=1)
+    run.elect("m3", "m2", "m4")
+
+
+@lab_test("replication", "the leader backs up further than the conflict", sizes=(5,))
+def _overshoot(run: Driver) -> None:
+    _diverge_within_a_term(run)
+    run.replicate("m3", "m2", commands=1)
+    for _ in range(4):
+        run.replicate("m3", "m1")
+
+
+@lab_test("replication", "a series of leaders leaves different logs", sizes=(3, 5), seeds=44)
+def _many_leaders(run: Driver) -> None:
+    run.inject_faults(6, term=1)
+
+
 FAULTS = {"election": 2, "proposal": 4, "replication": 5, "delivery": 1, "late_delivery": 3}
 
 
@@ -345,6 +385,30 @@ def _repeated_snapshot(run: Driver) -> None:
     run.repeat_link("m1", "m3")
 
 
+@lab_test("snapshots", "a late snapshot reaches a follower that has later entries")
+def _late_snapshot(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.propose("m1")
+    run.time_out("m1")
+    run.deliver_link("m1", "m2")
+    run.propose("m1")
+    run.time_out("m1")
+    requests = run.in_flight("m1", "m3")
+    for packet in requests[-1:] + requests:  # a leader that sends ahead needs a rejection
+        run.deliver(packet)
+    run.deliver_link("m2", "m1")
+    usual_kinds, since = {packet.kind for packet in run.cluster.messages}, run.cluster.next_id
+    run.compact("m1")
+    for packet in run.in_flight("m3", "m1"):
+        run.time_out("m1")
+        run.deliver(packet)
+    late = [packet for packet in run.in_flight("m1", "m3") if packet.cause >= since]
+    for packet in sorted(late, key=lambda packet: packet.kind in usual_kinds):  # snapshots first
+        run.deliver(packet)
+    run.restart("m3")
+
+
 @lab_test("snapshots", "a voter takes a snapshot and restarts")
 def _vote_survives_snapshot(run: Driver) -> None:
     _first_leader(run)
@@ -357,6 +421,11 @@ def _vote_survives_snapshot(run: Driver) -> None:
     run.restart("m1")
     run.repeat_link("m3", "m1")
     run.deliver_link("m1", "m3")
+
+
+@lab_test("snapshots", "a series of leaders takes snapshots", sizes=(3, 3, 5), seeds=24)
+def _many_leaders_compact(run: Driver) -> None:
+    run.inject_faults(12, term=3, compaction=3, restart=1)
 
 
 @lab_test("snapshots", "random snapshots and restarts", sizes=(3, 3, 3, 5), seeds=96)
