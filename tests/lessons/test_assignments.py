@@ -3,6 +3,7 @@
 import hashlib
 import json
 import re
+import subprocess
 import zipfile
 from collections import Counter
 from pathlib import Path
@@ -72,6 +73,9 @@ def test_a_new_assignment_is_valid_and_has_its_own_seed(tmp_path: Path):
         ("[points]\n3.3 = 1\nseed = 'x'", "above the line [points]"),
         ("students = ['../ann']\n[points]\n3.3 = 1", "user name"),
         ("students = ['ann', 'Ann']\n[points]\n3.3 = 1", "listed twice"),
+        ("[points]\n18.a = 10\n18.4 = 3", "18.a is listed twice"),
+        ("partial_credit = 'yes'\n[points]\n3.3 = 1", "true or false"),
+        ("students = 'roster.csv'\n[points]\n3.3 = 1", "Cannot read the roster"),
         ("sead = 'x'\n[points]\n3.3 = 1", "seed"),
     ],
 )
@@ -95,12 +99,6 @@ def test_the_syllabus_assigns_exercises_that_exist(tmp_path: Path):
         lines = re.findall(r"`(\S+ = \d+)`", row)
         (tmp_path / "hw.toml").write_text("\n".join(['seed = "s"', "[points]", *lines]))
         assert len(read_assignment(tmp_path / "hw.toml").points) == len(lines)
-
-
-def test_a_folder_belongs_to_the_student_whose_whole_name_it_contains():
-    assignment = Assignment(students=("ann", "ann-lee", "jo"))
-    names = ["hw1-ann", "hw1_Ann-Lee", "joanna", "jo@example.edu"]
-    assert [assignment.find_student(name) for name in names] == ["ann", "ann-lee", "", "jo"]
 
 
 def test_deleting_questions_does_not_raise_a_sheets_points():
@@ -140,6 +138,14 @@ def test_handouts_differ_and_contain_no_secret(homework: Path):
     }
     assert len(seeds) == 2
     assert not any("the-secret" in path.read_text() for path in ann.rglob("*") if path.is_file())
+
+
+def test_a_handout_has_only_the_assigned_exercises_and_says_how_to_install(homework: Path):
+    ann = homework.parent / "hw1/students/ann"
+    assert {path for path in ann.glob("03_*/*") if path.is_file()} == {
+        folder.path_of(ann, id_) for id_ in ("3.1", "3.3")
+    }
+    assert "pip install git+https://example.edu" in (ann / "README.md").read_text()
 
 
 def test_a_students_check_is_the_same_for_every_answer(
@@ -260,6 +266,13 @@ def test_the_autograder_has_the_files_that_gradescope_requires(homework: Path):
         assert archive.read("assignment.toml").decode() == HOMEWORK
         assert "trio" in archive.read("requirements.txt").decode()
         assert "packages/learnetcd_lessons/cli/parser.py" in archive.namelist()
+
+
+def test_the_autograder_leaves_a_result_even_if_the_grader_cannot_start(tmp_path: Path):
+    (tmp_path / "results").mkdir()
+    subprocess.run(["bash", "-c", services.RUN_AUTOGRADER], cwd=tmp_path, check=True)
+    results = json.loads((tmp_path / "results/results.json").read_text())
+    assert results["output"].startswith("Not graded")
 
 
 def test_the_workflow_installs_the_teachers_version(homework: Path):

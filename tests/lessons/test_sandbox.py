@@ -3,13 +3,17 @@
 import csv
 import io
 import json
+import os
 import shutil
 import socket
+import time
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.raft_lab.stages import STAGES
 from learnetcd_lessons.assignments import predictions
 from learnetcd_lessons.assignments.assignment import read_assignment
 from learnetcd_lessons.assignments.handout import personal_questions
@@ -102,20 +106,25 @@ def test_a_class_with_broken_submissions_is_graded(
     output = capsys.readouterr()
     rows = {row["student"]: row for row in csv.DictReader(io.StringIO(output.out))}
     columns = ("predict.elections", label_of("1.4"), "3.2", "3.3", "total")
-    points = {name: [float(row[column]) for column in columns] for name, row in rows.items()}
+    points = {
+        name: [float(row[column]) if row[column] else None for column in columns]
+        for name, row in rows.items()
+    }
     assert points.pop("fay")[0] < 5, "Ann's answers do not fit Fay's questions"
     assert points == {
         "ann": [5, 1, 2, 4, 12],
         "bob": [3, 1, 2, 0, 6],
         "cy": [5, 0, 2, 0, 7],
         "dee": [5, 0, 0, 0, 5],
-        "eve": [5, 0, 2, 0, 7],
-        "gus": [0, 0, 0, 0, 0],
+        "eve": [5, None, 2, 0, 7],
+        "gus": [None] * 5,
+        "hal": [None] * 5,
     }
     assert "3.3: imports learnetcd.student_code.reference" in rows["cy"]["flags"]
     assert "3.3: could alter its check" in rows["eve"]["flags"]
     assert "handout of ann" in rows["fay"]["flags"]
-    assert "gus is not a folder" in output.err
+    assert "Not graded: gus: " in output.err
+    assert rows["hal"]["flags"] == "no submission"
     assert "No submission from: hal." in output.err
     after = {path: path.read_bytes() for path in homework.parent.rglob("*") if path.is_file()}
     assert after == before
@@ -132,6 +141,7 @@ def test_gradescope_gets_points_and_no_answers(homework: Path, tmp_path: Path):
     assert (sheet["score"], sheet["max_score"], sheet["visibility"]) == (3, 5, "after_published")
     assert sheet["output"] == "3 of 5 answers are correct."
     assert (program["status"], program["visibility"]) == ("failed", "visible")
+    assert all(test["visibility"] != "hidden" for test in results["tests"])
     assert "granted the vote" in program["output"]
 
 
@@ -178,8 +188,8 @@ def test_a_link_to_a_teachers_file_is_not_followed(
     link = folder.path_of(tmp_path / "ann", "3.3")
     link.parent.mkdir(parents=True)
     link.symlink_to(tmp_path / "solution.py")
-    assert main(["lesson", "results", str(tmp_path / "ann"), "--assignment", str(homework)]) == 0
-    assert f"{link.name} is missing" in capsys.readouterr().out
+    assert main(["lesson", "results", str(tmp_path / "ann"), "--assignment", str(homework)]) == 2
+    assert f"{link.name} (a link)" in capsys.readouterr().out
 
 
 def test_real_servers_run_on_the_sandboxs_own_loopback(sandbox: Sandbox, tmp_path: Path):
@@ -204,6 +214,41 @@ def test_the_stages_of_the_raft_lab_are_graded_separately(
     assert rows[0]["flags"] == "copy of a shipped solution"
     assert rows[1]["feedback"].startswith("FAILED")
     assert rows[2]["flags"].startswith("imports learnetcd.tiny.raft")
+
+
+def test_a_stage_earns_partial_credit_on_request_and_copies_are_flagged(
+    sandbox: Sandbox, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+):
+    homework = tmp_path / "lab.toml"
+    homework.write_text('partial_credit = true\nstudents = ["ann", "bob"]\n[points]\n18.a = 10\n')
+    only_clusters = "\n_tick = Raft.tick\nRaft.tick = lambda self: self.peers and _tick(self)\n"
+    for name in ("ann", "bob"):
+        folder.write(tmp_path / name / "raft (1).py", solution("18.4") + only_clusters)
+    command = ["lesson", "results", "--assignment", str(homework)]
+    assert main([*command, str(tmp_path / "ann"), str(tmp_path / "bob")]) == 0
+    ann, bob = csv.DictReader(io.StringIO(capsys.readouterr().out))
+    tests = STAGES["elections"]
+    passing = sum(1 not in test.sizes for test in tests)
+    assert float(ann["points"]) == round(10 * passing / len(tests), 2) < 10
+    assert "nearly identical to that of bob" in ann["flags"]
+    assert "nearly identical to that of ann" in bob["flags"]
+
+
+def test_a_program_that_hangs_past_the_deadline_is_not_graded(sandbox: Sandbox, tmp_path: Path):
+    submit(tmp_path, "3.3", "import time\ntime.sleep(600)\n")
+    checked = check_exercises(replace(sandbox, deadline=time.time() + 2), tmp_path, ["3.3"])
+    assert not checked["3.3"].is_graded
+
+
+def test_a_detached_process_ends_with_its_check_even_without_a_sandbox(tmp_path: Path):
+    program = (
+        "import subprocess\n"
+        "raise RuntimeError(subprocess.Popen(['sleep', '60'], start_new_session=True).pid)\n"
+    )
+    submit(tmp_path, "1.4", program)
+    sentence = check_exercises(Sandbox(), tmp_path, ["1.4"])["1.4"].result.sentence
+    with pytest.raises(ProcessLookupError):
+        os.kill(int(sentence.split()[-1].rstrip(".")), 0)
 
 
 def test_a_certificates_program_runs_in_the_sandbox(

@@ -15,9 +15,9 @@ nothing else has to be stored, and a student's folder reveals nothing about the 
 from __future__ import annotations
 
 import hmac
-import re
 import secrets
 import tomllib
+import unicodedata
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -25,16 +25,20 @@ from pathlib import Path
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.text import read_text
 from learnetcd_lessons.assignments.predictions import TOPICS
+from learnetcd_lessons.assignments.roster import is_valid_name, read_roster
 from learnetcd_lessons.content.chapter import ids_by_label, label_of, title_of
 
-STUDENT_NAME = re.compile(r"\w[\w.@+-]{0,99}")
+SETTINGS = ("title", "seed", "install", "students", "partial_credit")
 TEMPLATE = """\
 # Keep this file from your students: with the seed, they could compute each other's questions.
 title = "Homework 1"
 seed = "{seed}"
 
-# User names or email addresses. Each student gets a folder with this name.
+# User names or email addresses, or a file: students = "roster.csv". Each student gets a folder.
 students = ["ann", "bob"]
+
+# A stage of the Raft lab earns points for each test that passes. Otherwise, it earns all or none.
+partial_credit = true
 
 # For a GitHub Actions workflow in each folder, say where pip can get your version of learnetcd.
 # install = "git+https://example.edu/learnetcd.git@COMMIT"
@@ -62,6 +66,10 @@ class Assignment:
     students: tuple[str, ...] = ()
     install: str = ""
     """What `pip install` needs in order to install learnetcd."""
+    partial_credit: bool = False
+    """Whether a stage of the lab earns points for each test that passes."""
+    other_names: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """What else a roster says about each student: the full name, the user name and the ID."""
 
     def personal_seed(self, student: str, purpose: str) -> int:
         """Return a number that depends on the secret, the student and its purpose."""
@@ -72,15 +80,6 @@ class Assignment:
     def fault_seed(self, student: str) -> str:
         """Return the seed of a student's own fault schedules, or "" if nothing varies."""
         return str(1_000 + self.personal_seed(student, "faults") % 10**6) if self.seed else ""
-
-    def find_student(self, text: str) -> str:
-        """Return the student whose name is part of a text such as `hw1-ann`, or ""."""
-        named = [
-            name
-            for name in self.students
-            if re.search(rf"(?<![^\W_]){re.escape(name)}(?![^\W_])", text, re.IGNORECASE)
-        ]
-        return max(named, key=len, default="")
 
 
 def exercise_title(id_: str) -> str:
@@ -106,7 +105,7 @@ def template() -> str:
 def read_assignment(path: Path) -> Assignment:
     """Read and validate a file; raise `UserError` if it is invalid."""
     try:
-        return parse_assignment(tomllib.loads(read_text(path, "assignment")))
+        return parse_assignment(tomllib.loads(read_text(path, "assignment")), path.parent)
     except FileNotFoundError:
         raise UserError(
             f"{path} does not exist. Create it with `learnetcd lesson assign --new {path}`."
@@ -117,33 +116,40 @@ def read_assignment(path: Path) -> Assignment:
         raise UserError(f"{path}: {error}") from None
 
 
-def parse_assignment(data: dict[str, object]) -> Assignment:
-    """Validate the settings of an assignment."""
-    settings = ("title", "seed", "install", "students", "points")
-    if unknown := [name for name in data if name not in settings]:
-        raise unknown_name_error("setting", unknown[0], settings)
+def parse_assignment(data: dict[str, object], directory: Path) -> Assignment:
+    """Validate the settings of an assignment. The path of a roster is relative to `directory`."""
+    if unknown := [name for name in data if name not in (*SETTINGS, "points")]:
+        raise unknown_name_error("setting", unknown[0], (*SETTINGS, "points"))
     texts = {name: data.get(name, "") for name in ("title", "seed", "install")}
     for name, text in texts.items():
         if not isinstance(text, str) or not text.isprintable():
             raise UserError(f"Expected one line of text in quotes for {name}, found {text!r}.")
     title, seed, install = map(str, texts.values())
-    points = dict(parse_points(data.get("points")))
+    points = dict[str, float]()
+    for id_, weight in parse_points(data.get("points")):
+        if points.setdefault(id_, weight) != weight:
+            raise UserError(f"{exercise_label(id_)} is listed twice, with different points.")
     if not points:
         raise UserError("Expected a section [points] with lines such as `3.3 = 10`.")
     if not seed and (personal := [id_ for id_ in points if id_ in TOPICS]):
         raise UserError(f'{personal[0]} needs a secret. Add: seed = "{secrets.token_hex(16)}"')
-    students = parse_students(data.get("students", []))
-    return Assignment(points, title or "Assignment", seed, students, install)
+    if not isinstance(partial_credit := data.get("partial_credit", False), bool):
+        raise UserError(f"Expected true or false for partial_credit, found {partial_credit!r}.")
+    listed = data.get("students", [])
+    roster = read_roster(directory / listed) if isinstance(listed, str) else {}
+    students = parse_students(list(roster) or listed)
+    title = title or "Assignment"
+    return Assignment(points, title, seed, students, install, partial_credit, roster)
 
 
 def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]:
     """Yield IDs and weights. TOML reads `3.3 = 10` as a table 3 with a key 3."""
     ids = {topic: topic for topic in TOPICS} | ids_by_label()
     for key, value in table.items() if isinstance(table, dict) else ():
-        id_ = f"{prefix}{key}"
+        id_ = f"{prefix}{key}".lower()
         if isinstance(value, dict):
             yield from parse_points(value, f"{id_}.")
-        elif id_ in ("title", "seed", "install", "students"):
+        elif id_ in SETTINGS:
             raise UserError(f"Move the setting {id_} above the line [points].")
         elif id_ not in (*ids, *ids.values()):
             raise unknown_name_error("exercise", id_, [*ids])
@@ -156,12 +162,12 @@ def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]
 def parse_students(names: object) -> tuple[str, ...]:
     """Validate the students' names, which become the names of folders."""
     if not isinstance(names, list):
-        raise UserError(f'Expected a list such as ["ann", "bob"] for students, found {names!r}.')
-    seen = set[str]()
-    for name in names:
-        if not isinstance(name, str) or not STUDENT_NAME.fullmatch(name):
+        raise UserError(f'Expected ["ann", "bob"] or "roster.csv" for students, found {names!r}.')
+    students = dict[str, str]()
+    for name in (str(name) if type(name) is int else name for name in names):
+        if not isinstance(name, str) or not is_valid_name(name):
             raise UserError(f"Expected a user name or an email address, found {name!r}.")
-        if name.casefold() in seen:
+        if (folded := unicodedata.normalize("NFC", name).casefold()) in students:
             raise UserError(f"The student {name} is listed twice.")
-        seen.add(name.casefold())
-    return tuple(names)
+        students[folded] = name
+    return tuple(students.values())

@@ -4,7 +4,7 @@
         README.md                       what counts, and for how many points
         assignment.json                 the same for programs, and the seed of Ann's fault schedules
         predictions/votes.txt           Ann's own questions
-        03_leader_election/             the assigned chapters, as in any lessons folder
+        03_leader_election/             the assigned exercises, as in any lessons folder
         .github/workflows/check.yml     if the assignment says how to install learnetcd
 
 The folder contains neither the teacher's seed nor any answer. Grading does not trust its contents.
@@ -13,6 +13,7 @@ The folder contains neither the teacher's seed nor any answer. Grading does not 
 from __future__ import annotations
 
 import json
+import shlex
 import shutil
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
@@ -26,11 +27,13 @@ from learnetcd_lessons.assignments.assignment import Assignment, exercise_headin
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.checks.exercise import OwnMember, Predict
 from learnetcd_lessons.content.chapter import (
+    LAB_FILE,
     QUIZ,
-    Chapter,
     chapter_by_id,
     exercise_by_id,
+    exercise_or_none,
     exercises_by_part,
+    ids_of,
 )
 from learnetcd_lessons.grading import folder
 
@@ -44,14 +47,19 @@ This folder belongs to {student}. Edit the files below, and hand in the whole fo
 |---|---|---|
 {rows}
 
+You need Python 3.11 or later, and your teacher's version of learnetcd:
+
 ```
+python3 -m venv .venv && source .venv/bin/activate
+pip install {source}
+
 learnetcd lesson {chapter:<16} read a chapter
 learnetcd lesson check            check everything that counts
 ```
 
 For an answer sheet, the check only tells you whether it is complete. Your programs may import the
 standard library and the modules that their original files import. A program that uses other code
-from learnetcd earns no points.
+from learnetcd earns no points. Hand in files, not notebooks, and only one version of each.
 """
 
 
@@ -86,7 +94,7 @@ def personal_questions(
 def write_handouts(assignment: Assignment, parent: Path) -> Iterator[Path]:
     """Write and yield each student's folder. Existing work is never replaced."""
     with TemporaryDirectory(prefix="learnetcd-handout-") as common:
-        folder.start(Path(common), assigned_chapters(assignment))
+        write_common_files(assignment, Path(common))
         for student in assignment.students:
             target = parent / student
             write_personal_files(assignment, student, target, Path(common))
@@ -98,13 +106,19 @@ def write_handouts(assignment: Assignment, parent: Path) -> Iterator[Path]:
             yield target
 
 
-def assigned_chapters(assignment: Assignment) -> list[Chapter]:
-    """Return the chapters whose files the students need."""
+def write_common_files(assignment: Assignment, common: Path) -> None:
+    """Write the assigned chapters, without the files of the exercises that are not needed."""
     ids = [id_ for id_ in assignment.points if id_ not in TOPICS]
+    if any(isinstance(exercise_or_none(id_), OwnMember) for id_ in ids):
+        parts = (pair for found in exercises_by_part().values() for pair in found)
+        ids += [chapter.id_of(exercise) for chapter, exercise in parts]
     needed = [chapter_by_id(id_) for id_ in ids]
-    if any(not is_sheet(id_) and isinstance(exercise_by_id(id_)[1], OwnMember) for id_ in ids):
-        needed += [chapter for found in exercises_by_part().values() for chapter, _ in found]
-    return needed
+    folder.start(common, needed)
+    others = {folder.path_of(common, id_) for chapter in needed for id_ in ids_of(chapter)}
+    for path in others - {folder.path_of(common, id_) for id_ in ids}:
+        path.unlink(missing_ok=True)
+        if path.match(LAB_FILE):
+            shutil.rmtree(path.parent)
 
 
 def write_personal_files(assignment: Assignment, student: str, target: Path, common: Path) -> None:
@@ -120,7 +134,10 @@ def write_personal_files(assignment: Assignment, student: str, target: Path, com
     first = min(
         TOPICS[id_].chapter if id_ in TOPICS else chapter_by_id(id_).number for id_ in points
     )
-    text = README.format(title=handout.title, student=student, rows="\n".join(rows), chapter=first)
+    source = shlex.quote(assignment.install) if assignment.install else "FOLDER_OF_LEARNETCD"
+    text = README.format(
+        title=handout.title, student=student, rows="\n".join(rows), chapter=first, source=source
+    )
     folder.write(target / "README.md", text)
     for id_ in points:
         if id_ in TOPICS and not (path := file_of(target, id_)).exists():

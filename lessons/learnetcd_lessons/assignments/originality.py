@@ -5,10 +5,11 @@
 | uses code of learnetcd that the exercise does not offer | it is not run, and earns nothing |
 | contains a shipped solution, even with other names and comments | it is flagged |
 | uses a feature of Python with which it could alter its own check | it is flagged |
+| is a lab file that is nearly identical to a classmate's | both are flagged |
 
 A flag asks the teacher to read the file, and changes no points.
 
-Left out: similarity between students, for which there are tools such as MOSS and JPlag.
+Left out: copies of a few functions, for which there are tools such as MOSS and JPlag.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ import ast
 import inspect
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
@@ -52,6 +53,8 @@ SEQUENCE_LENGTH = 8
 MIN_SEQUENCES = 40
 """Independent solutions that are shorter are often identical, so only their docstrings count."""
 COPY_SHARE = 0.9
+CLASSMATE_SHARE = 0.75
+"""The share of their own code that two lab files have in common if one is a copy."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -227,6 +230,22 @@ def shipped_solutions(id_: str) -> list[set[tuple[str, ...]]]:
     return [*filter(None, prose), *(added for added in code if len(added) >= MIN_SEQUENCES)]
 
 
+def own_code(id_: str, source: bytes) -> set[tuple[str, ...]]:
+    """Return the sequences that a student has added to a stub, without the names they chose."""
+    given = ast.parse(stub(*exercise_by_id(id_)))
+    words = set(re.findall(r"\w+", ast.unparse(given)))
+    try:
+        return node_sequences(ast.parse(source), words) - node_sequences(given, words)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return set()
+
+
+def is_nearly_identical(first: set[tuple[str, ...]], second: set[tuple[str, ...]]) -> bool:
+    """Whether most of the shorter of two results of `own_code` is also in the longer one."""
+    shared = len(first & second)
+    return shared >= max(3 * MIN_SEQUENCES, CLASSMATE_SHARE * min(len(first), len(second)))
+
+
 def docstrings(tree: ast.Module) -> set[tuple[str, ...]]:
     """Return the words of each function's docstring, if it is too long to match by chance."""
     functions = (node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef))
@@ -234,13 +253,18 @@ def docstrings(tree: ast.Module) -> set[tuple[str, ...]]:
     return {words for words in sentences if len(words) >= SEQUENCE_LENGTH}
 
 
-def node_sequences(tree: ast.Module) -> set[tuple[str, ...]]:
-    """Return the sequences of nodes in each function's body, without the names of variables."""
+def node_sequences(tree: ast.Module, kept: Container[str] | None = None) -> set[tuple[str, ...]]:
+    """Return the sequences of nodes in each function's body, without the names of variables.
+
+    Attributes keep their names, or only those in `kept`.
+    """
     sequences = set[tuple[str, ...]]()
     for function in ast.walk(tree):
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             labels = [
-                node.attr if isinstance(node, ast.Attribute) else type(node).__name__
+                node.attr
+                if isinstance(node, ast.Attribute) and (kept is None or node.attr in kept)
+                else type(node).__name__
                 for node in walk_code(ast.Module(function.body, []))
                 if not isinstance(node, ast.expr_context | ast.Module)
             ]

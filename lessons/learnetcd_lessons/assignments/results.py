@@ -1,7 +1,7 @@
 """A class's results, as CSV or for Gradescope.
 
-    folder,exercise,title,done,acts,score,hints,tries,points,max_points,flags,feedback
-    raft-ann,3.2,Split vote,yes,3,,1,4,2,2,,You reached the goal with 3 commands.
+    folder,exercise,title,done,acts,score,hints,tries,points,max_points,flags,feedback,student,label
+    raft-ann,3.2,Split vote,yes,3,,1,4,2,2,,You reached the goal with 3 commands.,ann,3.2
 
 `hints` and `tries` come from the saved progress, which a student could edit. Everything else comes
 from a new check of the files.
@@ -24,7 +24,7 @@ from learnetcd_lessons.grading.spreadsheet import write_csv
 
 COLUMNS = (
     *("folder", "exercise", "title", "done", "acts", "score", "hints", "tries"),
-    *("points", "max_points", "flags", "feedback"),
+    *("points", "max_points", "flags", "feedback", "student", "label"),
 )
 ADVICE = re.compile(r"\nWatch it:.*| Run `learnetcd lesson reset .*| To add it, run .*", re.DOTALL)
 """The part of a check's feedback that applies only in the student's own folder."""
@@ -43,16 +43,23 @@ def detail_row(report: Report, grade: ExerciseGrade) -> tuple[object, ...]:
     return (
         *(report.folder, grade.id, exercise_title(grade.id), "yes" if result.passed else "no"),
         *(command_count, result.score, grade.saved.hints, grade.saved.tries),
-        *(f"{grade.points:g}", f"{grade.max_points:g}", "; ".join([*report.flags, *grade.flags])),
-        headline(feedback(grade)),
+        *(format_points(grade.points), f"{grade.max_points:g}"),
+        *("; ".join([*report.flags, *grade.flags]), headline(feedback(grade))),
+        *(report.student, exercise_label(grade.id)),
     )
+
+
+def format_points(points: float | None) -> str:
+    """Return a number, or an empty cell for work that was not graded."""
+    return "" if points is None else f"{points:g}"
 
 
 def feedback(grade: ExerciseGrade) -> str:
     """Return text that can be passed on to the student, because it gives away no answer."""
-    if grade.result.score:
-        return f"{grade.result.score} answers are correct."
-    return ADVICE.sub("", grade.result.sentence)
+    score, text = grade.result.score, ADVICE.sub("", grade.result.sentence)
+    if score and handout.is_sheet(grade.id):
+        return f"{score} answers are correct."
+    return f"{text}\n\nIn all, {score} tests pass." if score else text
 
 
 def headline(text: str) -> str:
@@ -66,12 +73,12 @@ def write_totals(reports: Sequence[Report], out: TextIO) -> None:
     ids = list(dict.fromkeys(grade.id for report in reports for grade in report.grades))
     rows = []
     for report in reports:
-        points = {grade.id: f"{grade.points:g}" for grade in report.grades}
+        points = {grade.id: format_points(grade.points) for grade in report.grades}
         maximum = sum(grade.max_points for grade in report.grades)
         rows.append(
             [
                 *(report.student, report.folder, *(points.get(id_, "") for id_ in ids)),
-                *(f"{report.total:g}", f"{maximum:g}", "; ".join(report.all_flags)),
+                *(format_points(report.total), f"{maximum:g}", "; ".join(report.all_flags)),
             ]
         )
     labels = map(exercise_label, ids)
@@ -81,26 +88,35 @@ def write_totals(reports: Sequence[Report], out: TextIO) -> None:
 def gradescope_results(report: Report) -> dict[str, object]:
     """Return the contents of Gradescope's `results.json`.
 
-    Sheets stay hidden until grades are published, or resubmitting would reveal their answers.
+    Sheets stay hidden until grades are published, or resubmitting would reveal their answers. Flags
+    are not among the tests, because a hidden test would show a student that there is something.
     """
     tests: list[dict[str, object]] = [
         {
             "name": exercise_heading(grade.id),
-            "score": grade.points,
+            "score": grade.points or 0,
             "max_score": grade.max_points,
             "status": "passed" if grade.result.passed else "failed",
             "output": feedback(grade),
-            "visibility": "after_published" if handout.is_sheet(grade.id) else "visible",
+            "visibility": "after_published" if is_secret(grade) else "visible",
         }
         for grade in report.grades
     ]
-    if flags := "\n".join(report.all_flags):
-        tests.append({"name": "Flags", "status": "failed", "output": flags, "visibility": "hidden"})
+    skipped = [exercise_label(grade.id) for grade in report.grades if grade.points is None]
+    notes = ["Answer sheets are shown once the grades are published."]
+    if skipped:
+        notes.insert(0, f"Not graded: {', '.join(skipped)}. Submit again, or tell your teacher.")
     return {
-        "score": report.total,
-        "output": report.error or "Answer sheets are shown once the grades are published.",
+        "score": report.total or 0,
+        "output": f"Not graded: {report.error}" if report.error else "\n".join(notes),
+        "extra_data": {"flags": report.all_flags},
         "output_format": "text",
         "test_output_format": "text",
         "stdout_visibility": "hidden",
         "tests": tests,
     }
+
+
+def is_secret(grade: ExerciseGrade) -> bool:
+    """Whether a grade says something about the answers of a sheet."""
+    return handout.is_sheet(grade.id) and grade.points is not None

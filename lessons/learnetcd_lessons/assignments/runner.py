@@ -1,25 +1,28 @@
 """Run a submission's checks in the sandbox, and collect their results.
 
-    with staged_copy(Path("hw1-ann")) as copy:
-        check_exercises(sandbox, copy, ["3.2", "3.3"])["3.3"].result.passed
+    check_exercises(sandbox, Path("ann"), ["3.2", "3.3"])["3.3"].result.passed
 
-If `submission_process` dies, the exercise that it was grading fails, and a new one grades the rest.
+If `submission_process` dies, the exercise that it was checking is not graded, and a new process
+checks the rest.
 """
 
 from __future__ import annotations
 
 import json
 import secrets
+import time
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from learnetcd_lessons.assignments import submission_process
 from learnetcd_lessons.assignments.sandbox import Sandbox
+from learnetcd_lessons.assignments.submission_process import OUT_OF_TIME
 from learnetcd_lessons.checks.verdict import ExerciseResult
 
 STARTUP_S = 120
 """The time allowed for loading the course, on a machine that is busy with other submissions."""
+SHUTDOWN_S = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +31,13 @@ class CheckedExercise:
 
     result: ExerciseResult
     flags: tuple[str, ...] = ()
+    is_graded: bool = True
+
+    @staticmethod
+    def not_graded(reason: str, flags: Sequence[str] = ()) -> CheckedExercise:
+        """Return the result of an exercise that may or may not be solved."""
+        result = ExerciseResult(False, f"Not graded: {reason}.")
+        return CheckedExercise(result, (*flags, f"not graded: {reason}"), is_graded=False)
 
 
 def check_exercises(
@@ -36,10 +46,14 @@ def check_exercises(
     ids: Sequence[str],
     fault_seed: str = "",
     reviews_programs: bool = True,
+    partial_credit: bool = False,
 ) -> dict[str, CheckedExercise]:
     """Grade exercises in the sandbox. Each gets a result, whatever the submission does."""
     checked = dict[str, CheckedExercise]()
-    while remaining := [id_ for id_ in ids if id_ not in checked]:
+    quick_first = sorted(ids, key=submission_process.time_limits_s)
+    while remaining := [id_ for id_ in quick_first if id_ not in checked]:
+        if sandbox.deadline is not None and time.time() > sandbox.deadline:
+            return checked | dict.fromkeys(remaining, CheckedExercise.not_graded(OUT_OF_TIME))
         job = submission_process.Job(
             str(copy),
             remaining,
@@ -48,17 +62,22 @@ def check_exercises(
             reviews_programs,
             bool(sandbox.command),
             sandbox.fallback_user,
+            partial_credit,
+            sandbox.deadline,
+            sandbox.memory_bytes,
         )
-        timeout_s = STARTUP_S + sum(submission_process.time_limits_s(id_)[1] for id_ in remaining)
+        limits_s = sum(submission_process.time_limits_s(id_)[1] for id_ in remaining)
+        timeout_s: float = STARTUP_S + limits_s * (1 + partial_credit)
+        if sandbox.deadline is not None:
+            timeout_s = min(timeout_s, sandbox.deadline - time.time() + SHUTDOWN_S)
         process = sandbox.run_python(
             ["-m", submission_process.__name__], copy, timeout_s, json.dumps(asdict(job)).encode()
         )
         checked |= dict(parse_reports(process.printed, job.token))
         if fatal := next((id_ for id_ in remaining if id_ not in checked), None):
-            stopped = ExerciseResult(False, "The grading process ended during this exercise.")
             last_line = process.printed.strip().rpartition("\n")[2]
             reason = "" if job.token in last_line else last_line[:200]
-            checked[fatal] = CheckedExercise(stopped, (f"grader stopped {reason}".strip(),))
+            checked[fatal] = CheckedExercise.not_graded(f"the grader stopped {reason}".strip())
     return checked
 
 
@@ -68,7 +87,12 @@ def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercis
         if line.startswith(token):
             try:
                 report = json.loads(line.removeprefix(token))
-                result = ExerciseResult(**report["result"])
-                yield report["id"], CheckedExercise(result, tuple(report["flags"]))
+                result, flags = ExerciseResult(**report["result"]), tuple(report["flags"])
+                if result.sentence != OUT_OF_TIME:
+                    yield report["id"], CheckedExercise(result, flags)
+                elif result.score:
+                    yield report["id"], CheckedExercise(result, (*flags, OUT_OF_TIME))
+                else:
+                    yield report["id"], CheckedExercise.not_graded(OUT_OF_TIME, flags)
             except (ValueError, TypeError, KeyError):
                 return  # the process was killed in the middle of the line

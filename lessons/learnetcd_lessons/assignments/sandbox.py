@@ -14,8 +14,10 @@ Left out: a filter for system calls. A bug in the kernel can defeat any sandbox 
 from __future__ import annotations
 
 import os
+import pwd
 import shutil
 import site
+import subprocess
 import sys
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -24,6 +26,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from learnetcd.student_code.subprocess_run import ProcessResult, run_isolated
+from learnetcd_lessons.grading.grader_process import MEMORY_LIMIT_BYTES
 
 SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store"),
@@ -46,6 +49,9 @@ class Sandbox:
     """Why there is no sandbox."""
     fallback_user: str = ""
     """The user who runs submissions if there is no sandbox. Only root can name one."""
+    deadline: float | None = None
+    """The time by which all checks must end, if a grading service sets one."""
+    memory_bytes: int = MEMORY_LIMIT_BYTES
 
     def run_python(
         self, args: Sequence[str], readable: Path, timeout_s: float, stdin: bytes = b""
@@ -64,9 +70,10 @@ class Sandbox:
     def warning(self) -> str:
         """Say what it means that there is no sandbox."""
         privileges = f"as the user {self.fallback_user}" if self.fallback_user else "as you"
+        limits = "limits on time and memory" if sys.platform == "linux" else "a limit on time"
         return (
             f"There is no sandbox: {self.problem}. Submitted programs run {privileges}, with "
-            "limits on time and memory, but with access to that user's files and to the network."
+            f"{limits}, but with access to that user's files and to the network."
         )
 
 
@@ -85,6 +92,25 @@ def find_sandbox(fallback_user: str = "") -> Sandbox:
             return sandbox
     reason = probe.printed.strip().rpartition("\n")[2] or "it did not start"
     return Sandbox(problem=f"bubblewrap does not work here ({reason})", fallback_user=fallback_user)
+
+
+def can_run_checks(user: str) -> bool:
+    """Whether a user can read Python and learnetcd. If not, every check would fail."""
+    account = pwd.getpwnam(user)
+    try:
+        probe = subprocess.run(
+            [sys.executable, "-P", "-c", "import trio, learnetcd_lessons.checks.lab"],
+            user=account.pw_uid,
+            group=account.pw_gid,
+            extra_groups=[],
+            env=environment("/tmp"),
+            cwd="/",
+            capture_output=True,
+            check=False,
+        )
+    except PermissionError:
+        return False
+    return probe.returncode == 0
 
 
 def bubblewrap_options(scratch_size: Sequence[str]) -> list[str]:
@@ -114,4 +140,5 @@ def environment(scratch: str) -> dict[str, str]:
         "PYTHONUSERBASE": site.getuserbase(),
         "PYTHONHASHSEED": "0",  # the same submission gets the same points every time
         "PYTHONUTF8": "1",
+        "MALLOC_ARENA_MAX": "1",  # or each thread's reserve counts toward the memory limit
     }

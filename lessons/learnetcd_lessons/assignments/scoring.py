@@ -1,32 +1,38 @@
 """The points and flags of a submission, from a new check of its files.
 
-A sheet earns points for each correct answer, and any other exercise earns all of its points or
-none.
+A sheet earns points for each correct answer. With `partial_credit`, a stage of the lab earns points
+for each test. Any other exercise earns all of its points or none. Work that could not be checked
+gets no points at all, rather than zero.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from itertools import combinations
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.assignments import handout, predictions
+from learnetcd_lessons.assignments import handout, originality, predictions, submission
 from learnetcd_lessons.assignments.assignment import Assignment, exercise_label
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.runner import CheckedExercise, check_exercises
 from learnetcd_lessons.assignments.sandbox import Sandbox
-from learnetcd_lessons.assignments.submission import (
-    find_lessons_folder,
-    identify_student,
-    staged_copy,
-)
+from learnetcd_lessons.assignments.sender import Sender, identify_sender
+from learnetcd_lessons.assignments.unpacking import Files, read_files
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import QUIZ, chapter_by_id, chapters, exercise_by_id
-from learnetcd_lessons.grading.folder import validate
+from learnetcd_lessons.content.chapter import (
+    LAB_FILE,
+    QUIZ,
+    chapter_by_id,
+    chapters,
+    exercise_by_id,
+)
+from learnetcd_lessons.grading.folder import PROGRESS_FILE, path_of, validate, write
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
 
 
@@ -36,7 +42,8 @@ class ExerciseGrade:
 
     id: str
     result: ExerciseResult
-    points: float
+    points: float | None
+    """None if the exercise was not graded."""
     max_points: float
     flags: tuple[str, ...] = ()
     saved: ExerciseProgress = field(default_factory=ExerciseProgress)
@@ -52,12 +59,16 @@ class Report:
     flags: tuple[str, ...] = ()
     """The flags that concern the whole submission."""
     error: str = ""
-    """Why the folder could not be graded at all."""
+    """Why the submission could not be graded at all."""
+    lab: tuple[str, bytes] | None = None
+    """The ID of an assigned stage of the lab, and the student's file."""
 
     @property
-    def total(self) -> float:
-        """The sum of the points."""
-        return round(sum(grade.points for grade in self.grades), 2)
+    def total(self) -> float | None:
+        """The sum of the points, or None instead of a zero that includes ungraded work."""
+        total = round(sum(grade.points or 0 for grade in self.grades), 2)
+        is_complete = not self.error and all(grade.points is not None for grade in self.grades)
+        return total if total or is_complete else None
 
     @property
     def all_flags(self) -> list[str]:
@@ -69,48 +80,101 @@ class Report:
 
 
 def grade_submission(
-    submitted: Path, sandbox: Sandbox, assignment: Assignment | None, sender: str = ""
+    paths: Sequence[Path], sandbox: Sandbox, assignment: Assignment | None, label: str = ""
 ) -> Report:
-    """Grade a folder, however broken. Without an assignment, each exercise is worth one point.
+    """Grade one student's folders and files, however broken.
 
-    `sender` says who handed it in, if the folder's name does not.
+    `label` says who handed them in, if their names do not. Without an assignment, each exercise of
+    a lessons folder is worth one point.
     """
-    name = submitted.resolve().name
+    name = paths[0].resolve().name
+    sender = Sender(label or name, label or name)
     try:
-        lessons_dir = find_lessons_folder(submitted) if assignment else validate(submitted)
-        with staged_copy(lessons_dir) as copy:
-            student, flags = identify_student(copy, assignment, sender or name)
-            grades = tuple(grade_exercises(copy, sandbox, assignment, student))
-            return Report(name, student, grades, flags)
+        with TemporaryDirectory(prefix="learnetcd-submission-") as copy:
+            if assignment is None:
+                files = read_files([validate(paths[0])])
+                return grade_lessons_folder(files, Path(copy), sandbox, name, sender)
+            with suppress(UserError):  # an unreadable submission still has a sender
+                sender = identify_sender(assignment, label or name, ())
+            files = read_files(paths)
+            owners = submission.handout_owners(files).values()
+            sender = identify_sender(assignment, label or name, list(owners))
+            files = submission.without_other_handouts(files, sender.handout)
+            return grade_assignment(files, Path(copy), sandbox, assignment, name, sender)
     except Exception as error:  # whatever a submission causes, the others are still graded
-        reason = str(error) if isinstance(error, UserError) else f"{submitted}: {error!r}"
-        failure = ExerciseResult(False, reason)
-        weights = assignment.points if assignment else {}
-        zeros = tuple(ExerciseGrade(id_, failure, 0, weight) for id_, weight in weights.items())
-        student = assignment.find_student(sender or name) if assignment else ""
-        return Report(name, student or name, zeros, ("not graded",), reason)
+        reason = str(error) if isinstance(error, UserError) else repr(error)
+        flags = (f"not graded: {reason}",)
+        return Report(name, sender.name, ungraded(assignment, reason), flags, reason)
 
 
-def grade_exercises(
-    copy: Path, sandbox: Sandbox, assignment: Assignment | None, student: str
-) -> Iterator[ExerciseGrade]:
-    """Grade a staged copy. Personal sheets are graded here, so the seed enters no sandbox."""
-    progress = Progress(copy)
-    with suppress(UserError, OSError, RecursionError):  # it only adds the hints and the tries
-        progress.refresh()
-    everything = (id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter))
-    rules = assignment or Assignment(dict.fromkeys(everything, 1))
-    shared = [id_ for id_ in rules.points if id_ not in TOPICS]
-    checked = check_exercises(sandbox, copy, shared, rules.fault_seed(student))
-    for id_, weight in rules.points.items():
-        if id_ in TOPICS:
-            questions = handout.personal_questions(rules, student, id_)
+def ungraded(assignment: Assignment | None, reason: str) -> tuple[ExerciseGrade, ...]:
+    """Return a grade without points for each exercise."""
+    weights = assignment.points if assignment else {}
+    result = ExerciseResult(False, f"Not graded: {reason}")
+    return tuple(ExerciseGrade(id_, result, None, weight) for id_, weight in weights.items())
+
+
+def grade_lessons_folder(
+    files: Files, copy: Path, sandbox: Sandbox, name: str, sender: Sender
+) -> Report:
+    """Grade every exercise of the course."""
+    for path, data in files.items():
+        if data is not None:
+            write(copy / path, data)
+    progress = saved_progress(copy)
+    ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
+    checked = check_exercises(sandbox, copy, ids)
+    grades = (award(id_, checked[id_], 1, progress) for id_ in ids)
+    whole = (replace(grade, points=1) if grade.result.passed else grade for grade in grades)
+    return Report(name, sender.name, tuple(whole))
+
+
+def grade_assignment(
+    files: Files, copy: Path, sandbox: Sandbox, assignment: Assignment, name: str, sender: Sender
+) -> Report:
+    """Find and grade the work. Personal sheets are graded here, so the seed enters no sandbox."""
+    found = submission.stage_work(files, list(assignment.points), copy)
+    is_lessons_folder = any(path.name == PROGRESS_FILE for path in files)
+    if not is_lessons_folder and all(work.is_missing for work in found.values()):
+        contents = submission.list_paths(list(files)) or "nothing"
+        raise UserError(f"It has no file of this assignment. It contains {contents}.")
+    problems = {id_: work.problem for id_, work in found.items() if work.problem}
+    if not sender.handout:
+        unknown = "it is not known whose questions these are"
+        problems |= {id_: unknown for id_ in found if id_ in TOPICS}
+    shared = [id_ for id_ in found if id_ not in TOPICS and id_ not in problems]
+    fault_seed = assignment.fault_seed(sender.handout)
+    checked = check_exercises(
+        sandbox, copy, shared, fault_seed, partial_credit=assignment.partial_credit
+    )
+    progress, grades = saved_progress(copy), []
+    for id_, weight in assignment.points.items():
+        if id_ in problems:
+            checked[id_] = CheckedExercise.not_graded(problems[id_])
+        elif id_ in TOPICS:
+            questions = handout.personal_questions(assignment, sender.handout, id_)
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
             checked[id_] = CheckedExercise(result)
-        result, flags = checked[id_].result, checked[id_].flags
-        share = 1 if result.passed and not assignment else earned_share(id_, result)
-        points = round(weight * share, 2)
-        yield ExerciseGrade(id_, result, points, weight, flags, progress.for_exercise(id_))
+        grade = award(id_, checked[id_], weight, progress)
+        grades.append(replace(grade, flags=(*grade.flags, *found[id_].flags)))
+    stages = (id_ for id_ in shared if submission.slot_of(id_) == LAB_FILE)
+    lab = next(((id_, path_of(copy, id_).read_bytes()) for id_ in stages), None)
+    return Report(name, sender.name, tuple(grades), sender.flags, lab=lab)
+
+
+def saved_progress(copy: Path) -> Progress:
+    """Read the progress if possible. It only adds the hints and the tries."""
+    progress = Progress(copy)
+    with suppress(UserError, OSError, RecursionError):
+        progress.refresh()
+    return progress
+
+
+def award(id_: str, checked: CheckedExercise, weight: float, progress: Progress) -> ExerciseGrade:
+    """Turn the result of a check into points."""
+    result = checked.result
+    points = round(weight * earned_share(id_, result), 2) if checked.is_graded else None
+    return ExerciseGrade(id_, result, points, weight, checked.flags, progress.for_exercise(id_))
 
 
 def earned_share(id_: str, result: ExerciseResult) -> float:
@@ -125,12 +189,24 @@ def earned_share(id_: str, result: ExerciseResult) -> float:
     return correct / count
 
 
-def flag_duplicates(reports: Sequence[Report]) -> list[Report]:
-    """Flag the submissions that were graded as the same student's."""
+def compare_submissions(reports: Sequence[Report]) -> list[Report]:
+    """Flag several submissions by one student, and lab files that are nearly identical."""
     counts = Counter(report.student for report in reports)
-    return [
-        replace(report, flags=(*report.flags, f"one of {count} submissions by {report.student}"))
-        if (count := counts[report.student]) > 1
-        else report
+    flags = [
+        [f"one of {count} submissions by {report.student}"] if count > 1 else []
         for report in reports
+        for count in [counts[report.student]]
+    ]
+    labs = {n: originality.own_code(*report.lab) for n, report in enumerate(reports) if report.lab}
+    similar = {n: list[str]() for n in labs}
+    for first, second in combinations(labs, 2):
+        is_classmate = reports[first].student != reports[second].student
+        if is_classmate and originality.is_nearly_identical(labs[first], labs[second]):
+            similar[first].append(reports[second].student)
+            similar[second].append(reports[first].student)
+    for n, names in similar.items():
+        flags[n] += [f"raft.py is nearly identical to that of {', '.join(names)}"] if names else []
+    return [
+        replace(report, flags=(*report.flags, *added))
+        for report, added in zip(reports, flags, strict=True)
     ]

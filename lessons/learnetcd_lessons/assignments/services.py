@@ -7,12 +7,18 @@ learnetcd, so that it draws the same questions that were handed out.
 from __future__ import annotations
 
 import json
+import re
 from importlib.metadata import requires
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
+from learnetcd.text import read_text
+from learnetcd_lessons.assignments.assignment import Assignment
 from learnetcd_lessons.assignments.sandbox import package_folders
 
+GRADESCOPE_TIME_S = 8 * 60
+GRADESCOPE_MEMORY_BYTES = 512 << 20
+"""By default, Gradescope allows ten minutes and 768 MB, which the grader's own processes share."""
 SETUP = """\
 #!/usr/bin/env bash
 set -euo pipefail
@@ -40,13 +46,17 @@ RUN_AUTOGRADER = """\
 # Gradescope runs this as root, in /autograder. Its containers may not allow bubblewrap.
 set -euo pipefail
 chmod 700 results
+# This result remains if the grader cannot finish.
+echo '{"score": 0, "output": "Not graded: the autograder failed. Tell your teacher."}' \\
+    > results/results.json
+trap 'exit 0' EXIT
 chmod 600 source/assignment.toml submission_metadata.json
 python="$PWD/source/venv/bin/python"
 student=$("$python" -c '
 import json
 print(" ".join(user["email"] for user in json.load(open("submission_metadata.json"))["users"]))')
-PYTHONPATH="$PWD/source/packages" "$python" -m learnetcd lesson results submission \\
-    --assignment source/assignment.toml --student="$student" \\
+PYTHONPATH="$PWD/source/packages" timeout 560 "$python" -m learnetcd lesson results \\
+    submission --totals --assignment source/assignment.toml --student="$student" \\
     --fallback-user nobody --gradescope results/results.json
 """
 WORKFLOW_FILE = ".github/workflows/check.yml"
@@ -81,15 +91,19 @@ def workflow(install: str) -> str:
     return WORKFLOW.format(source=json.dumps(install))
 
 
-def write_autograder(assignment_file: Path, out: Path) -> None:
-    """Write the archive that a teacher uploads to Gradescope."""
+def write_autograder(assignment: Assignment, assignment_file: Path, out: Path) -> None:
+    """Write the archive that a teacher uploads to Gradescope. It omits a roster's details."""
+    settings = read_text(assignment_file, "assignment")
+    if assignment.other_names:
+        names = f"students = {json.dumps(assignment.students, ensure_ascii=False)}"
+        settings = re.sub(r"""(?m)^[ \t"']*students[ \t"']*=.*""", lambda _: names, settings)
     required = [line for line in requires("learnetcd") or () if "extra ==" not in line]
     with ZipFile(out, "w", ZIP_DEFLATED, strict_timestamps=False) as archive:
         for name, text, mode in (
             ("setup.sh", SETUP, 0o755),
             ("run_autograder", RUN_AUTOGRADER, 0o755),
             ("requirements.txt", "\n".join([*required, ""]), 0o644),
-            ("assignment.toml", assignment_file.read_bytes(), 0o600),
+            ("assignment.toml", settings, 0o600),
         ):
             entry = ZipInfo(name)
             entry.external_attr = (0o100000 | mode) << 16

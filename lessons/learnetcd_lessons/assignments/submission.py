@@ -1,82 +1,251 @@
-"""Find the work in a submitted folder, copy it for grading, and decide whose it is.
+"""Find each exercise's file in a submission, and arrange the files as a lessons folder.
 
-The original is never changed. The copy leaves out links, which could point to the teacher's files.
+    hw1.zip/bob/03_leader_election/3_grant_vote.py      by its place
+    Downloads/vote.py                                   by the comment at its top
+    3_grant_vote (1).py                                 by its name, or by the function in it
+
+An edited file takes precedence over an unchanged one. If it is not clear which file holds the work,
+the exercise is not graded, because a zero would claim that the student did not solve it.
 """
 
 from __future__ import annotations
 
-import os
-import shutil
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from pathlib import Path
-from tempfile import TemporaryDirectory
+import json
+import re
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path, PurePosixPath
 
-from learnetcd.errors import UserError
+from learnetcd.text import is_utf_16, normalize_newlines
 from learnetcd_lessons.assignments import handout
-from learnetcd_lessons.assignments.assignment import Assignment
-from learnetcd_lessons.grading.folder import PROGRESS_FILE
+from learnetcd_lessons.assignments.predictions import TOPICS, sheet_path
+from learnetcd_lessons.assignments.sender import split_platform_name
+from learnetcd_lessons.assignments.unpacking import IGNORED, Files
+from learnetcd_lessons.checks.exercise import LabStage, OwnMember
+from learnetcd_lessons.content.chapter import (
+    LAB_FILE,
+    MEMBER_FILE,
+    chapter_by_id,
+    exercise_by_id,
+    exercise_or_none,
+    ids_by_label,
+    is_scene_exercise,
+)
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
-SUFFIXES = (".json", ".py", ".recording", ".txt")
-MAX_FILE_BYTES = 4 << 20
-MAX_TOTAL_BYTES = 64 << 20
-MAX_DEPTH = 4
-
-
-def find_lessons_folder(submitted: Path) -> Path:
-    """Return the submitted folder, or the lessons folder that an archive has wrapped in it."""
-    if os.path.isfile(submitted / PROGRESS_FILE):
-        return submitted
-    inner = [
-        path
-        for path in submitted.glob("*")
-        if os.path.isfile(path / PROGRESS_FILE) and not path.is_symlink()
-    ]
-    return inner[0] if len(inner) == 1 else submitted
-
-
-@contextmanager
-def staged_copy(folder: Path) -> Iterator[Path]:
-    """Copy the files that grading can need; raise `UserError` if there are too many."""
-    if not folder.is_dir():
-        raise UserError(f"{folder} is not a folder. If it is an archive, unpack it first.")
-    with TemporaryDirectory(prefix="learnetcd-submission-") as name:
-        total = 0
-        for path in gradable_files(folder, MAX_DEPTH):
-            total += max(path.stat().st_size, 4096)
-            if total > MAX_TOTAL_BYTES:
-                raise UserError(f"{folder} is too large: the limit is {MAX_TOTAL_BYTES >> 20} MB.")
-            target = Path(name) / path.relative_to(folder)
-            target.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(path, target)
-        yield Path(name)
+CHECK_COMMAND = re.compile(r"^# .*learnetcd lesson check (\w+)(\.\w+)?", re.MULTILINE)
+POSITION = re.compile(r"^(\d+|[a-z])_")
+SHEET_OWNER = re.compile(r"# .*: questions for\s+(.+)\.\s+Read\s+chapter")
+NOT_WORK = re.compile(
+    r"(^|/)(scenes/|mine/(?!raft))|README|_attempt_|onlinetext|\.(json|html|recording|before[-\d]*)$"
+)
+"""The other files of a handout, and those that its checks write."""
 
 
-def gradable_files(folder: Path, depth: int) -> Iterator[Path]:
-    """Yield the regular files of the kinds that exercises use, outside virtual environments."""
-    for path in folder.iterdir():
-        if path.is_symlink() or path.name.startswith(".") or not os.access(path, os.R_OK):
-            continue
-        if path.is_dir() and depth and not os.path.exists(path / "pyvenv.cfg"):
-            yield from gradable_files(path, depth - 1)
-        elif path.is_file() and path.suffix in SUFFIXES and path.stat().st_size <= MAX_FILE_BYTES:
-            yield path
+@dataclass(frozen=True, slots=True)
+class Work:
+    """The file that holds an exercise's solution."""
+
+    path: PurePosixPath | None
+    problem: str = ""
+    """Why the exercise cannot be graded."""
+    flags: tuple[str, ...] = ()
+    is_missing: bool = False
 
 
-def identify_student(
-    copy: Path, assignment: Assignment | None, label: str
-) -> tuple[str, tuple[str, ...]]:
-    """Decide whose questions apply. The folder's own claim counts last, since it can be copied."""
-    if assignment is None or not assignment.seed:
-        return (assignment.find_student(label) if assignment else "") or label, ()
-    claimed = ""
-    with suppress(UserError):
-        claimed = own.student if (own := handout.read_handout(copy)) else ""
-    if claimed in assignment.students and claimed in map(assignment.find_student, label.split()):
-        return claimed, ()  # on Gradescope, the label lists all members of a group
-    if student := assignment.find_student(label):
-        is_foreign = claimed not in ("", student)
-        return student, (f"contains the handout of {claimed[:100]}",) if is_foreign else ()
-    if claimed in assignment.students:
-        return claimed, (f"{label} names no student; graded as {claimed}",)
-    return label, (f"{label} names no student",)
+def group_submissions(paths: Iterable[Path]) -> list[list[Path]]:
+    """Group the files that a platform has saved separately for one student."""
+    groups = dict[object, list[Path]]()
+    for path in dict.fromkeys(paths):
+        sender, own_name = split_platform_name(path.name)
+        numbers = re.findall(r"\d+", path.name.removesuffix(own_name))  # namesakes differ in them
+        is_part = own_name or "_attempt_" in path.name or "_assignsubmission_" in path.name
+        if path.name == ".." or not IGNORED.fullmatch(path.name):
+            key = (path.parent, sender, *numbers[:1]) if is_part else path
+            groups.setdefault(key, []).append(path)
+    return list(groups.values())
+
+
+def handout_owners(files: Files) -> dict[PurePosixPath, str]:
+    """Return the folders and sheets that say for whom they were written."""
+    owners = {}
+    for path, data in files.items():
+        if data and path.name == handout.FILE:
+            with suppress(ValueError, TypeError, LookupError, RecursionError):
+                owners[path.parent] = str(json.loads(data)["student"])
+        elif data and (match := SHEET_OWNER.match(decode(data))):
+            owners[path] = match[1]
+    return owners
+
+
+def without_other_handouts(files: Files, student: str) -> Files:
+    """Leave out the classmates' folders, if the student's own is there too."""
+    owners = {path: name for path, name in handout_owners(files).items() if path not in files}
+    if student not in owners.values():
+        return files
+    return {
+        path: data
+        for path, data in files.items()
+        if next((owners[parent] for parent in path.parents if parent in owners), student) == student
+    }
+
+
+def stage_work(files: Files, ids: Sequence[str], copy: Path) -> dict[str, Work]:
+    """Write the exercises' files to their places in `copy`, with the modules next to them."""
+    texts = {path: decode(data) for path, data in files.items() if data is not None}
+    slots = {path: classify(path, text, ids) for path, text in texts.items()}
+    strays = [path for path in files if not slots.get(path) and not NOT_WORK.search(str(path))]
+    saved = min((path for path in texts if path.name == PROGRESS_FILE), default=None)
+    folder.write(copy / PROGRESS_FILE, texts[saved] if saved else folder.NO_PROGRESS)
+    found = {}
+    for id_ in ids:
+        own = sorted((path for path in slots if slots[path] == slot_of(id_)), key=rank)
+        runs = [path for path in own if path.suffix == RECORDING_SUFFIX and is_run(id_)]
+        versions = {path: texts[path] for path in own if path.suffix != RECORDING_SUFFIX}
+        nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
+        found[id_] = work = choose_version(id_, versions, nearby)
+        target = handout.file_of(copy, id_)
+        if work.path:
+            if target.suffix == ".py":
+                copy_modules(texts, work.path.parent, target.parent)
+            folder.write(target, texts[work.path])
+        if runs:
+            folder.write(target.with_suffix(RECORDING_SUFFIX), texts[runs[0]])
+            if not any(is_edited(id_, text) for text in versions.values()):
+                folder.write(target, folder.stub(*exercise_by_id(id_)))
+                found[id_] = Work(runs[0])
+    return found
+
+
+def copy_modules(texts: dict[PurePosixPath, str], source: PurePosixPath, target: Path) -> None:
+    """Copy the modules that a program could import. No exercise's file is among them."""
+    for path, text in texts.items():
+        if path.suffix == ".py" and path.is_relative_to(source) and not slot_by_place(path):
+            inner = path.relative_to(source)
+            is_module = all(part.isidentifier() for part in inner.with_suffix("").parts)
+            if is_module and not (target / inner).exists():
+                folder.write(target / inner, text)
+
+
+def choose_version(id_: str, own: dict[PurePosixPath, str], strays: list[PurePosixPath]) -> Work:
+    """Choose among an exercise's files, given by rank. `strays` belong to no exercise."""
+    paths = list(own)
+    edited = dict[str, PurePosixPath]()
+    for path in paths:
+        if is_edited(id_, own[path]):
+            edited.setdefault(own[path], path)
+    if not edited:
+        if own and not strays:
+            return Work(paths[0])
+        state = f"{paths[0].name} is unchanged" if own else f"{original_name(id_)} is missing"
+        return Work(None, f"{state}; found {list_paths(strays)}" if strays else state, (), not own)
+    best, *others = edited.values()
+    if others and rank(best)[:2] == rank(others[0])[:2]:
+        return Work(None, f"there are different versions: {list_paths([best, *others])}")
+    if not others and slot_by_place(paths[0]) and not slot_by_place(best):
+        others = paths[:1]
+    return Work(best, flags=(f"graded {best}, not {list_paths(others)}",) if others else ())
+
+
+def rank(path: PurePosixPath) -> tuple[bool, bool, int, PurePosixPath]:
+    """Order files: first those in an exercise's place, then those with an exercise's name."""
+    is_named = any(has_word(path, stem) for stem in file_stems().values())
+    return not slot_by_place(path), not is_named, len(path.parts), path
+
+
+def is_edited(id_: str, text: str) -> bool:
+    """Whether a file has more than it had in the handout."""
+    if handout.is_sheet(id_):
+        return any(match[2].strip() for match in answer_sheet.ANSWER.finditer(text))
+    comments = re.compile(r'""".*?"""|#[^\n]*', re.DOTALL)
+    original = folder.stub(*exercise_by_id(id_))
+    return comments.sub("", text).split() != comments.sub("", original).split()
+
+
+def classify(path: PurePosixPath, text: str, assigned: Sequence[str]) -> str:
+    """Return the slot of the exercise that a file belongs to, or ""."""
+    if slot := slot_by_place(path):
+        return slot
+    if path.suffix == ".json" or "scenes" in path.parts or path.stem.endswith(".attempt"):
+        return ""
+    is_program = ".py" in path.suffixes
+    has_raft_class = re.search(r"^class Raft\b", text, re.MULTILINE)
+    if is_program and has_word(path, "raft"):
+        return LAB_FILE if has_raft_class else MEMBER_FILE
+    if match := CHECK_COMMAND.search(text):
+        label = f"{match[1]}{match[2] or '.quiz'}"
+        if (id_ := ids_by_label().get(label, label)) in file_stems():
+            return slot_of(id_)
+    named = {
+        slot_of(id_)
+        for id_ in assigned
+        if has_word(path, file_stems()[id_]) or f"\ndef {file_stems()[id_]}(" in f"\n{text}"
+        if original_name(id_).endswith(".py") == is_program and not is_in_other_chapter(path, id_)
+    }
+    return named.pop() if len(named) == 1 else LAB_FILE if has_raft_class else ""
+
+
+def slot_by_place(path: PurePosixPath) -> str:
+    """Return the slot of a file that has the name and the folder that it had in the handout."""
+    if path.match(LAB_FILE):
+        return LAB_FILE
+    stem = POSITION.sub("", path.stem)
+    for id_ in (id_ for id_, known in file_stems().items() if known == stem):
+        home = "predictions" if id_ in TOPICS else f"{chapter_by_id(id_).number:02}_"
+        if path.parent.name.startswith(home):
+            return slot_of(id_)
+    return ""
+
+
+def is_in_other_chapter(path: PurePosixPath, id_: str) -> bool:
+    """Whether a file is in the folder of a chapter that the exercise does not belong to."""
+    number = TOPICS[id_].chapter if id_ in TOPICS else chapter_by_id(id_).number
+    match = re.search(r"(?:^|/)(\d\d)_[a-z_]+(/mine)?$", str(path.parent))
+    return match is not None and int(match[1]) != number
+
+
+def has_word(path: PurePosixPath, word: str) -> bool:
+    """Whether a file's name contains a word such as `grant_vote`, however it is punctuated."""
+    return f"_{word}_" in re.sub("[^a-z0-9]+", "_", f"_{path.stem.lower()}_")
+
+
+def slot_of(id_: str) -> str:
+    """Return a key for an exercise's file, which the stages of the lab share."""
+    exercise = None if id_ in TOPICS else exercise_or_none(id_)
+    if isinstance(exercise, LabStage):
+        return LAB_FILE
+    return MEMBER_FILE if isinstance(exercise, OwnMember) else id_
+
+
+@cache
+def file_stems() -> dict[str, str]:
+    """Map each ID to the name of its file, without its number and its extension."""
+    stems = {id_: Path(original_name(id_)).stem for id_ in (*TOPICS, *ids_by_label().values())}
+    return {id_: POSITION.sub("", stem) for id_, stem in stems.items()}
+
+
+@cache
+def original_name(id_: str) -> str:
+    """Return the name of an exercise's file in a new handout."""
+    if id_ in TOPICS:
+        return sheet_path(Path(), id_).name
+    exercise = exercise_or_none(id_)
+    return folder.file_name(None, chapter_by_id(id_), exercise) if exercise else folder.QUIZ_FILE
+
+
+def is_run(id_: str) -> bool:
+    """Whether a recording can solve an exercise."""
+    return not handout.is_sheet(id_) and is_scene_exercise(exercise_by_id(id_)[1])
+
+
+def decode(data: bytes) -> str:
+    """Read a file as any editor may have saved it."""
+    return normalize_newlines(data.decode("utf-16" if is_utf_16(data) else "utf-8", "replace"))
+
+
+def list_paths(paths: Sequence[PurePosixPath]) -> str:
+    """Name the first few paths."""
+    return ", ".join(map(str, paths[:3])) + (f" and {len(paths) - 3} more" if paths[3:] else "")

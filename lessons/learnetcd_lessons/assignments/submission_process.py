@@ -6,28 +6,33 @@
 It loads the course once, and forks a child with its own limits and its own copy of the files for
 each exercise. Only the children run the student's code.
 
-A child reports its verdict by writing one of two random tokens, so a program cannot pass by
-printing a result, writing one to a file or exiting early. It does share the checker's memory, and
-could search that for the token. `originality` flags the obvious ways to do so.
+A child reports its verdict, or each test that passes, by writing a random token, so a program
+cannot pass by printing a result, writing one to a file or exiting early. It does share the
+checker's memory, and could search that for the token. `originality` flags the obvious ways.
 """
 
 from __future__ import annotations
 
+import ctypes
 import json
 import os
 import pwd
 import resource
 import secrets
-import select
 import shutil
 import signal
 import sys
 import tempfile
+import time
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Never
 
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.runner import run_test
+from learnetcd.raft_lab.stages import STAGES
 from learnetcd.student_code.subprocess_run import MAX_FILE_BYTES
 from learnetcd_lessons.assignments.originality import Review, review_program
 from learnetcd_lessons.checks import fault_seeds
@@ -46,6 +51,12 @@ SERVER_FILE_BYTES = 256 << 20
 MAX_PROCESSES = 512
 """The limit on processes and threads in a sandbox. The kernel does not apply it to root."""
 MAX_FEEDBACK_CHARS = 4_000
+POLL_S = 0.01
+PR_SET_CHILD_SUBREAPER = 36
+OUT_OF_TIME = "the time for grading ran out"
+
+Task = Callable[[Path], Iterator[bytes]]
+"""What a child does in its copy of the files. It yields the parts of its report."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,20 +71,25 @@ class Job:
     is_sandboxed: bool = False
     user: str = ""
     """The user that the children become, if any."""
+    partial_credit: bool = False
+    deadline: float | None = None
+    memory_bytes: int = grader_process.MEMORY_LIMIT_BYTES
 
 
 def main() -> None:
     """Grade each exercise of the job."""
     job = Job(**json.load(sys.stdin))
     os.environ[fault_seeds.VARIABLE] = job.fault_seed
-    for id_ in job.ids:
+    if sys.platform == "linux":  # detached processes become our children, so that we can end them
+        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+    for position, id_ in enumerate(job.ids):
         try:
             review = review_exercise(job, id_)
         except (RecursionError, MemoryError):
             review, result = Review(), ExerciseResult(False, "The program is nested too deeply.")
         else:
             rejection = ExerciseResult(False, review.rejection)
-            result = rejection if review.rejection else grade_in_child(job, id_)
+            result = rejection if review.rejection else grade_exercise(job, id_, position)
         report = {"id": id_, "result": result.to_dict(), "flags": review.flags}
         print(f"\n{job.token}{json.dumps(report)}", flush=True)
 
@@ -107,35 +123,106 @@ def time_limits_s(id_: str) -> tuple[int, int]:
     return factor * grader_process.CPU_LIMIT_S, factor * grader_process.TIMEOUT_S + GRACE_S
 
 
-def grade_in_child(job: Job, id_: str) -> ExerciseResult:
-    """Fork, wait for the verdict, and stop everything that the child has started."""
+def grade_exercise(job: Job, id_: str, position: int) -> ExerciseResult:
+    """Grade an exercise within its share of the remaining time, which no other one can use up."""
+    share_s = float("inf")
+    if job.deadline is not None:
+        share_s = (job.deadline - time.time()) / (len(job.ids) - position)
+    stage = exercise_or_none(id_)
+    if not (job.partial_credit and isinstance(stage, LabStage) and not stage.starts_servers):
+        return grade_in_child(job, id_, share_s)
+    end = time.monotonic() + share_s
+    result = grade_in_child(job, id_, share_s * 2 / 3)
+    if result.passed:
+        return result
+    passed = count_passing_tests(job, id_, stage.name, end - time.monotonic())
+    if time.monotonic() >= end:
+        result = ExerciseResult(False, OUT_OF_TIME)
+    return replace(result, score=f"{passed} of {len(STAGES[stage.name])}") if passed else result
+
+
+def grade_in_child(job: Job, id_: str, share_s: float) -> ExerciseResult:
+    """Run an exercise's check, and read its verdict."""
     cpu_s, timeout_s = time_limits_s(id_)
     tokens = {True: secrets.token_hex(16).encode(), False: secrets.token_hex(16).encode()}
+
+    def check(folder: Path) -> Iterator[bytes]:
+        try:
+            result = grade(
+                folder, id_, lambda _, code, path: grader_process.grade_in_process(code, path)
+            )
+        except Exception as error:  # a submission may contain anything
+            result = ExerciseResult(False, f"The check failed: {type(error).__name__}: {error}")
+        details = json.dumps([result.sentence.replace(f"{folder}/", ""), result.acts, result.score])
+        yield tokens[result.passed] + details.encode()
+
+    code, written = run_in_child(job, id_, check, min(timeout_s, share_s))
+    for passed, token in tokens.items():
+        if token in written:
+            return parse_result(passed, written.partition(token)[2], is_program=runs_code(id_))
+    if code is None and share_s < timeout_s:
+        return ExerciseResult(False, OUT_OF_TIME)
+    if code is None:
+        return ExerciseResult(False, f"Stopped after {timeout_s} s. Is it waiting for something?")
+    if code == -signal.SIGXCPU:
+        return ExerciseResult(False, f"Stopped after {cpu_s} s. Is there an infinite loop?")
+    if code == -signal.SIGKILL:
+        return ExerciseResult(False, "The program was killed. Did it run out of memory?")
+    return ExerciseResult(False, "The program exited before the check finished.")
+
+
+def count_passing_tests(job: Job, id_: str, stage: str, share_s: float) -> int:
+    """Run all tests of a stage of the lab, including those after the first failure."""
+    tokens = [secrets.token_hex(16).encode() for _ in STAGES[stage]]
+
+    def run_tests(folder: Path) -> Iterator[bytes]:
+        program = Program.load(path_of(folder, id_))
+        with program.watchdog():
+            for test, token in zip(STAGES[stage], tokens, strict=True):
+                seeds = (*range(test.seeds), *fault_seeds.personal_seeds())
+                if not any(run_test(program, test, seed) for seed in seeds):
+                    yield token
+
+    written = run_in_child(job, id_, run_tests, min(time_limits_s(id_)[1], share_s))[1]
+    return sum(token in written for token in tokens)
+
+
+def run_in_child(job: Job, id_: str, task: Task, timeout_s: float) -> tuple[int | None, bytes]:
+    """Fork, and return the child's exit code, or None after the timeout, and its report."""
     with (
         tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch,
         tempfile.TemporaryFile() as report,
     ):
         copy_files(Path(job.folder), Path(scratch), id_, job.user)
-        ended, running = os.pipe()  # the pipe closes when the child ends
         if (pid := os.fork()) == 0:
-            run_child(job, id_, Path(scratch), report.fileno(), tokens)
-        os.close(running)
-        has_ended = bool(select.select([ended], [], [], timeout_s)[0])
-        os.close(ended)
-        for kill in (os.kill, os.killpg):
-            with suppress(ProcessLookupError, PermissionError):
-                kill(pid, signal.SIGKILL)
-        code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+            run_child(job, id_, Path(scratch), report.fileno(), task)
+        end = time.monotonic() + timeout_s
+        while not (status := os.waitpid(pid, os.WNOHANG))[0] and time.monotonic() < end:
+            time.sleep(POLL_S)
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(pid, signal.SIGKILL)
+        end_children([] if status[0] else [pid])
         report.seek(0)
-        written = report.read(MAX_FILE_BYTES)
-    for passed, token in tokens.items():
-        if token in written:
-            return parse_result(passed, written.partition(token)[2], is_program=runs_code(id_))
-    if not has_ended:
-        return ExerciseResult(False, f"Stopped after {timeout_s} s. Is it waiting for something?")
-    if code == -signal.SIGXCPU:
-        return ExerciseResult(False, f"Stopped after {cpu_s} s. Is there an infinite loop?")
-    return ExerciseResult(False, "The program exited before the check finished.")
+        code = os.waitstatus_to_exitcode(status[1]) if status[0] else None
+        return code, report.read(MAX_FILE_BYTES)
+
+
+def end_children(known: list[int]) -> None:
+    """End this process's children, and then the processes that they leave behind."""
+    while pids := {*known, *child_pids()}:
+        known = []
+        for pid in pids:
+            os.kill(pid, signal.SIGKILL)
+            os.waitpid(pid, 0)
+
+
+def child_pids() -> Iterator[int]:
+    """Yield the IDs of this process's children. Only Linux lists them."""
+    is_own = Path("/proc/self").resolve().name == str(os.getpid())  # not another namespace's
+    for path in Path("/proc").glob("[0-9]*") if is_own else ():
+        with suppress(OSError, IndexError):  # the process has ended
+            if int((path / "stat").read_bytes().rpartition(b")")[2].split()[1]) == os.getpid():
+                yield int(path.name)
 
 
 def runs_code(id_: str) -> bool:
@@ -168,8 +255,8 @@ def parse_result(passed: bool, details: bytes, is_program: bool) -> ExerciseResu
 # --- in the child ---------------------------------------------------------------------------------
 
 
-def run_child(job: Job, id_: str, folder: Path, report: int, tokens: dict[bool, bytes]) -> Never:
-    """Grade one exercise, and write the token of its verdict to the file `report`."""
+def run_child(job: Job, id_: str, folder: Path, report: int, task: Task) -> Never:
+    """Run a task within the exercise's limits, and write what it yields to the file `report`."""
     write, exit_process = os.write, os._exit  # before the student's code can replace them
     try:
         restrict_process(job, id_)
@@ -177,14 +264,8 @@ def run_child(job: Job, id_: str, folder: Path, report: int, tokens: dict[bool, 
         os.chdir(directory if directory.is_dir() else folder)
         if runs_code(id_) and not starts_servers(id_):  # servers would inherit it
             sys.path.append(str(directory))  # last, so that no file replaces one of our modules
-        try:
-            result = grade(
-                folder, id_, lambda _, code, path: grader_process.grade_in_process(code, path)
-            )
-        except Exception as error:  # a submission may contain anything
-            result = ExerciseResult(False, f"The check failed: {type(error).__name__}: {error}")
-        details = json.dumps([result.sentence.replace(f"{folder}/", ""), result.acts, result.score])
-        write(report, tokens[result.passed] + details.encode())
+        for part in task(folder):
+            write(report, part)
     finally:
         exit_process(0)
 
@@ -195,7 +276,9 @@ def restrict_process(job: Job, id_: str) -> None:
     discarded = os.open(os.devnull, os.O_RDWR)
     for descriptor in (0, 1, 2):
         os.dup2(discarded, descriptor)
-    cpu_s, memory = time_limits_s(id_)[0], grader_process.MEMORY_LIMIT_BYTES
+    cpu_s, memory = time_limits_s(id_)[0], job.memory_bytes
+    with suppress(OSError):  # if the machine runs out of memory, Linux ends this process first
+        Path("/proc/self/oom_score_adj").write_text("1000", encoding="ascii")
     if starts_servers(id_):  # etcd reserves far more address space than it uses
         limits = {resource.RLIMIT_DATA: 2 * memory, resource.RLIMIT_FSIZE: SERVER_FILE_BYTES}
     else:

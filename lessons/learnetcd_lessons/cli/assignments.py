@@ -7,6 +7,8 @@ import json
 import os
 import pwd
 import sys
+import time
+from dataclasses import replace
 from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
@@ -21,7 +23,9 @@ from learnetcd_lessons.assignments.assignment import (
     template,
 )
 from learnetcd_lessons.assignments.predictions import TOPICS
-from learnetcd_lessons.assignments.sandbox import Sandbox, find_sandbox
+from learnetcd_lessons.assignments.sandbox import Sandbox, can_run_checks, find_sandbox
+from learnetcd_lessons.assignments.sender import named_students
+from learnetcd_lessons.assignments.submission import group_submissions
 from learnetcd_lessons.grading import folder
 
 BAR_WIDTH = 30
@@ -45,7 +49,7 @@ def run_assign(args: argparse.Namespace) -> int:
         raise UserError(f"{out} is a file. Name a folder with --output.")
     handouts = handout.write_handouts(assignment, out / "students")
     written = len(list(with_progress("Writing", handouts, len(assignment.students))))
-    services.write_autograder(args.file, out / "autograder.zip")
+    services.write_autograder(assignment, args.file, out / "autograder.zip")
     total = sum(assignment.points.values())
     print(f"{assignment.title}: {count(len(assignment.points), 'exercise')}, {total:g} points.")
     print(f"  {out}/students/        {count(written, 'folder')}: give each student their own")
@@ -62,25 +66,34 @@ def run_assign(args: argparse.Namespace) -> int:
 
 def run_results(args: argparse.Namespace) -> int:
     """Grade the folders, and print a table."""
+    deadline = time.time() + services.GRADESCOPE_TIME_S
     assignment = read_assignment(args.assignment) if args.assignment else None
-    if len(args.folders) > 1 and (args.gradescope or args.student):
-        raise UserError(f"--gradescope and --student take one folder, not {len(args.folders)}.")
+    submissions = group_submissions(args.folders) or [args.folders[:1]]
+    if len(submissions) > 1 and (args.gradescope or args.student):
+        raise UserError(f"--gradescope and --student take one folder, not {len(submissions)}.")
     if args.jobs is not None and args.jobs < 1:
         raise UserError(f"Expected 1 or more for --jobs, found {args.jobs}.")
     if args.gradescope and not args.gradescope.resolve().parent.is_dir():
         raise UserError(f"Cannot write {args.gradescope}: its folder does not exist.")
-    reports = grade_class(args, select_sandbox(args), assignment)
+    sandbox = select_sandbox(args)
+    if args.gradescope:
+        sandbox = replace(sandbox, deadline=deadline, memory_bytes=services.GRADESCOPE_MEMORY_BYTES)
+    reports = grade_class(args, submissions, sandbox, assignment)
+    absent = []
     if assignment:
-        reports = scoring.flag_duplicates(reports)
+        reports = scoring.compare_submissions(reports)
+        absent = absent_students(args, assignment, reports)
     if args.gradescope:
         text = json.dumps(results.gradescope_results(reports[0]), indent=1)
         folder.write(args.gradescope, f"{text}\n")
-    (results.write_totals if args.totals else results.write_details)(reports, sys.stdout)
-    errors = [report.error for report in reports if report.error]
+    empty = scoring.ungraded(assignment, "no submission.")
+    rows = [*reports, *(scoring.Report("", name, empty, ("no submission",)) for name in absent)]
+    (results.write_totals if args.totals else results.write_details)(rows, sys.stdout)
+    errors = [f"{report.folder}: {report.error}" for report in reports if report.error]
     for error in errors:
         print(f"Not graded: {printable(error)}", file=sys.stderr)
     if assignment:
-        print(summarize_class(reports, assignment, is_whole=not args.student), file=sys.stderr)
+        print(summarize_class(reports, assignment, absent), file=sys.stderr)
     return 2 if errors and not args.gradescope else 0
 
 
@@ -100,29 +113,53 @@ def select_sandbox(args: argparse.Namespace) -> Sandbox:
             "submissions with your own privileges, as in a disposable virtual machine, add "
             "--allow-no-sandbox."
         )
+    if sandbox.problem and user and not can_run_checks(user):
+        raise UserError(
+            f"Nothing was graded, because {user} cannot read Python or learnetcd in {sys.prefix}. "
+            "Install them in a folder that everyone can read, such as /opt."
+        )
     if sandbox.problem:
         print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
     return sandbox
 
 
 def grade_class(
-    args: argparse.Namespace, sandbox: Sandbox, assignment: Assignment | None
+    args: argparse.Namespace,
+    submissions: list[list[Path]],
+    sandbox: Sandbox,
+    assignment: Assignment | None,
 ) -> list[scoring.Report]:
-    """Grade several folders at a time, and return their reports in the given order."""
+    """Grade several submissions at a time, and return their reports in the given order."""
 
-    def grade_folder(path: Path) -> tuple[Path, scoring.Report]:
-        return path, scoring.grade_submission(path, sandbox, assignment, args.student)
+    def grade(paths: list[Path]) -> scoring.Report:
+        return scoring.grade_submission(paths, sandbox, assignment, args.student)
 
-    paths, reports = list(dict.fromkeys(args.folders)), dict[Path, scoring.Report]()
+    reports = []
     try:
-        draw_bar(0, len(paths))
+        draw_bar(0, len(submissions))
         with ThreadPool(args.jobs or os.cpu_count()) as pool:
-            for path, report in pool.imap_unordered(grade_folder, paths):
-                reports[path] = report
-                draw_bar(len(reports), len(paths))
+            for report in pool.imap(grade, submissions):
+                reports.append(report)
+                draw_bar(len(reports), len(submissions))
     finally:
         draw("")
-    return [reports[path] for path in paths]
+    return reports
+
+
+def absent_students(
+    args: argparse.Namespace, assignment: Assignment, reports: list[scoring.Report]
+) -> list[str]:
+    """Return the students who handed in nothing, as opposed to those who were not selected."""
+    given = {path.resolve() for path in args.folders}
+    others = {
+        path for home in {path.parent for path in given} for path in home.glob("[!.]*")
+    } - given
+    if args.student or args.gradescope or (len(given) == 1 and any(map(os.path.isdir, others))):
+        return []
+    present = {report.student for report in reports}
+    for path in others:
+        present |= named_students(assignment, path.name)[0]
+    return [name for name in assignment.students if name not in present]
 
 
 def draw_bar(done: int, total: int) -> None:
@@ -130,16 +167,19 @@ def draw_bar(done: int, total: int) -> None:
     draw(f"Grading [{'#' * (BAR_WIDTH * done // total):<{BAR_WIDTH}}] {done} of {total}")
 
 
-def summarize_class(reports: list[scoring.Report], assignment: Assignment, is_whole: bool) -> str:
+def summarize_class(
+    reports: list[scoring.Report], assignment: Assignment, absent: list[str]
+) -> str:
     """Return the mean, the number of flagged submissions and the students who sent nothing."""
-    mean = sum(report.total for report in reports) / len(reports)
+    totals = [report.total for report in reports if report.total is not None]
     flagged = sum(bool(report.all_flags) for report in reports)
-    summary = (
-        f"Graded {count(len(reports), 'submission')}: a mean of {mean:.1f} out of "
+    lines = [
+        f"Graded {count(len(totals), 'submission')}: a mean of "
+        f"{sum(totals) / (len(totals) or 1):.1f} out of "
         f"{sum(assignment.points.values()):g} points, {flagged} flagged."
-    )
-    graded = {report.student for report in reports}
-    missing = [name for name in assignment.students if name not in graded]
-    if missing and is_whole and len(reports) > 1:
-        summary += f"\nNo submission from: {', '.join(missing)}."
-    return summary
+    ]
+    if incomplete := [r.student for r in reports if any(g.points is None for g in r.grades)]:
+        lines.append(f"Not completely graded (see the flags): {printable(', '.join(incomplete))}.")
+    if absent:
+        lines.append(f"No submission from: {', '.join(absent)}.")
+    return "\n".join(lines)

@@ -153,7 +153,7 @@ def build_parser() -> argparse.ArgumentParser:
     add("-o", "--output", metavar="DIR", type=Path, help="(default: FILE without its extension)")
 
     add = command("results", "grade the students' folders and print CSV", assignments.run_results)
-    add("folders", nargs="+", metavar="DIR", type=Path, help="the students' folders")
+    add("folders", nargs="+", metavar="DIR", type=Path, help="the students' folders or archives")
     add(
         "--assignment",
         metavar="FILE",

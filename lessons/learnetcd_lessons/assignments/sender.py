@@ -1,0 +1,108 @@
+"""Decide who sent a submission, from its name and from the handout in it.
+
+    hw1-ann                                   Ann: the rest of the name means nothing
+    Kim Lee_4712_assignsubmission_file        kim.lee, and not lee
+    Ann Smith_4713_assignsubmission_file      Ann, but only if it contains Ann's handout
+    mary.ann@example.edu                      never Ann
+
+A handout can be copied, so a name that is certain counts for more. In doubt, nothing is graded.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.assignments.assignment import Assignment
+
+PLATFORM_NAMES = (
+    r"(?P<sender>.+?)_\d+_assignsubmission_[a-z]+_?",  # Moodle
+    r".+?_(?P<sender>[^_]+)_attempt_[\d-]{19}_?",  # Blackboard
+    r"\d+-\d+ - (?P<sender>.+?) ?- \w+ \d+, \d{4} [\d_: ]+(?:[AP]M)?(?: - )?",  # Brightspace
+    r"(?P<sender>[^\W\d_][^\d_]*)_(?:LATE_|late_)?\d{3,}_\d{3,}_",  # Canvas
+    r"(?P<sender>)submission_\d+$",  # Gradescope's export
+)
+"""What course platforms put in front of the name of a student's file."""
+FILLER = re.compile(r"(hw|homework|assignment|lab|raft|submission|final|late|main|copy|v)?\d*")
+
+
+@dataclass(frozen=True, slots=True)
+class Sender:
+    """The student whose row a submission fills."""
+
+    name: str
+    handout: str
+    """The student whose questions apply, or "" if that is unknown."""
+    flags: tuple[str, ...] = ()
+
+
+def split_platform_name(name: str) -> tuple[str, str]:
+    """Return the sender's name and the file's own name. Most names give only the former."""
+    for pattern in PLATFORM_NAMES:
+        if match := re.match(pattern, name):
+            return match["sender"], name[match.end() :]
+    return re.sub(r"(?i)\.(zip|tgz|tar(\.\w+)?)$", "", name), ""
+
+
+def identify_sender(assignment: Assignment, label: str, handouts: Collection[str]) -> Sender:
+    """Decide whose submission this is, or raise `UserError`. `handouts` are the names inside it."""
+    if not assignment.students:
+        return Sender(label, label)
+    certain, possible = named_students(assignment, label)
+    claimed = sorted(set(handouts) & set(assignment.students))
+    agreed = [name for name in claimed if name in (certain or possible)]
+    if len(agreed) == 1 or len(certain) == 1:
+        (name,) = agreed or certain
+        foreign = sorted(set(handouts) - {name})
+        return Sender(name, name, tuple(f"contains the handout of {n[:100]}" for n in foreign))
+    if certain or len(claimed) > 1 or (claimed and possible):
+        names = " or ".join(sorted({*certain, *possible, *claimed}))
+        raise UserError(f"It could belong to {names}. Grade one submission with --student NAME.")
+    if not claimed:
+        return Sender(label, "", (f"{label} names no student",))
+    name = label if "@" in label else claimed[0]
+    return Sender(name, claimed[0], (f"{label} names no student; has the handout of {claimed[0]}",))
+
+
+def named_students(assignment: Assignment, label: str) -> tuple[set[str], set[str]]:
+    """Return the students whom a label names, and those whose name is only a part of it."""
+    sender = split_platform_name(label)[0]
+    known = {name: (name, *assignment.other_names.get(name, ())) for name in assignment.students}
+    if same := {name for name in known if fold(name) == fold(sender)}:
+        return same, set()
+    if "@" in sender:  # on Gradescope, the label lists all members of a group
+        addresses = fold(sender).split()
+        return {n for n in known if any(has_address(known[n], a) for a in addresses)}, set()
+    given, filler = words(sender), words(assignment.title)
+    certain, possible = set[str](), set[str]()
+    for name, aliases in known.items():
+        for alias in (words(alias.partition("@")[0]) for alias in aliases):
+            rotated = [alias[start:] + alias[:start] for start in range(len(alias))]
+            for form in (*rotated, *(["".join(form)] for form in rotated)):
+                for start in range(len(given)):
+                    if given[start : start + len(form)] == form:
+                        rest = given[:start] + given[start + len(form) :]
+                        is_whole = all(FILLER.fullmatch(word) or word in filler for word in rest)
+                        (certain if is_whole else possible).add(name)
+    return certain, possible
+
+
+def has_address(aliases: tuple[str, ...], address: str) -> bool:
+    """Whether an email address is a student's. A user name counts if no address is known."""
+    emails = [alias for alias in aliases if "@" in alias]
+    text = address if emails else address.partition("@")[0]
+    forms = (text, re.sub(rf"^({FILLER.pattern}[-_])+", "", text))
+    return any(fold(alias) in forms for alias in emails or aliases)
+
+
+def fold(name: str) -> str:
+    """Return a form that is the same however a file system stores case and accents."""
+    return unicodedata.normalize("NFKD", name).casefold()
+
+
+def words(name: str) -> list[str]:
+    """Split a name into words, without the accents and apostrophes that platforms drop."""
+    return re.findall(r"[^\W_]+", re.sub("[\u0300-\u036f'\u2019]", "", fold(name)))
