@@ -4,12 +4,14 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from learnetcd import stage
+from learnetcd.raft_lab.advice import find_cause
 from learnetcd.raft_lab.cluster import Cluster, Packet, Step
 from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.history import Finding, History
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.runner import Failure, replay
 from learnetcd.text import join_with_and
-from learnetcd.tiny.raft import Record
+from learnetcd.tiny.raft import Entry, Record
 from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, departure
 
 HEALTHY_BEATS = 16
@@ -25,6 +27,9 @@ class Film:
     beats: list[stage.Beat]
     fault_beats: int
     """The number of beats, after the opening, that precede the healthy network's."""
+    advice: str
+    """What went wrong first, and the rule that forbids it, as far as the run shows them."""
+    rule: str
 
 
 @dataclass(frozen=True)
@@ -42,7 +47,7 @@ class Shot:
 def verdict(failure: Failure) -> str:
     """The violated property, or the line that failed."""
     error = failure.error
-    if error.rule:
+    if error.is_violation:
         return f"{error.title} is violated: {error.detail}"
     return f"The interface is misused: {error.detail}" if error.title == INTERFACE else error.detail
 
@@ -53,8 +58,16 @@ def record(program: Program, failure: Failure) -> Film:
     with program.watchdog():
         replay(camera.cluster, failure.events, failure.goal, camera.on_healing)
     fault_beats = camera.healed_at or len(camera.shots) - 1
-    camera.add_verdict()
-    return Film(failure.test.name, camera.beats(), fault_beats)
+    cause = find_cause(camera.history, failure, camera.fault_moments)
+    advice = camera.advise(cause) if cause else ""
+    camera.add_verdict(advice)
+    return Film(failure.test.name, camera.beats(), fault_beats, advice, cause.rule if cause else "")
+
+
+def name_entries(entries: list[Entry]) -> str:
+    """`entry 2`, or `entries 2 to 4`."""
+    first, last = entries[0].index, entries[-1].index
+    return f"entry {first}" if first == last else f"entries {first} to {last}"
 
 
 def list_records(records: list[Record]) -> str:
@@ -71,7 +84,8 @@ class Camera:
         self.cluster, self.failure = cluster, failure
         self.animation = Animation(cluster.names)
         self.absent: list[str] = []
-        self.healed_at = 0
+        self.history = History(cluster)
+        self.healed_at = self.fault_moments = 0
         self.arrived: set[Packet] = set()
         self.forgotten_votes: dict[tuple[str, int], int] = {}
         """By voter and term: how many of its votes a restart has lost."""
@@ -85,12 +99,15 @@ class Camera:
         """Mark the end of the faults."""
         assert self.failure.goal
         self.absent, self.healed_at = self.failure.goal.absent.split(), len(self.shots)
-        down = f"{join_with_and(self.absent)} is down. " if self.absent else ""
+        self.fault_moments = len(self.history.moments)
+        verb = "is" if len(self.absent) == 1 else "are"
+        down = f"{join_with_and(self.absent)} {verb} down. " if self.absent else ""
         caption = f"{down}From now on, all clocks run and no message is lost."
         self.shots.append(Shot("heal", caption, self._frame(), label="healthy"))
 
     def on_step(self, step: Step) -> None:
         """Add a shot, unless nothing happened or the film is long enough."""
+        self.history.add(step)
         is_over = self.healed_at and len(self.shots) > self.healed_at + HEALTHY_BEATS
         if is_over or (step.is_idle and step.event.kind == "tick"):
             return
@@ -109,12 +126,27 @@ class Camera:
         if packet:
             self.arrived.add(packet)
 
-    def add_verdict(self) -> None:
+    def advise(self, cause: Finding) -> str:
+        """Word a finding, and mark its shot."""
+        text = cause.text
+        if moment := cause.moment:
+            text, place = f"{moment.name} {text}.", "on the healthy network"
+            if moment.number < self.fault_moments or not self.failure.goal:
+                for number, shot in enumerate(self.shots):
+                    if shot.step is moment.step:
+                        place = f"in step {number}"
+                        self.shots[number] = replace(
+                            shot, label="mistake", why=f"{text} {shot.why}"
+                        )
+            text = f"It first goes wrong {place}: {text}"
+        return f"{text}\nReread {cause.rule}" if cause.rule else text
+
+    def add_verdict(self, advice: str) -> None:
         """End with the violation, on the cluster as it is by then."""
-        error, rule = self.failure.error, self.failure.rule
-        frame = replace(self._frame(), violation=error.title + " is violated" * bool(error.rule))
+        error = self.failure.error
+        frame = replace(self._frame(), violation=error.title + " is violated" * error.is_violation)
         caption, _, details = verdict(self.failure).partition("\n")
-        why = f"Reread {rule}" if rule else details
+        why = "\n".join(filter(None, [details, advice]))
         self.shots.append(Shot("violation", caption, frame, why, "fails"))
 
     def beats(self) -> list[stage.Beat]:
@@ -146,8 +178,7 @@ class Camera:
             message: Any = self.cluster.messages[event.packet]
             noun = NOUNS.get(drawn.kind)
             if drawn.kind == "entry":
-                first, last = message.body.entries[0].index, message.body.entries[-1].index
-                noun = f"entry {first}" if first == last else f"entries {first} to {last}"
+                noun = name_entries(message.body.entries)
             age = f" (sent in term {message.term})" if message.term < step.before.term else ""
             again = " again" if event.packet in self.arrived else ""
             return f"receives {noun or drawn.label} from {event.packet.sender}{again}{age}"
@@ -180,12 +211,25 @@ class Camera:
         elif member.role != "follower" and (member.role, member.term) != before[:2]:
             verb = "leads" if member.role == "leader" else "campaigns in"
             effects.append(f"{verb} term {member.term}")
-        if removed := [entry for entry in before.entries if not member.holds(entry)]:
-            effects.append(f"drops its entries from index {removed[0].index}")
+        effects += self._log_changes(member, step)
         drawn = self.shots[-1].frame.members[self.cluster.names.index(member.name)]
         if member.commit_index > drawn.commit_index:
             effects.append(f"commits index {member.commit_index}")
         return effects
+
+    def _log_changes(self, member: Member, step: Step) -> list[str]:
+        """What is gone from the log and, where that is in question, what is still there."""
+        old = [entry for entry in step.before.entries if entry.index > member.snapshot.index]
+        dropped = [entry for entry in old if entry not in member.entries]
+        kept = [entry for entry in old if entry in member.entries]
+        is_new_snapshot = member.snapshot.index != step.before.snapshot.index
+        changes = ["installs it"] if is_new_snapshot and step.event.packet else []
+        if dropped:
+            changes.append(f"drops {name_entries(dropped)}")
+            kept = [entry for entry in kept if entry.index > dropped[0].index]
+        if kept and (dropped or is_new_snapshot):
+            changes.append(f"keeps {name_entries(kept)}")
+        return changes
 
     def _why(self, step: Step) -> str:
         """The call into the student's code, and the records and messages that it queued."""

@@ -1,17 +1,20 @@
-"""Load a student's `raft.py`, and turn its exceptions and endless loops into line numbers.
+"""Load a student's `raft.py`, and turn its exceptions, loops and deadlocks into line numbers.
 
 A CPU timer notices a call that never returns. That takes a second, which is too slow for the many
-replays of shrinking, so those count the executed lines instead.
+replays of shrinking, so those count the executed lines instead. A call that waits uses no CPU, so a
+thread interrupts it, and does so sooner at a line that is already known to wait.
 """
 
 import ast
 import gc
+import re
 import signal
 import sys
 import threading
+import time
 import traceback
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from itertools import count
 from pathlib import Path
 from types import FrameType, ModuleType
@@ -22,7 +25,16 @@ from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.text import read_text
 
 ENDLESS_LOOP = "Endless loop"
+DEADLOCK = "Deadlock"
 TIMER_S = 0.5
+WAITING_ALARMS = 5
+"""How many alarms in a row must find the code waiting at one line."""
+REPLAY_TIMER_S = 0.002
+BUSY_S = 0.01
+"""More CPU time than this between two alarms is work, not waiting."""
+DEBUGGERS = ("bdb", "pydevd", "_pydevd_bundle.pydevd_frame")
+CLOCK_CALL = re.compile(r"(\w+\.)*(time|monotonic|perf_counter|process_time)(_ns)?|.*datetime\.now")
+OUTPUT_CALL = re.compile(r"print|.*\.(debug|info|warning|write)")
 MAX_LINES = 5_000
 """The lines that one call may execute while they are counted."""
 NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
@@ -35,6 +47,10 @@ class Interrupt(BaseException):
     """Ends an endless loop. It is not an `Exception`, which the loop might catch."""
 
 
+class Blocked(BaseException):
+    """Ends a call that waits, for example for a lock."""
+
+
 class Program:
     """A student's module. Every call into it goes through `call`."""
 
@@ -45,6 +61,10 @@ class Program:
         self.counts_lines = False
         self._calls = self._calls_at_alarm = self._lines = 0
         self._is_running = False
+        self._waiting: list[tuple[int, int]] = []
+        """The call and the line at the latest alarms, while they stay the same."""
+        self._blocking_lines: set[int] = set()
+        self._cpu_s = 0.0
 
     @staticmethod
     def load(path: Path) -> "Program":
@@ -81,6 +101,8 @@ class Program:
             raise
         except Interrupt as error:
             raise PropertyError(ENDLESS_LOOP, self._describe_loop(error)) from None
+        except Blocked as error:
+            raise PropertyError(DEADLOCK, self._describe_wait(error)) from None
         except (Exception, SystemExit) as error:  # a student's code may raise anything
             raise PropertyError(type(error).__name__, self._describe_exception(error)) from None
         finally:
@@ -92,7 +114,7 @@ class Program:
 
     @contextmanager
     def watchdog(self) -> Iterator[None]:
-        """Interrupt any call that is still running at two alarms in a row."""
+        """Interrupt any call that computes or waits without end."""
         is_main = threading.current_thread() is threading.main_thread()
         if sys.platform == "emscripten" or not is_main:  # no signals
             yield
@@ -100,10 +122,60 @@ class Program:
         handler = signal.signal(signal.SIGVTALRM, self._on_alarm)
         signal.setitimer(signal.ITIMER_VIRTUAL, TIMER_S, TIMER_S)
         try:
-            yield
+            with self._wall_clock_alarms():
+                yield
         finally:
             signal.setitimer(signal.ITIMER_VIRTUAL, 0)
             signal.signal(signal.SIGVTALRM, handler)
+
+    def find_clock(self) -> str:
+        """Quote the first line that reads a clock, other than to print it, if there is one."""
+        for function in ast.walk(ast.parse(self.source)):
+            if isinstance(function, ast.FunctionDef) and (lines := list(_clock_lines(function))):
+                return self._quote(lines[0], function.name, "this reads the real clock.")
+        return ""
+
+    @contextmanager
+    def _wall_clock_alarms(self) -> Iterator[None]:
+        """A thread sends these, because the real-time timer may belong to our caller."""
+        is_done, main = threading.Event(), threading.get_ident()
+
+        def send_alarms() -> None:
+            while not is_done.wait(REPLAY_TIMER_S if self._blocking_lines else TIMER_S):
+                signal.pthread_kill(main, signal.SIGPROF)
+
+        handler = signal.signal(signal.SIGPROF, self._on_wall_clock_alarm)
+        thread = threading.Thread(target=send_alarms, daemon=True)
+        with suppress(RuntimeError):  # a sandbox may allow no threads
+            thread.start()
+        try:
+            yield
+        finally:
+            is_done.set()
+            if thread.is_alive():
+                thread.join()
+            signal.signal(signal.SIGPROF, handler)
+
+    def _on_wall_clock_alarm(self, _: int, frame: FrameType | None) -> None:
+        stack = list(traceback.walk_stack(frame)) if frame and self._is_running else []
+        line = next((n for f, n in stack if f.f_code.co_filename == str(self.path)), 0)
+        used_s, self._cpu_s = time.thread_time() - self._cpu_s, time.thread_time()
+        if (
+            not line
+            or used_s > BUSY_S
+            or any(f.f_globals.get("__name__") in DEBUGGERS for f, _ in stack)
+        ):
+            self._waiting = []
+            return
+        text = self.source.split("\n")[line - 1]
+        place = 0 if "sleep(" in text else self._calls, line  # many short sleeps are one wait
+        self._waiting = [*self._waiting, place] if place in self._waiting else [place]
+        is_known = line in self._blocking_lines or not self._blocking_lines
+        patience = WAITING_ALARMS if is_known else WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
+        if len(self._waiting) >= patience and "print(" not in text:  # a pager may hold the output
+            self._blocking_lines.add(line)
+            self._waiting = []
+            raise Blocked
 
     def _on_alarm(self, *_: object) -> None:
         if self._is_running and self._calls == self._calls_at_alarm:
@@ -139,6 +211,10 @@ class Program:
         callers = [f"called from line {line}, in {name}" for line, name in frames[-2:-5:-1]]
         return "\n    ".join([self._quote(*frames[-1], problem), *callers])
 
+    def _describe_wait(self, error: Blocked) -> str:
+        advice = "A member's methods are called one at a time, so it needs no lock and no sleep."
+        return f"{self._quote(*self._own_frames(error)[-1], 'this blocks.')}\n{advice}"
+
     def _describe_loop(self, error: Interrupt) -> str:
         frames, nodes = self._own_frames(error), list(ast.walk(ast.parse(self.source)))
         for kind in (ast.While, ast.For):
@@ -149,3 +225,12 @@ class Program:
         return (
             self._quote(*frames[-1], "this never returns.") if frames else "a call never returns."
         )
+
+
+def _clock_lines(node: ast.AST) -> Iterator[int]:
+    called = ast.unparse(node.func) if isinstance(node, ast.Call) else ""
+    if isinstance(node, ast.Call) and CLOCK_CALL.fullmatch(called) and "self." not in called:
+        yield node.lineno
+    elif not OUTPUT_CALL.fullmatch(called):
+        for child in ast.iter_child_nodes(node):
+            yield from _clock_lines(child)

@@ -33,8 +33,7 @@ def describe_failure(failure: Failure, film: Film) -> str:
     if len(shown) > MAX_LINES:
         shown = ["...", *shown[-MAX_LINES:]]
     ending = ["..."] * bool(failure.goal) + [""] * bool(shown)
-    rule = [f"Reread {failure.rule}"] if failure.rule else []
-    return "\n".join([*shown, *ending, verdict(failure), *rule])
+    return "\n".join([*shown, *ending, verdict(failure), *film.advice.splitlines()])
 
 
 def run_lab_test(subclass: type[raft.Raft], name: str) -> str:

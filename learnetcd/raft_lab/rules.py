@@ -1,70 +1,118 @@
 """Failures, and the rules of the Raft paper that they send a student back to."""
 
-VOTE_ONCE = "Figure 2, RequestVote RPC, rules 1 and 2: vote for at most one candidate in a term."
-COUNT_VOTES = (
-    "Figure 2, Rules for Servers, Candidates: win with the votes of a majority of all members, "
-    "each counted once, and all from the current term."
+PROPERTIES = (
+    *("Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness"),
+    *("State Machine Safety", "Monotonic terms", "Durability", "Progress"),
 )
+NOT_REPEATABLE = "Not repeatable"
+
+_ALL = "Figure 2, Rules for Servers"
+_LEADERS = f"{_ALL}, Leaders"
+_APPEND = "Figure 2, AppendEntries RPC"
+_VOTE = "Figure 2, RequestVote RPC"
+
 NEWER_TERM = (
-    "Figure 2, Rules for Servers, All Servers: on seeing a higher term, adopt it and become a "
-    "follower. A term never decreases."
+    f"{_ALL}, All Servers: on seeing a higher term, adopt it and become a follower. A term never "
+    "decreases."
 )
-OLDER_TERM = "Figure 2, AppendEntries RPC, rule 1: reject a request from an earlier term."
+OLDER_TERM = "Figure 2, rule 1 of both RPCs: reject a request from an earlier term."
+
 ELECTIONS = (
-    "Figure 2, Rules for Servers, Followers and Candidates: after each random timeout, start an "
-    "election in a new term. Every member has a new vote in a new term."
+    f"{_ALL}, Followers and Candidates: whenever the election timeout elapses, start an election "
+    "in a new term."
 )
-FOLLOW = (
-    "Figure 2, Rules for Servers: a leader sends heartbeats, and whoever receives one of a current "
-    "term becomes its follower. Set `leader` then, and on winning an election."
+RESET_TIMER = f"{_ALL}, Followers: each request from the leader restarts the election timer."
+RANDOM_TIMEOUT = "§5.2: draw a new random timeout for each election, so that one member is first."
+VOTE_REQUEST = f"{_VOTE}, Arguments: send the index and the term at which your log ends."
+VOTE_ONCE = (
+    f"{_VOTE}, rule 2: vote for at most one candidate in a term. A candidate votes for itself, "
+    "and only a new term clears a vote."
 )
-HEARTBEATS = (
-    "Figure 2, Rules for Servers, Leaders and Followers: the leader repeats its heartbeats, and "
-    "each one restarts the follower's election timer."
+GRANT_VOTE = (
+    f"{_VOTE}, rule 2: grant the vote if you have not voted in this term, and the candidate's log "
+    "is at least as up to date as yours. Each new term brings a new vote."
 )
 UP_TO_DATE = (
-    "Figure 2, RequestVote RPC, rule 2, and §5.4.1: vote only for a log that is at least as up to "
-    "date as yours. Compare the last terms first, then the lengths."
+    f"{_VOTE}, rule 2, and §5.4.1: vote only for a log that is at least as up to date as yours. "
+    "Compare the last terms first, then the last indexes. A log without entries ends with its "
+    "snapshot."
+)
+COUNT_VOTES = (
+    f"{_ALL}, Candidates: win only with the votes of a majority of all members, each counted "
+    "once, and all granted in the current term."
+)
+WIN = f"{_ALL}, Candidates: become the leader as soon as a majority, you included, has voted."
+FOLLOW = (
+    f"{_ALL}, Candidates: whoever hears from the leader of its term becomes its follower. Set "
+    "`leader` then, and on winning an election."
+)
+HEARTBEATS = f"{_LEADERS}: repeat the heartbeats while idle, to prevent election timeouts."
+
+ONLY_LEADERS = f"{_LEADERS}: only the leader appends commands and sends AppendEntries."
+FORWARD = "the docstring of `propose`: a follower passes a command on to its leader."
+APPEND_COMMAND = f"{_LEADERS}: append a command at the next index, with the current term."
+APPEND_ONLY = "Figure 3, Leader Append-Only: a leader never overwrites or deletes its entries."
+APPEND_REQUEST = (
+    f"{_APPEND}, Arguments: send the index and the term of the entry just before the new ones, "
+    "and your commit index."
 )
 CONSISTENCY_CHECK = (
-    "Figure 2, AppendEntries RPC, rules 2 to 4: accept entries only after a matching previous "
-    "entry, replace a conflicting entry and all that follow it, and append only what is new."
+    f"{_APPEND}, rule 2: reject a request, even a heartbeat, unless your log has the previous "
+    "index with the previous term."
 )
 TRUNCATE = (
-    "Figure 2, AppendEntries RPC, rule 3: delete entries only if one conflicts with a new entry. "
-    "A request may be late or repeated."
+    f"{_APPEND}, rule 3: delete entries only if one conflicts with a new entry. A request may be "
+    "late or repeated."
 )
+REPLACE_CONFLICT = (
+    f"{_APPEND}, rule 3: if an entry conflicts with a new one (same index, different term), "
+    "delete it and all that follow it."
+)
+APPEND_NEW = f"{_APPEND}, rule 4: append exactly those entries that are not yet in the log."
 FOLLOWER_COMMIT = (
-    "Figure 2, AppendEntries RPC, rules 2, 3 and 5: check the previous entry, replace conflicting "
-    "ones, and commit no further than the last entry that this request has shown to match."
+    f"{_APPEND}, rule 5: once the previous entry matches, raise the commit index to the leader's, "
+    "but no further than the last entry that this request has shown to match."
 )
+ACKNOWLEDGE = (
+    f"{_APPEND}, Results: a success vouches only for the previous entry and those in the request. "
+    "Later entries may be left over from another leader."
+)
+REPLICATE = f"{_LEADERS}: keep sending each follower the entries from its next index on."
+BACK_UP = f"{_LEADERS}: after a rejection, move that follower's next index back, and retry."
 LEADER_COMMIT = (
-    "Figure 2, Rules for Servers, Leaders, last rule: commit what a majority is known to store. "
-    "Only a successful reply of the current term raises a match index."
+    f"{_LEADERS}, last rule: commit only what a majority is known to store. A match index starts "
+    "at 0 in each term, and rises only to what a success of this term acknowledges."
 )
-OWN_TERM = (
-    "Figure 2, Rules for Servers, Leaders, last rule, and Figure 8: count replicas only for an "
-    "entry of the leader's own term."
+COMMIT_MAJORITY = f"{_LEADERS}, last rule: commit an entry of your term once a majority stores it."
+OWN_TERM = f"{_LEADERS}, last rule, and Figure 8: count replicas only for an entry of your term."
+
+PERSIST = "Figure 2, State: the term, the vote and the log are on disk before a member responds."
+RECOVER = (
+    "Figure 2, State: a restart recovers the term, the vote and the log. Of two records, the "
+    "later one counts, and an entry replaces the one at its index and all that follow."
 )
-APPEND_ONLY = "Figure 2, Rules for Servers, Leaders: a leader only ever appends to its log."
-REPLICATE = (
-    "Figure 2, Rules for Servers, Leaders: keep sending from each follower's next index, move it "
-    "back after a rejection, and commit what a majority stores. Followers learn the commit index "
-    "from AppendEntries (rule 5)."
+VOLATILE = (
+    "Figure 2, State: the role and the commit index are volatile. A member restarts as a follower, "
+    "and knows only its snapshot to be committed."
 )
-FORWARD = "the docstring of `propose`, and §8: a follower passes a command on to its leader."
-PERSIST = (
-    "Figure 2, State: the term, the vote and the log are on disk before a member responds, and a "
-    "restart recovers all three. The role and the commit index start afresh."
+
+COMPACT = "§7 and Figure 12: a member's own snapshot replaces only the entries that it covers."
+SEND_SNAPSHOT = "§7: if a follower needs entries that the leader has discarded, send the snapshot."
+OLD_SNAPSHOT = "Figure 13, rule 5: a snapshot replaces only one with a smaller index."
+KEEP_TAIL = (
+    "Figure 13, rule 6: if the log has an entry with the snapshot's last index and term, keep the "
+    "entries that follow it."
 )
-SNAPSHOTS = (
-    "Figure 13 and §7: a snapshot replaces only the entries that it covers, and never a newer "
-    "snapshot. The leader sends it to a follower that needs discarded entries."
+DISCARD_LOG = (
+    "Figure 13, rule 7: unless the log has an entry with the snapshot's last index and term, "
+    "discard the entire log."
 )
+INSTALL = "Figure 13, rules 7 and 8: if the log lacks the snapshot's last entry, install it."
 SAVE_SNAPSHOT = (
-    "Figure 2, State, and the docstring of `compact`: a snapshot starts a new file, so save the "
-    "term, the vote and the remaining entries after it. A restart recovers all four."
+    "Figure 2, State, and the docstring of `compact`: a snapshot starts a new file, so save it, "
+    "and then the term, the vote and the remaining entries."
 )
+SNAPSHOTS = COMPACT
 
 
 class PropertyError(Exception):
@@ -73,3 +121,8 @@ class PropertyError(Exception):
     def __init__(self, title: str, detail: str, rule: str = "") -> None:
         super().__init__(f"{title}: {detail}")
         self.title, self.detail, self.rule = title, detail, rule
+
+    @property
+    def is_violation(self) -> bool:
+        """Whether the title names a property, rather than an exception or a misuse."""
+        return self.title in PROPERTIES

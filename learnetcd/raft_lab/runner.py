@@ -31,16 +31,6 @@ class Failure:
     goal: Goal | None
     error: PropertyError
 
-    @property
-    def rule(self) -> str:
-        """The rule to reread. A restart or a snapshot that survived shrinking is the cause."""
-        if not self.error.rule:
-            return ""
-        kinds = {"restart" if e.is_crash else e.kind for e in self.events}
-        if "compact" in kinds:
-            return rules.SAVE_SNAPSHOT if "restart" in kinds else rules.SNAPSHOTS
-        return rules.PERSIST if "restart" in kinds else self.error.rule
-
 
 def first_failure(
     program: Program, tests: list[LabTest], extra_seeds: tuple[int, ...] = ()
@@ -100,7 +90,7 @@ class Shrinker:
         """Return the shortest failure that the budget allows."""
         if not self._try(self.failure.events):
             detail = f"{self.failure.error.detail}\n{NOT_REPEATABLE}"
-            error = PropertyError("Not repeatable", detail)
+            error = PropertyError(rules.NOT_REPEATABLE, detail)
             return replace(self.failure, events=[], goal=None, error=error)
         self._try([])
         self._merge_ticks()

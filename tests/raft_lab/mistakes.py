@@ -43,7 +43,7 @@ ELECTIONS = {
         {CAMPAIGN: 'self.save(HardState(self.term + 1, ""))'},
     ),
     "keeps its vote in a new term": (
-        rules.ELECTIONS,
+        rules.GRANT_VOTE,
         {NEW_TERM: "self.save(HardState(message.term, self.voted_for))"},
     ),
     "forgets its vote on a heartbeat": (
@@ -52,7 +52,7 @@ ELECTIONS = {
         | NO_NO_OP,
     ),
     "has a fixed timeout": (
-        rules.ELECTIONS,
+        rules.RANDOM_TIMEOUT,
         {"self.random.randrange(ELECTION_TICKS, 2 * ELECTION_TICKS)": "ELECTION_TICKS"},
     ),
     "never retries an election": (
@@ -60,7 +60,7 @@ ELECTIONS = {
         {">= self.election_timeout:": '>= self.election_timeout and self.role == "follower":'},
     ),
     "keeps its timer running on a heartbeat": (
-        rules.HEARTBEATS,
+        rules.RESET_TIMER,
         {'"follower", leader\n        self.reset_election_timer()': '"follower", leader'},
     ),
     "sends only one heartbeat": (
@@ -96,7 +96,7 @@ ELECTIONS = {
         {'self.role, self.leader = "follower", ""': 'self.leader = ""'},
     ),
     "waits for a reply before it counts votes": (
-        rules.ELECTIONS,
+        rules.WIN,
         {"self.count_vote(self.name)": "self.votes.add(self.name)"},
     ),
 }
@@ -115,7 +115,7 @@ REPLICATION = {
         {CHECK: "elif index > self.log.last.index:"},
     ),
     "accepts a heartbeat without the consistency check": (
-        rules.FOLLOWER_COMMIT,
+        rules.CONSISTENCY_CHECK,
         {CHECK: "elif request.entries and self.log.term_at(index) != request.previous_term:"}
         | EMPTY_HEARTBEATS,
     ),
@@ -124,11 +124,11 @@ REPLICATION = {
         {STORE: f"            del self.log.entries[index - self.log.snapshot.index :]\n{STORE}"},
     ),
     "never replaces an entry": (
-        rules.FOLLOWER_COMMIT,
+        rules.REPLACE_CONFLICT,
         {CONFLICT: "if entry.index > self.log.last.index:"},
     ),
     "keeps the entries after a conflict": (
-        rules.CONSISTENCY_CHECK,
+        rules.REPLACE_CONFLICT,
         {PUT: "i = entry.index - self.snapshot.index; self.entries[i - 1 : i] = [entry]"},
     ),
     "copies the leader's commit index": (rules.FOLLOWER_COMMIT, {COMMIT: "request.commit_index"}),
@@ -145,7 +145,7 @@ REPLICATION = {
         | NO_NO_OP,
     ),
     "acknowledges its whole log": (
-        rules.LEADER_COMMIT,
+        rules.ACKNOWLEDGE,
         {"AppendEntriesReply(True, index)": "AppendEntriesReply(True, self.log.last.index)"}
         | NO_NO_OP,
     ),
@@ -157,7 +157,7 @@ REPLICATION = {
         rules.LEADER_COMMIT,
         {"stored[self.quorum - 1]": "stored[max(0, self.quorum - 2)]"},
     ),
-    "waits for all members": (rules.REPLICATE, {"stored[self.quorum - 1]": "stored[-1]"}),
+    "waits for all members": (rules.COMMIT_MAJORITY, {"stored[self.quorum - 1]": "stored[-1]"}),
     "keeps the match indexes of its last term": (
         rules.LEADER_COMMIT,
         {MATCH: "self.match_index = dict.fromkeys(self.peers, 0) | self.match_index"},
@@ -171,13 +171,13 @@ REPLICATION = {
         {"max(self.match_index[peer], reply.index)": "self.log.last.index"},
     ),
     "never moves a next index back": (
-        rules.REPLICATE,
+        rules.BACK_UP,
         {"if next_index < self.next_index[peer]:": "if False:"},
     ),
     "does not forward commands": (rules.FORWARD, {"elif self.leader:": "elif False:"}),
 }
 PERSISTENCE = {
-    "ignores the saved records": (rules.PERSIST, {RECOVER: "pass"}),
+    "ignores the saved records": (rules.RECOVER, {RECOVER: "pass"}),
     "does not save a granted vote": (
         rules.PERSIST,
         {"self.save(HardState(self.term, voted_for=candidate))": "self.voted_for = candidate"},
@@ -194,11 +194,11 @@ PERSISTENCE = {
     "does not save the leader's entries": (rules.PERSIST, {"self.save(Entry(": "self.load(Entry("}),
     "does not save a follower's entries": (rules.PERSIST, {"self.save(entry)": "self.load(entry)"}),
     "recovers replaced entries": (
-        rules.PERSIST,
+        rules.RECOVER,
         {RECOVER: f"{RECOVER}\n        self.log.entries = [r for r in saved if type(r) is Entry]"},
     ),
     "takes its saved log for committed": (
-        rules.PERSIST,
+        rules.VOLATILE,
         {"self.commit_index = self.log.snapshot.index": "self.commit_index = self.log.last.index"},
     ),
     "saves its whole log again for each entry": (
@@ -208,23 +208,23 @@ PERSISTENCE = {
 }
 SNAPSHOTS = {
     "never sends a snapshot": (
-        rules.SNAPSHOTS,
+        rules.SEND_SNAPSHOT,
         {"self.send(peer, InstallSnapshot(snapshot))": "pass"},
     ),
     "discards the entries after its snapshot": (
-        rules.SNAPSHOTS,
+        rules.COMPACT,
         {"self.after(snapshot.index) if agrees else []": "[]"},
     ),
     "keeps entries that conflict with a snapshot": (
-        rules.SNAPSHOTS,
+        rules.DISCARD_LOG,
         {"self.after(snapshot.index) if agrees else []": "self.after(snapshot.index)"},
     ),
     "installs an old snapshot": (
-        rules.SNAPSHOTS,
+        rules.OLD_SNAPSHOT,
         {"if snapshot.index > self.commit_index:": "if True:"},
     ),
     "takes a compacted log for an empty one when it votes": (
-        rules.SNAPSHOTS,
+        rules.UP_TO_DATE,
         {"= self.log.last\n": '= self.log.last if self.log.entries else Entry(0, 0, "")\n'},
     ),
     "saves a snapshot without the term": (
@@ -255,3 +255,42 @@ MISTAKES = {
     }.items()
     for name, (rule, edits) in mistakes.items()
 }
+
+BACK_UP = "self.next[sender] = max(self.match[sender] + 1, self.next[sender] - 1)"
+LITERAL = {
+    "clears its vote on a heartbeat": Mistake(
+        "elections", rules.VOTE_ONCE, {"sender, self.log\n": 'sender, self.log; self.vote = ""\n'}
+    ),
+    "answers every rejection with the same request": Mistake(
+        "replication", rules.BACK_UP, {BACK_UP: "self.replicate(sender)"}
+    ),
+    "clears its log on any snapshot": Mistake(
+        "snapshots",
+        rules.KEEP_TAIL,
+        {"self.log.install(request.snapshot)": "self.log.at = {}; self.compact(request.snapshot)"},
+    ),
+}
+PIPELINED = {
+    "votes twice": Mistake("elections", rules.VOTE_ONCE, {" and not self.hard.voted_for:": ":"}),
+    "votes for any log": Mistake(
+        "replication",
+        rules.UP_TO_DATE,
+        {"(poll.term, poll.index) < (last.term, last.index)": "False"},
+    ),
+    "acknowledges its whole log": Mistake(
+        "snapshots",
+        rules.ACKNOWLEDGE,
+        {"return Position(True, index)": "return Position(True, self.log.items[-1].index)"},
+    ),
+    "keeps entries that conflict with a snapshot": Mistake(
+        "snapshots",
+        rules.DISCARD_LOG,
+        {"elif self.term_at(item.index) == item.term:": "elif True:"},
+    ),
+}
+OTHER_DESIGNS = {
+    (design, name): mistake
+    for design, mistakes in {"literal": LITERAL, "pipelined": PIPELINED}.items()
+    for name, mistake in mistakes.items()
+}
+"""Edits to the files in `solutions`, whose messages and habits differ from the reference's."""

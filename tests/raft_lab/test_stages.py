@@ -64,9 +64,10 @@ def test_a_mistake_fails_first_in_its_own_stage_and_cites_its_rule(tmp_path, nam
     program = edited(tmp_path, MISTAKES[name].edits)
     stage, failure = first_failure(program)
     assert failure
-    assert (stage, failure.rule) == MISTAKES[name][:2]
+    recorded = film.record(program, failure)
+    assert (stage, recorded.rule) == MISTAKES[name][:2]
     assert len(failure.events) <= 30
-    beats = film.record(program, failure).beats
+    beats = recorded.beats
     assert beats[-1].after.violation == f"{failure.error.title} is violated"
     for beat in beats:
         arrived = {flight.message for flight in beat.flights if flight.fate == "arrives"}

@@ -1,0 +1,346 @@
+"""Find the first event at which a member did what Figure 2 or 13 of the Raft paper forbids.
+
+These checks never decide whether a test passes. They explain a run that has failed, so each one
+prefers silence to blaming a legal variation, such as pre-vote or a follower that truncates early.
+"""
+
+from collections.abc import Callable, Iterator
+
+from learnetcd.raft_lab import rules
+from learnetcd.raft_lab.history import Finding, History, Moment, Sent, View, saved_log, saved_state
+from learnetcd.raft_lab.properties import describe
+from learnetcd.tiny.raft import Entry, Snapshot
+
+Findings = Iterator[Finding]
+
+
+def first_forbidden_event(history: History) -> Finding | None:
+    """The first finding. It may name an earlier moment than the one that reveals it."""
+    committed: dict[int, Entry] = {}
+    for moment in history.moments:
+        if not moment.step.has_failed:
+            for finding in _check(history, moment, committed):
+                return finding
+        committed |= {entry.index: entry for entry in _newly_committed(moment)}
+    return None
+
+
+def false_acknowledgment(reply: Sent) -> Finding | None:
+    """Whether a follower acknowledges more than it shares with the leader's log."""
+    moment, index = reply.origin, reply.acknowledged
+    if index is None or not (request := moment.received) or not request.is_from_leader:
+        return None
+    ours, leader = moment.after, request.origin.after
+    own_term = [entry.index for entry in ours.entries if entry.term == request.term]
+    shared = max(ours.shared_with(leader), ours.commit_index, ours.snapshot.index, *own_term)
+    if index <= shared:
+        return None
+    text = f"acknowledges index {index}, but its log matches the leader's only up to {shared}"
+    return Finding(moment, text, rules.ACKNOWLEDGE)
+
+
+def _check(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
+    if moment.step.event.is_crash:
+        yield from _check_restart(history, moment, committed)
+        return
+    yield from _check_terms(moment)
+    if moment.vote:
+        yield from _check_single_vote(history, moment, moment.vote)
+    if moment.after.role == "leader" and moment.before[:2] != moment.after[:2]:
+        yield from _check_victory(history, moment)
+    if history.cluster.setup.has_log:
+        yield from _check_voters_log(history, moment)
+        yield from _check_log(moment)
+        yield from _check_commit(history, moment, committed)
+        for sent in moment.sent:
+            yield from _check_request(sent)
+
+
+# --- Terms and elections --------------------------------------------------------------------------
+
+
+def _check_terms(moment: Moment) -> Findings:
+    before, after, message = moment.before, moment.after, moment.received
+    if after.term < before.term:
+        text = f"goes back from term {before.term} to term {after.term}"
+        yield Finding(moment, text, rules.NEWER_TERM)
+    if not message:
+        return
+    if message.term < before.term:
+        text = f"is in term {before.term}, but accepts a request of term {message.term}"
+        follows = after.leader == message.sender != before.leader or after.role != before.role
+        obeys = after.entries != before.entries or after.snapshot.index != before.snapshot.index
+        if message.is_from_leader and after.role == "follower" and (follows or obeys):
+            yield Finding(moment, text, rules.OLDER_TERM)
+        if moment.vote == message.sender:
+            yield Finding(moment, text, rules.OLDER_TERM)
+    # A pre-vote may carry a term that nobody is in, and §6 lets a member with a leader ignore a
+    # candidate.
+    elif before.term < message.term == message.origin.after.term:
+        is_binding = (
+            message.is_from_leader
+            or (message.asks_for_vote and (after.term > before.term or not before.leader))
+            or message.kind == "AppendEntriesReply"
+            or message.fields == {"granted": False}
+        )
+        if is_binding and after.term < message.term:
+            text = f"sees term {message.term}, but stays in term {after.term}"
+            yield Finding(moment, text, rules.NEWER_TERM)
+        elif (is_binding or before.role == "leader") and moment.campaigns:
+            text = f"learns of term {message.term}, but remains a {after.role}"
+            yield Finding(moment, text, rules.NEWER_TERM)
+
+
+def _check_single_vote(history: History, moment: Moment, candidate: str) -> Findings:
+    term, past = moment.after.term, history.until(moment)
+    first = next((m for m in past if m.after.term == term and m.vote not in ("", candidate)), None)
+    if first is None:
+        return
+    vote, since = f"its vote for {first.vote} in term {term}", past[past.index(first) : -1]
+
+    def is_saved(view: View) -> bool:
+        return saved_state(view.disk) == (term, first.vote)
+
+    erasing = next((m for m in since if is_saved(m.before) and not is_saved(m.after)), None)
+    if erasing and not erasing.starts_new_file:
+        yield Finding(erasing, f"erases {vote}, although the term is the same", rules.VOTE_ONCE)
+    restart = next((m for m in reversed(since) if m.step.event.is_crash), None)
+    if restart and (restart is since[-1] or not is_saved(restart.after)):
+        yield _explain_loss(history, first, restart, vote, is_saved)
+    text = f"votes for {candidate} in term {term}, in which it has already voted for {first.vote}"
+    yield Finding(moment, text, rules.VOTE_ONCE)
+
+
+def _check_victory(history: History, moment: Moment) -> Findings:
+    voters = {moment.name} | {
+        sent.sender
+        for sent in history.received_in_term(moment)
+        if sent.fields.get("granted", True) and not sent.asks_for_vote
+    }
+    if len(voters) < history.quorum:
+        count = f"{len(voters)} of {len(history.by_member)} members"
+        text = f"becomes the leader of term {moment.after.term} with the votes of only {count}"
+        yield Finding(moment, text, rules.COUNT_VOTES)
+    yield from _check_single_vote(history, moment, moment.name)
+
+
+def _check_voters_log(history: History, moment: Moment) -> Findings:
+    if (request := moment.received) and moment.vote == request.sender:
+        theirs, ours = request.origin.after.end, moment.before.end
+        votes = (m for m in history.until(moment) if m.vote and m.after.term == request.term)
+        if theirs < ours and next(votes, moment) is moment:  # it may repeat an earlier vote
+            text = f"votes for {request.sender}, whose log ends at {_position(*theirs)}, although "
+            yield Finding(moment, f"{text}its own ends at {_position(*ours)}", rules.UP_TO_DATE)
+
+
+def _check_request(sent: Sent) -> Findings:
+    """A request must describe its sender's log truthfully."""
+    moment, view, fields = sent.origin, sent.origin.after, sent.fields
+    if sent.kind == "RequestVote" and sent.asks_for_vote:
+        claim = fields.get("last_term", view.end[0]), fields.get("last_index", view.end[1])
+        if claim != view.end:
+            text = f"says that its log ends at {_position(*claim)}, not at {_position(*view.end)}"
+            yield Finding(moment, text, rules.VOTE_REQUEST)
+    if sent.kind != "AppendEntries" or (index := sent.previous_index) is None:
+        return
+    if not sent.is_from_leader:
+        if view.role != "leader":
+            yield Finding(moment, f"sends AppendEntries as a {view.role}", rules.ONLY_LEADERS)
+        return
+    term, entries = view.term_at(index), sent.entries
+    if term is not None and fields.get("previous_term", term) != term:
+        text = f"sends previous_term={fields['previous_term']} for {_position(term, index)}"
+        yield Finding(moment, text, rules.APPEND_REQUEST)
+    if entries and entries[0].index != index + 1:
+        text = f"sends previous_index={index} with entries that start at {entries[0].index}"
+        rule = rules.SEND_SNAPSHOT if 0 <= index < view.snapshot.index else rules.APPEND_REQUEST
+        yield Finding(moment, text, rule)
+    if fields.get("commit_index", 0) > view.commit_index:
+        text = f"sends commit_index={fields['commit_index']}, but its own is {view.commit_index}"
+        yield Finding(moment, text, rules.APPEND_REQUEST)
+
+
+# --- Logs -----------------------------------------------------------------------------------------
+
+
+def _check_log(moment: Moment) -> Findings:
+    before, after, request = moment.before, moment.after, moment.received
+    dropped = [entry for entry in before.entries if not after.holds(entry)]
+    if moment.step.event.kind == "compact":
+        text = f"takes a snapshot at index {after.snapshot.index}, and"
+        if dropped:
+            yield Finding(moment, f"{text} drops {describe(dropped[0])} too", rules.COMPACT)
+    elif after.role == "leader":
+        if dropped:
+            yield Finding(moment, f"drops {describe(dropped[0])} as the leader", rules.APPEND_ONLY)
+        for previous, entry in zip(after.items, after.entries, strict=False):
+            is_next = (entry.index, entry.term) == (previous.index + 1, after.term)
+            if entry not in before.entries and not is_next:
+                text = f"appends {_position(entry.term, entry.index)} after index {previous.index}"
+                yield Finding(moment, f"{text} in term {after.term}", rules.APPEND_COMMAND)
+    elif request and request.is_from_leader and request.term == after.term:
+        if request.snapshot:
+            yield from _check_installation(moment, request.snapshot, dropped)
+        else:
+            yield from _check_append(moment, request, dropped)
+    elif added := [entry for entry in after.entries if entry not in before.entries]:
+        text = f"appends {describe(added[0])} as a {after.role}, without a leader's request"
+        yield Finding(moment, text, rules.ONLY_LEADERS)
+
+
+def _check_append(moment: Moment, request: Sent, dropped: list[Entry]) -> Findings:
+    before, after, leader = moment.before, moment.after, request.origin.after
+    added = [entry for entry in after.entries if entry not in before.entries]
+    index, is_match = request.previous_index, False
+    if after.snapshot.index != before.snapshot.index:  # sent in a form of the student's own
+        return
+    if index is not None and (term := leader.term_at(index)) is not None:
+        is_match = before.matches(index, term)
+        accepts = any((reply.acknowledged or 0) >= index for reply in moment.replies)
+        if not is_match and (added or accepts):
+            text = f"accepts a request that follows {_position(term, index)}, which it lacks"
+            yield Finding(moment, text, rules.CONSISTENCY_CHECK)
+    if dropped and (dropped[0] in leader.entries or dropped[0].term == request.term):
+        text = f"drops {describe(dropped[0])}, which conflicts with nothing in the request"
+        yield Finding(moment, text, rules.TRUNCATE)
+    # A follower may answer a request from before its commit index without looking at the entries.
+    must_store = is_match and (index or 0) >= max(before.commit_index, before.snapshot.index)
+    old = {entry.index: entry for entry in before.entries}
+    conflict = next((e for e in request.entries if old.get(e.index, e).term != e.term), None)
+    if conflict and (must_store or added):
+        for entry in after.entries:
+            if entry.index >= conflict.index and entry in before.entries:
+                text = f"keeps {describe(entry)}, although the leader's {describe(conflict)} "
+                yield Finding(moment, f"{text}conflicts with its log", rules.REPLACE_CONFLICT)
+    for previous, entry in zip(after.items, after.entries, strict=False):
+        if entry.index != previous.index + 1:
+            text = f"puts entry {entry.index} after index {previous.index} in its log"
+            yield Finding(moment, text, rules.APPEND_NEW)
+    if must_store and (missing := [e for e in request.entries if not after.holds(e)]):
+        text = f"has the previous entry, but does not store {describe(missing[0])}"
+        yield Finding(moment, text, rules.APPEND_NEW)
+
+
+def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]) -> Findings:
+    before, after = moment.before, moment.after
+    ending = f"the snapshot ends at {_position(snapshot.term, snapshot.index)}"
+    if after.snapshot.index < before.snapshot.index:
+        text = f"replaces its snapshot at index {before.snapshot.index} by an older one"
+        yield Finding(moment, text, rules.OLD_SNAPSHOT)
+    elif before.matches(snapshot.index, snapshot.term):
+        if dropped:
+            text = f"drops {describe(dropped[0])}, although {ending}, which it has"
+            yield Finding(moment, text, rules.KEEP_TAIL)
+    elif after.snapshot != snapshot:
+        yield Finding(moment, f"does not install it: {ending}, which it lacks", rules.INSTALL)
+    elif kept := [entry for entry in after.entries if entry in before.entries]:
+        text = f"keeps {describe(kept[0])}, although {ending}, which it lacks"
+        yield Finding(moment, text, rules.DISCARD_LOG)
+
+
+# --- Commits --------------------------------------------------------------------------------------
+
+
+def _newly_committed(moment: Moment) -> list[Entry]:
+    start = 0 if moment.step.event.is_crash else moment.before.commit_index
+    return [e for e in moment.after.entries if start < e.index <= moment.after.commit_index]
+
+
+def _check_commit(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
+    after, request = moment.after, moment.received
+    entries = [e for e in _newly_committed(moment) if committed.get(e.index) != e]
+    is_from_leader = request and request.is_from_leader and not request.snapshot
+    rule = rules.FOLLOWER_COMMIT if is_from_leader else ""
+    if after.commit_index > after.end[1]:
+        text = f"has commit index {after.commit_index}, but its log ends at index {after.end[1]}"
+        yield Finding(moment, text, rule)
+    elif entries and after.role == "leader":
+        yield from _check_majority(history, moment, entries[-1])
+    elif entries:
+        text = f"commits {describe(entries[0])}, which no leader has committed"
+        if request and (leader := request.origin.after).holds(entries[0]):
+            rule *= leader.commit_index in request.fields.values()  # else it was told so
+        yield Finding(moment, text, rule)
+
+
+def _check_majority(history: History, moment: Moment, entry: Entry) -> Findings:
+    replies, size = history.received_in_term(moment), len(history.by_member)
+    holders = {moment.name} | {sent.sender for sent in replies if sent.origin.after.holds(entry)}
+    if len(holders) < history.quorum:
+        rule = rules.LEADER_COMMIT
+        for reply in replies:
+            if reply.sender in holders or reply.fields.get("success") is False:
+                continue
+            if (reply.acknowledged or 0) >= entry.index:
+                yield from filter(None, [false_acknowledgment(reply)])
+            numbers = [value for value in reply.fields.values() if type(value) is int]
+            if reply.acknowledged is None and max(numbers, default=0) >= entry.index:
+                rule = ""  # this may be a false acknowledgment
+        count = f"{len(holders)} of {size} members"
+        text = f"commits {describe(entry)}, but has heard in this term of only {count} storing it"
+        yield Finding(moment, text, rule)
+    if entry.term != moment.after.term and len(holders) < size:  # §5.4.2 allows it on all
+        text = f"commits {describe(entry)} in term {moment.after.term} by counting its replicas"
+        yield Finding(moment, text, rules.OWN_TERM)
+
+
+# --- Restarts -------------------------------------------------------------------------------------
+
+
+def _check_restart(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
+    before, after, past = moment.before, moment.after, history.until(moment)[:-1]
+    disk, sending = saved_log(after.disk), [m for m in past if m.sent]
+    if sending and after.term < (term := sending[-1].after.term):
+        first = next(m for m in sending if m.after.term == term)
+        yield _explain_loss(
+            history, first, moment, f"term {term}", lambda view: saved_state(view.disk)[0] >= term
+        )
+    if sending and after.end[1] < (index := sending[-1].after.snapshot.index):
+        first = next(m for m in sending if m.after.snapshot.index == index)
+        what = f"its log up to index {index}"
+        yield _explain_loss(
+            history, first, moment, what, lambda v: saved_log(v.disk).end[1] >= index
+        )
+    request = moment.received
+    # An interrupted write may have replaced the entries that the leader lacks.
+    leader = request.origin.after if request and request.is_from_leader else before
+    promised = sending[-1].after.entries if sending else ()
+    if lost := [e for e in promised if before.holds(e) and leader.holds(e) and not after.holds(e)]:
+        entry = lost[0]
+        first = next(m for m in sending if entry in m.after.entries)
+        what = describe(entry)
+        if entry.index > leader.snapshot.index or leader is before:
+            yield _explain_loss(
+                history, first, moment, what, lambda v: saved_log(v.disk).holds(entry)
+            )
+    if not request and before.entries == disk.entries != after.entries:
+        text = "has saved its log, but restarts with a different one"
+        yield Finding(moment, text, rules.RECOVER)
+    if after.role != "follower" and history.quorum > 1:
+        yield Finding(moment, f"restarts as a {after.role}", rules.VOLATILE)
+    unfounded = [e for e in _newly_committed(moment) if committed.get(e.index) != e]
+    if unfounded and history.quorum > 1:
+        text = f"restarts with {describe(unfounded[0])} as committed, which it is not"
+        yield Finding(moment, text, rules.VOLATILE)
+
+
+def _explain_loss(
+    history: History, promise: Moment, restart: Moment, what: str, is_saved: Callable[[View], bool]
+) -> Finding:
+    """Whether something that a restart has lost was never saved, overwritten or not read back."""
+    if is_saved(restart.after):
+        return Finding(restart, f"restarts without {what}, which is on its disk", rules.RECOVER)
+    for moment in reversed(history.until(restart)):
+        if moment.number >= promise.number and is_saved(moment.before):
+            if moment.starts_new_file:
+                text = f"replaces its disk by a snapshot and records that lack {what}"
+                return Finding(moment, text, rules.SAVE_SNAPSHOT)
+            return Finding(moment, f"saves a record that overwrites {what}", rules.PERSIST)
+    is_snapshot_saved = promise.after.snapshot.index == saved_log(promise.after.disk).snapshot.index
+    is_plain = is_snapshot_saved and not promise.starts_new_file
+    rule = rules.PERSIST if is_plain else rules.SAVE_SNAPSHOT
+    return Finding(promise, f"sends a message without having saved {what}", rule)
+
+
+def _position(term: int, index: int) -> str:
+    return f"index {index} (term {term})"

@@ -1,0 +1,224 @@
+"""What each member received, sent and saved in a run: the evidence that advice is based on.
+
+A student may add messages and fields, so a message is read as far as its meaning is certain: by
+the stub's names, by the records in it, and by the state of its sender when it was sent.
+"""
+
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from learnetcd.raft_lab.cluster import Cluster, Packet, Step
+from learnetcd.raft_lab.member import NO_SNAPSHOT
+from learnetcd.tiny.raft import Entry, Snapshot
+
+
+class View(NamedTuple):
+    """A member between two events."""
+
+    role: str = "follower"
+    term: int = 0
+    leader: str = ""
+    commit_index: int = 0
+    snapshot: Snapshot = NO_SNAPSHOT
+    entries: tuple[Entry, ...] = ()
+    disk: tuple[Any, ...] = ()
+
+    @property
+    def end(self) -> tuple[int, int]:
+        """The last term and the last index, in the order in which voters compare them."""
+        last = self.entries[-1] if self.entries else self.snapshot
+        return last.term, last.index
+
+    @property
+    def items(self) -> list[Entry | Snapshot]:
+        """The snapshot, and the entries after it."""
+        return [self.snapshot, *self.entries]
+
+    def term_at(self, index: int) -> int | None:
+        """The term at an index, unless the log ends before it or has discarded it."""
+        return next((item.term for item in self.items if item.index == index), None)
+
+    def matches(self, index: int, term: int | None) -> bool:
+        """Whether the log has this entry, or the snapshot covers it."""
+        return index < self.snapshot.index or self.term_at(index) == term is not None
+
+    def holds(self, entry: Entry) -> bool:
+        """Whether the log has this very entry, or the snapshot covers it."""
+        return entry.index <= self.snapshot.index or entry in self.entries
+
+    def shared_with(self, other: "View") -> int:
+        """The last index up to which two logs are the same."""
+        shared = [entry.index for entry in self.entries if entry in other.entries]
+        for ours, theirs in ((self, other), (other, self)):
+            if theirs.matches(ours.snapshot.index, ours.snapshot.term):
+                shared.append(ours.snapshot.index)
+        return max(shared, default=0)
+
+
+@dataclass(eq=False)
+class Sent:
+    """A message, and the moment that sent it."""
+
+    origin: "Moment"
+    receiver: str
+    term: int
+    kind: str
+    fields: dict[str, Any]
+
+    @property
+    def sender(self) -> str:
+        """Its sender's name."""
+        return self.origin.name
+
+    @property
+    def is_from_leader(self) -> bool:
+        """Whether the leader of its term sent it."""
+        return self.origin.after[:2] == ("leader", self.term)
+
+    @property
+    def asks_for_vote(self) -> bool:
+        """Whether it is a real vote request. A pre-vote starts no term, and needs its own field."""
+        is_plain = self.kind == "RequestVote" and set(self.fields) == {"last_index", "last_term"}
+        is_candidate = self.origin.after[:2] == ("candidate", self.term)
+        return is_candidate and (is_plain or self.origin.campaigns)
+
+    @property
+    def entries(self) -> list[Entry]:
+        """The entries that it carries."""
+        lists = [value for value in self.fields.values() if isinstance(value, list | tuple)]
+        return [item for items in lists for item in items if is_a(item, Entry)]
+
+    @property
+    def snapshot(self) -> Snapshot | None:
+        """Its sender's snapshot, if it carries that."""
+        snapshot = self.origin.after.snapshot
+        return snapshot if snapshot.index and snapshot in self.fields.values() else None
+
+    @property
+    def previous_index(self) -> int | None:
+        """The index that the receiver must check, if this is known to be an AppendEntries."""
+        if self.kind == "AppendEntries" and "previous_index" in self.fields:
+            return int(self.fields["previous_index"])
+        return self.entries[0].index - 1 if self.entries and not self.snapshot else None
+
+    @property
+    def acknowledged(self) -> int | None:
+        """The index that it acknowledges, if it is known to be an acknowledgment."""
+        flags = [value for value in self.fields.values() if type(value) is bool]
+        index = self.fields.get("match_index", self.fields.get("index"))
+        is_success = self.fields.get("success", flags == [True])
+        return index if is_success and type(index) is int else None
+
+
+@dataclass(eq=False)
+class Moment:
+    """One event at one member."""
+
+    number: int
+    step: Step
+    before: View
+    after: View
+    received: Sent | None
+    sent: list[Sent] = field(default_factory=list)
+
+    @property
+    def name(self) -> str:
+        """The member's name."""
+        return self.step.event.member
+
+    @property
+    def campaigns(self) -> bool:
+        """Whether the member starts a new term, and so votes for itself."""
+        return self.after.term > self.before.term and self.after.role != "follower"
+
+    @property
+    def starts_new_file(self) -> bool:
+        """Whether its records replace everything on the disk."""
+        return bool(self.step.saved) and is_a(self.step.saved[0], Snapshot)
+
+    @property
+    def replies(self) -> list[Sent]:
+        """What it sends to the sender of the message that it has received."""
+        return [s for s in self.sent if self.received and s.receiver == self.received.sender]
+
+    @property
+    def vote(self) -> str:
+        """Whom the member is known to vote for in this event."""
+        if self.campaigns:
+            return self.name
+        if not (self.received and self.received.asks_for_vote and self.replies):
+            return ""
+        candidate, term = self.received.sender, self.received.term
+        is_saved = saved_state(self.after.disk) == (term, candidate)
+        is_saved &= saved_state(self.before.disk)[1] != candidate or self.before.term != term
+        return candidate if self.replies[0].fields.get("granted", is_saved) else ""
+
+
+class Finding(NamedTuple):
+    """What a member did wrong. Without a rule, the run does not show which rule is broken."""
+
+    moment: Moment | None
+    text: str
+    rule: str = ""
+
+
+class History:
+    """The moments of a run. Pass each step of the cluster to `add`."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster, self.quorum = cluster, len(cluster.names) // 2 + 1
+        self.moments: list[Moment] = []
+        self.by_member: dict[str, list[Moment]] = {name: [] for name in cluster.names}
+        self._sent: dict[Packet, Sent] = {}
+
+    def add(self, step: Step) -> None:
+        """Record a step that has just ended."""
+        member, packet = self.cluster.members[step.event.member], step.event.packet
+        before, log = self.view(member.name), (member.snapshot, tuple(member.entries))
+        disk = tuple(member.disk) if step.saved or step.event.is_crash else before.disk
+        after = View(member.role, member.term, member.leader, member.commit_index, *log, disk)
+        received = self._sent[packet] if packet else None
+        moment = Moment(len(self.moments), step, before, after, received)
+        for packet in step.sent:
+            message = self.cluster.messages[packet]
+            names = getattr(message.body, "__dataclass_fields__", ())
+            fields = {name: getattr(message.body, name) for name in names}
+            self._sent[packet] = Sent(moment, packet.receiver, message.term, packet.kind, fields)
+            moment.sent.append(self._sent[packet])
+        self.moments.append(moment)
+        self.by_member[member.name].append(moment)
+
+    def view(self, name: str) -> View:
+        """A member at the end of the run."""
+        return self.by_member[name][-1].after if self.by_member[name] else View()
+
+    def until(self, moment: Moment) -> list[Moment]:
+        """The moments of one member, up to and including this one."""
+        return [other for other in self.by_member[moment.name] if other.number <= moment.number]
+
+    def received_in_term(self, moment: Moment) -> list[Sent]:
+        """The messages of its current term that a member has received by a moment."""
+        received = (other.received for other in self.until(moment))
+        return [sent for sent in received if sent and sent.term == moment.after.term]
+
+
+def is_a(record: object, kind: type) -> bool:
+    """`isinstance` for records. A student's file has classes of its own, with the same names."""
+    return type(record).__name__ == kind.__name__
+
+
+def saved_state(disk: tuple[Any, ...]) -> tuple[int, str]:
+    """The term and the vote on a disk."""
+    states = (record for record in reversed(disk) if hasattr(record, "voted_for"))
+    return next(((state.term, state.voted_for) for state in states), (0, ""))
+
+
+def saved_log(disk: tuple[Any, ...]) -> View:
+    """The log on a disk, on which an entry replaces the one at its index and all later ones."""
+    snapshot, entries = NO_SNAPSHOT, list[Entry]()
+    for record in disk:
+        if is_a(record, Snapshot):
+            snapshot = record
+        elif is_a(record, Entry):
+            entries = [entry for entry in entries if entry.index < record.index] + [record]
+    return View(snapshot=snapshot, entries=tuple(e for e in entries if e.index > snapshot.index))

@@ -1,0 +1,164 @@
+"""Explain a run without progress: find what a member kept failing to do on the healthy network."""
+
+from collections import Counter
+from collections.abc import Iterator
+from itertools import pairwise
+
+from learnetcd.raft_lab import rules
+from learnetcd.raft_lab.evidence import false_acknowledgment
+from learnetcd.raft_lab.history import Finding, History, Moment, Sent
+from learnetcd.raft_lab.properties import describe
+from learnetcd.tiny.raft import ELECTION_TICKS, Entry
+
+RECENT = 300
+"""How many moments at the end of a run show the state in which it is stuck."""
+SPLIT_VOTES = 10
+Findings = Iterator[Finding]
+
+
+def explain_stall(history: History, healed_at: int) -> Finding | None:
+    """The first finding in the moments from `healed_at` on."""
+    return next(_findings(history, history.moments[healed_at:]), None)
+
+
+def _findings(history: History, moments: list[Moment]) -> Findings:
+    recent, names = moments[-RECENT:], sorted({moment.name for moment in moments})
+    views = [history.view(name) for name in names]
+    leader = next((name for name in names if history.view(name).role == "leader"), "")
+    is_storm = len(recent) == RECENT and all(moment.received for moment in recent)
+    is_stable = leader and len(recent) == RECENT and len({m.before.term for m in recent}) == 1
+    for name in names:
+        yield from _check_timer(history, [moment for moment in moments if moment.name == name])
+    if is_stable and all(view.leader == leader for view in views):
+        yield from _check_replication(history, moments, leader, is_storm)
+    elif not is_storm:
+        for moment in recent if leader else moments:
+            yield from _check_election(history, moment)
+        yield from _check_split_votes(moments, names)
+    if is_storm:
+        pairs = Counter((m.received.kind, s.kind) for m in recent if m.received for s in m.sent)
+        cycle = ", and ".join(f"{a} triggers {b}" for (a, b), _ in pairs.most_common(2))
+        text = f"This is a message storm: {cycle}. A reply that brings no news needs no answer."
+        yield Finding(None, text)
+
+
+def _check_timer(history: History, moments: list[Moment]) -> Findings:
+    """Check the moments of one member."""
+    silent_ticks, since_leader = 0, ELECTION_TICKS
+    unserved = Counter[str]()
+    for moment in moments:
+        is_tick, request = moment.step.event.kind == "tick", moment.received
+        silent_ticks = 0 if moment.sent or request or moment.campaigns else silent_ticks + is_tick
+        since_leader += is_tick
+        if request and request.is_from_leader and request.term == moment.after.term:
+            since_leader = 0
+        if moment.after.role == "leader":
+            unserved.update([name for name in history.by_member if name != moment.name] * is_tick)
+            for sent in moment.sent:
+                unserved[sent.receiver] = 0
+            if late := [name for name, ticks in unserved.items() if ticks >= ELECTION_TICKS]:
+                text = f"leads, but has sent {late[0]} nothing for {ELECTION_TICKS} ticks"
+                yield Finding(moment, text, rules.HEARTBEATS)
+            continue
+        unserved.clear()
+        if silent_ticks > 4 * ELECTION_TICKS:
+            text = f"is a {moment.after.role} and has heard nothing for {silent_ticks} ticks"
+            yield Finding(moment, f"{text}, but starts no election", rules.ELECTIONS)
+        if is_tick and moment.campaigns and since_leader < ELECTION_TICKS // 2:
+            text = "starts an election, although it has just heard from the leader"
+            yield Finding(moment, text, rules.RESET_TIMER)
+
+
+def _check_election(history: History, moment: Moment) -> Findings:
+    before, after, request = moment.before, moment.after, moment.received
+    if after.role == "leader" and after.leader != moment.name:
+        yield Finding(moment, f"leads, but its `leader` is {after.leader!r}", rules.FOLLOW)
+    if moment.campaigns and before.role == "candidate":
+        past = history.until(moment)[:-1]
+        votes = [s for s in history.received_in_term(past[-1]) if s.origin.vote == moment.name]
+        count = 1 + len({sent.sender for sent in votes})
+        term = [m for m in past if m.after.term == before.term]
+        if count >= history.quorum and all(m.after.role == "candidate" for m in term):
+            text = f"campaigns again, although it had {count} of {len(history.by_member)} votes"
+            yield Finding(moment, text, rules.WIN)
+    if not request or request.term != after.term:
+        return
+    if request.is_from_leader and (after.role, after.leader) != ("follower", request.sender):
+        text = f"hears from the leader, but is a {after.role} with leader={after.leader!r}"
+        yield Finding(moment, text, rules.FOLLOW)
+    if request.asks_for_vote and any(r.fields.get("granted") is False for r in moment.replies):
+        past = history.until(moment)
+        is_bound = any(m.after.term == after.term and (m.vote or m.after.leader) for m in past)
+        # The first stage does not look at logs, but all are empty until someone has led.
+        knows_logs = history.cluster.setup.has_log or not any(m.after.leader for m in past)
+        if not is_bound and knows_logs and request.origin.after.end >= before.end:
+            text = f"denies {request.sender} its vote, although it has not voted in term "
+            yield Finding(moment, f"{text}{after.term} and its log is no newer", rules.GRANT_VOTE)
+
+
+def _check_split_votes(moments: list[Moment], names: list[str]) -> Findings:
+    timeouts = []
+    for name in names:
+        ticks = [m for m in moments if m.name == name and m.step.event.kind == "tick"]
+        starts = [number for number, moment in enumerate(ticks) if moment.campaigns]
+        timeouts += [later - earlier for earlier, later in pairwise(starts)][-SPLIT_VOTES:]
+    if len(timeouts) >= 2 * SPLIT_VOTES and len(set(timeouts)) == 1 and timeouts[0] > 1:
+        text = f"The candidates time out together, every {timeouts[0]} ticks, and split the vote."
+        yield Finding(None, text, rules.RANDOM_TIMEOUT)
+
+
+def _check_replication(
+    history: History, moments: list[Moment], leader: str, is_storm: bool
+) -> Findings:
+    view, recent = history.view(leader), moments[-RECENT:]
+    for moment in [m for m in moments if m.step.event.kind == "propose"][-1:]:
+        command = moment.step.event.command
+        if not is_storm and not any(entry.command == command for entry in view.entries):
+            if moment.name == leader:
+                yield Finding(moment, f"does not append {command}", rules.APPEND_COMMAND)
+            elif not any(command in str(s.fields) for m in moments for s in m.sent):
+                yield Finding(moment, f"never passes {command} on", rules.FORWARD)
+            else:
+                yield Finding(None, f"{command} was forwarded, but {leader} did not append it.")
+    replies = [m.received for m in moments if m.name == leader and m.received]
+    for reply in replies:
+        if (reply.acknowledged or 0) <= reply.origin.after.end[1]:  # else it may be a next index
+            yield from filter(None, [false_acknowledgment(reply)])
+    if not view.entries:
+        return
+    last = view.entries[-1]
+    for name in sorted({moment.name for moment in recent} - {leader}):
+        arrivals = [m for m in recent if m.name == name and m.received]
+        if arrivals:
+            yield from _check_follower(arrivals, last, is_storm)
+    holders = {r.sender for r in replies if (r.acknowledged or 0) >= last.index} | {leader}
+    is_due = last.term == view.term and len(holders) >= history.quorum
+    if is_due and view.commit_index < last.index and not is_storm:
+        text = f"{leader} never commits {describe(last)}, which a majority has acknowledged."
+        yield Finding(None, text, rules.COMMIT_MAJORITY)
+
+
+def _check_follower(arrivals: list[Moment], last: Entry, is_storm: bool) -> Findings:
+    """Why a follower lacks or does not commit the leader's last entry."""
+    requests: list[Sent] = [moment.received for moment in arrivals if moment.received]
+    name, view, request = arrivals[-1].name, arrivals[-1].after, requests[-1]
+    leader = request.origin.after
+    shared = view.shared_with(leader)
+    if not view.holds(last) and arrivals[0].before.entries == view.entries:
+        text = f"{name}'s log matches the leader's up to index {shared}, but {request.sender}"
+        starts = [sent.previous_index for sent in requests]
+        if shared < leader.snapshot.index and not any(sent.snapshot for sent in requests):
+            yield Finding(None, f"{text} does not send it the snapshot.", rules.SEND_SNAPSHOT)
+        elif all(start is not None and start > shared for start in starts):
+            text += f" keeps sending it requests with previous index {starts[-1]}."
+            yield Finding(None, text, rules.BACK_UP)
+        elif not any(entry.index == shared + 1 for sent in requests for entry in sent.entries):
+            is_told = any(s.acknowledged == shared for moment in arrivals for s in moment.sent)
+            text += f" does not send it entry {shared + 1}."
+            yield Finding(None, text, rules.REPLICATE if is_told else "")
+    elif view.commit_index < last.index <= leader.commit_index and not is_storm:
+        for sent in requests:
+            reach = (sent.previous_index or 0) + len(sent.entries)
+            if min(reach, sent.fields.get("commit_index", 0)) >= last.index:
+                text = f"{name} is told that index {last.index} is committed, but ignores that."
+                yield Finding(None, text, rules.FOLLOWER_COMMIT)

@@ -1,0 +1,106 @@
+"""Advice names the rule that a run shows to be broken, in any design, and otherwise none."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from learnetcd.raft_lab import film, report, runner
+from learnetcd.raft_lab.cluster import Cluster
+from learnetcd.raft_lab.driver import Driver
+from learnetcd.raft_lab.evidence import false_acknowledgment, first_forbidden_event
+from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.history import History
+from learnetcd.raft_lab.stages import FAULTS, STAGES
+from learnetcd.verification.tiny.editions import FOLDER
+from tests.raft_lab.mistakes import MISTAKES, NO_NO_OP, OTHER_DESIGNS
+
+SOLUTIONS = Path(__file__).parent / "solutions"
+SEEDS = int(os.environ.get("LEARNETCD_ADVICE_SEEDS", "12"))
+REFERENCE = FOLDER / "raft.py"
+DESIGNS = [REFERENCE, *sorted(set(SOLUTIONS.glob("*.py")) - {SOLUTIONS / "elections_only.py"})]
+
+
+def explain(folder, edits, stage, design=REFERENCE):
+    """The film of a failure, and its text."""
+    source = design.read_text("utf-8")
+    for old, new in edits.items():
+        assert source.count(old) == 1, old
+        source = source.replace(old, new)
+    (folder / "raft.py").write_text(source, "utf-8")
+    program = Program.load(folder / "raft.py")
+    failure = runner.first_failure(program, STAGES[stage])
+    assert failure
+    recorded = film.record(program, failure)
+    return recorded, report.describe_failure(failure, recorded)
+
+
+def line_of(folder, code):
+    return (folder / "raft.py").read_text("utf-8").partition(code)[0].count("\n") + 1
+
+
+@pytest.mark.parametrize("path", DESIGNS, ids=lambda path: path.stem)
+def test_a_correct_design_breaks_no_rule(path):
+    program = Program.load(path)
+    for seed in range(SEEDS):
+        cluster = Cluster(program, STAGES["snapshots"][-1].setup(seed))
+        history = History(cluster)
+        cluster.on_step = history.add
+        cluster.start()
+        Driver(cluster).inject_faults(
+            150, **FAULTS, timeout=1, compaction=2, restart=1, torn_write=1
+        )
+        assert first_forbidden_event(history) is None, seed
+        assert not any(false_acknowledgment(s) for moment in history.moments for s in moment.sent)
+
+
+@pytest.mark.parametrize(("design", "name"), OTHER_DESIGNS)
+def test_a_mistake_in_another_design_gets_its_rule(tmp_path, design, name):
+    stage, rule, edits = OTHER_DESIGNS[design, name]
+    recorded, text = explain(tmp_path, edits, stage, SOLUTIONS / f"{design}.py")
+    assert recorded.rule == rule, text
+
+
+def test_the_advice_points_to_the_step_and_the_caption_says_what_was_kept(tmp_path):
+    stage, _, edits = MISTAKES["keeps entries that conflict with a snapshot"]
+    recorded, text = explain(tmp_path, edits, stage)
+    [number] = [n for n, beat in enumerate(recorded.beats) if beat.label == "mistake"]
+    assert f"\n{number}. {recorded.beats[number].caption}\n" in text
+    assert f"wrong in step {number}: " in text
+    assert "installs it" in recorded.beats[number].caption
+    assert "keeps entr" in recorded.beats[number].caption
+    assert "drops" not in recorded.beats[number].caption
+
+
+def test_a_timer_that_reads_the_clock_gets_its_line_and_no_rule(tmp_path):
+    edits = {
+        "from random import": "import time\nfrom random import",
+        "self.election_elapsed = 0": "self.since = time.time()",
+        "self.election_elapsed += 1": "print(time.time(), end='')",
+        "self.election_elapsed >= self.election_timeout": "time.time() > self.since + 3600",
+    }
+    recorded, text = explain(tmp_path, edits, "elections")
+    assert f"line {line_of(tmp_path, 'time.time() >')}, in tick: this reads the real clock" in text
+    assert not recorded.rule
+
+
+def test_a_message_storm_is_named_with_its_cycle_and_no_rule(tmp_path):
+    reply = "self.match_index[peer] = max(self.match_index[peer], reply.index)"
+    edits = {reply: f"{reply}; self.send_append(peer)"} | NO_NO_OP
+    recorded, text = explain(tmp_path, edits, "replication")
+    assert "message storm" in text
+    assert "AppendEntriesReply triggers AppendEntries" in text
+    assert not recorded.rule
+
+
+@pytest.mark.parametrize(
+    "code", ["lock = threading.Lock(); lock.acquire(); lock.acquire()", "time.sleep(0.3)"]
+)
+def test_a_call_that_blocks_gets_its_line(tmp_path, code):
+    edits = {
+        "from random import": "import threading, time\nfrom random import",
+        "self.election_elapsed += 1": code,
+    }
+    _, text = explain(tmp_path, edits, "elections")
+    assert f"raft.py, line {line_of(tmp_path, code)}, in tick: this blocks." in text
+    assert "second time" not in text
