@@ -6,7 +6,6 @@ A correct Raft reaches every `Goal` after any events at all. Shrinking relies on
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.cluster import Cluster, Event
 from learnetcd.raft_lab.member import Member
 from learnetcd.raft_lab.rules import PropertyError
@@ -57,7 +56,7 @@ class HealthyNetwork:
                 return
             if self.ticks > SETTLING_TICKS:
                 detail = f"{leader.name} lost its leadership of term {term} on a healthy network."
-                raise PropertyError(PROGRESS, detail, rules.HEARTBEATS)
+                raise PropertyError(PROGRESS, detail)
 
     def _serves(self, leader: Member) -> bool:
         """Commit a command and stay idle. Return False if the leader is deposed meanwhile."""
@@ -75,12 +74,10 @@ class HealthyNetwork:
             self.cluster.run(Event(self.cluster.next_id, "propose", target.name, command=COMMAND))
             self._deliver_all()
             if not self._wait_until(lambda: is_deposed() or not lagging()):
-                is_logged = any(entry.command == COMMAND for entry in leader.entries)
                 raise PropertyError(
                     PROGRESS,
                     f"{target.name} was given {COMMAND}, but after {PATIENCE_TICKS} ticks on a "
                     f"healthy network, it is still not committed on {join_with_and(lagging())}.",
-                    rules.REPLICATE if is_logged or target is leader else rules.FORWARD,
                 )
         return not self._wait_until(is_deposed, self.goal.quiet_ticks)
 
@@ -98,13 +95,13 @@ class HealthyNetwork:
         waited = f"after {self.election_patience} ticks on a healthy network"
         if not any(member.role == "leader" for member in self.members):
             detail = f"{waited}, there is no leader among {join_with_and(self.names)}."
-            return PropertyError(PROGRESS, detail, rules.ELECTIONS)
+            return PropertyError(PROGRESS, detail)
         views = "; ".join(
             f"{member.name} is a {member.role} in term {member.term} with leader={member.leader!r}"
             for member in self.members
         )
         detail = f"{waited}, the members do not agree on a leader: {views}."
-        return PropertyError(PROGRESS, detail, rules.FOLLOW)
+        return PropertyError(PROGRESS, detail)
 
     def _wait_until(self, condition: Callable[[], object], ticks: int = PATIENCE_TICKS) -> bool:
         for _ in range(ticks):
@@ -127,4 +124,4 @@ class HealthyNetwork:
             if packet.receiver in self.names:
                 cluster.run(Event(cluster.next_id, "deliver", packet.receiver, packet))
         detail = f"the members exchanged {MAX_MESSAGES_PER_TICK} messages in one tick, without end."
-        raise PropertyError(PROGRESS, detail, rules.REPLICATE)
+        raise PropertyError(PROGRESS, detail)

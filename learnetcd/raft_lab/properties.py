@@ -1,13 +1,12 @@
 """Raft's safety properties (Figure 3), checked on what the interface shows after every event.
 
 Messages never decide whether a run fails, because students may change them. They only help to
-choose the rule that a failure cites.
+explain a failure (`evidence`).
 """
 
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.member import Member
 from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.tiny.raft import Entry, Message, Snapshot
@@ -36,8 +35,6 @@ class Commit:
     member: str
     term: int
     state: str
-    broken_rule: str
-    """The rule that this commit appears to break, if any."""
 
 
 class Properties:
@@ -51,8 +48,6 @@ class Properties:
         """By voter and term: the candidates that it has voted for."""
         self._links: dict[tuple[int, int], tuple[str, int, str]] = {}
         """By index and term: the command, the previous entry's term, and its first holder."""
-        self._removed: set[tuple[int, int]] = set()
-        """The index and the term of each entry that a follower removed in that same term."""
 
     def note_votes(self, member: Member, before: State, messages: list[Message]) -> None:
         """Remember who voted for whom."""
@@ -67,23 +62,22 @@ class Properties:
         name, term = member.name, member.term
         if term < before.term:
             detail = f"{name} went back from term {before.term} to term {term}."
-            raise PropertyError("Monotonic terms", detail, rules.NEWER_TERM)
+            raise PropertyError("Monotonic terms", detail)
         if member.entries != before.entries or member.snapshot is not before.snapshot:
             self.check_log(member)
             self._check_removals(member, before)
         if member.role == "leader" and (before.role, before.term) != ("leader", term):
-            self._check_election(member, before)
+            self._check_election(member)
         if member.leader not in ("", before.leader, self.leaders.get(term)):
             detail = (
                 f"{name} follows {member.leader} in term {term}, which that member has not won."
             )
-            raise PropertyError("Election Safety", detail, rules.OLDER_TERM)
+            raise PropertyError("Election Safety", detail)
         if member.commit_index > member.last.index:
             raise PropertyError(
                 "State Machine Safety",
                 f"{name} has commit index {member.commit_index}, but its log ends at index "
                 f"{member.last.index}.",
-                rules.LEADER_COMMIT if member.role == "leader" else rules.FOLLOWER_COMMIT,
             )
 
     def check_restart(self, member: Member, promised: State) -> None:
@@ -93,11 +87,11 @@ class Properties:
         lost = [entry for entry in promised.entries if not member.holds(entry)]
         if member.term < promised.term:
             detail = f"{name} had sent a message in term {promised.term}, but restarts in term "
-            raise PropertyError("Durability", f"{detail}{member.term}.", rules.PERSIST)
+            raise PropertyError("Durability", f"{detail}{member.term}.")
         if lost or member.last.index < promised.snapshot.index:
             what = describe(lost[0]) if lost else f"the entries up to {promised.snapshot.index}"
             detail = f"{name} had {what} when it last sent a message, but not after its restart."
-            raise PropertyError("Durability", detail, rules.PERSIST)
+            raise PropertyError("Durability", detail)
 
     def check_log(self, member: Member) -> None:
         """Entries with the same index and term have the same command and the same predecessor."""
@@ -108,12 +102,12 @@ class Properties:
             )
             if not commit or (snapshot.term, snapshot.data) != (commit.entry.term, commit.state):
                 detail = f"{name}'s snapshot has the wrong term or data for index {snapshot.index}."
-                raise PropertyError("State Machine Safety", detail, rules.SNAPSHOTS)
+                raise PropertyError("State Machine Safety", detail)
         previous: Entry | Snapshot = snapshot
         for entry in member.entries:
             if entry.index != previous.index + 1:
                 detail = f"{name}'s log has index {entry.index} where {previous.index + 1} belongs."
-                raise PropertyError("Log Matching", detail, rules.CONSISTENCY_CHECK)
+                raise PropertyError("Log Matching", detail)
             link = entry.command, previous.term, name
             command, term, other = self._links.setdefault((entry.index, entry.term), link)
             if (command, term) != link[:2]:
@@ -124,7 +118,7 @@ class Properties:
                     else f"where {other} had {command or 'a no-op'} with the same term"
                 )
                 detail = f"{name} has {describe(entry)} {difference}."
-                raise PropertyError("Log Matching", detail, rules.CONSISTENCY_CHECK)
+                raise PropertyError("Log Matching", detail)
             previous = entry
 
     def check_applied(self, member: Member, entries: list[Entry]) -> None:
@@ -132,8 +126,7 @@ class Properties:
         for entry in entries:
             if entry.index > len(self.commits):
                 state = (self.commits[-1].state if self.commits else "") + f"{entry.command};"
-                rule = self._rule_broken_by_commit(member, entry)
-                self.commits.append(Commit(entry, member.name, member.term, state, rule))
+                self.commits.append(Commit(entry, member.name, member.term, state))
                 for other in self.members.values():
                     if other.role == "leader":
                         self._check_completeness(other, self.commits[-1:])
@@ -142,26 +135,13 @@ class Properties:
                     "State Machine Safety",
                     f"{member.name} applied {describe(entry)}, but {first.member} applied "
                     f"{describe(first.entry)}.",
-                    first.broken_rule or rules.FOLLOWER_COMMIT,
                 )
 
-    def _rule_broken_by_commit(self, member: Member, entry: Entry) -> str:
-        if member.role != "leader":
-            return rules.FOLLOWER_COMMIT
-        if sum(other.holds(entry) for other in self.members.values()) < self.quorum:
-            was_removed = (entry.index, entry.term) in self._removed
-            return rules.TRUNCATE if was_removed else rules.LEADER_COMMIT
-        newest = member.entries[member.commit_index - member.snapshot.index - 1]
-        return rules.OWN_TERM if newest.term != member.term else ""
-
-    def _check_election(self, member: Member, before: State) -> None:
+    def _check_election(self, member: Member) -> None:
         term = member.term
         if (first := self.leaders.setdefault(term, member.name)) != member.name:
-            rule = rules.NEWER_TERM if before.term != term else rules.COUNT_VOTES
-            if any(len(set(self.votes.get((name, term), ()))) > 1 for name in self.members):
-                rule = rules.VOTE_ONCE
             detail = f"{first} and {member.name} both became the leader of term {term}."
-            raise PropertyError("Election Safety", detail, rule)
+            raise PropertyError("Election Safety", detail)
         self._check_completeness(member, self.commits)
 
     def _check_completeness(self, leader: Member, commits: list[Commit]) -> None:
@@ -171,7 +151,6 @@ class Properties:
                     "Leader Completeness",
                     f"{leader.name} leads term {leader.term} without {describe(commit.entry)}, "
                     f"which {commit.member} committed in term {commit.term}.",
-                    commit.broken_rule or rules.UP_TO_DATE,
                 )
 
     def _check_removals(self, member: Member, before: State) -> None:
@@ -180,22 +159,20 @@ class Properties:
             detail = (
                 f"{name} replaced its snapshot at index {before.snapshot.index} by an older one."
             )
-            raise PropertyError("Durability", detail, rules.SNAPSHOTS)
+            raise PropertyError("Durability", detail)
         if member.entries[: len(before.entries)] == before.entries:
             return
         for entry in before.entries:
             if member.holds(entry):
                 continue
-            if entry.term == member.term:
-                self._removed.add((entry.index, entry.term))
             if before.role == member.role == "leader":
                 detail = f"{name} removed {describe(entry)} while it was the leader."
-                raise PropertyError("Leader Append-Only", detail, rules.APPEND_ONLY)
+                raise PropertyError("Leader Append-Only", detail)
             commit = self.commits[entry.index - 1] if entry.index <= len(self.commits) else None
             # A leader from before the commit may still overwrite a copy that was never counted.
             if commit and commit.entry == entry and commit.term <= member.term:
                 detail = f"{name} removed {describe(entry)}, which {commit.member} had committed."
-                raise PropertyError("Durability", detail, commit.broken_rule or rules.TRUNCATE)
+                raise PropertyError("Durability", detail)
 
 
 def describe(entry: Entry) -> str:

@@ -112,15 +112,14 @@ SAVE_SNAPSHOT = (
     "Figure 2, State, and the docstring of `compact`: a snapshot starts a new file, so save it, "
     "and then the term, the vote and the remaining entries."
 )
-SNAPSHOTS = COMPACT
 
 
 class PropertyError(Exception):
     """A run violated a property, or the student's code failed."""
 
-    def __init__(self, title: str, detail: str, rule: str = "") -> None:
+    def __init__(self, title: str, detail: str) -> None:
         super().__init__(f"{title}: {detail}")
-        self.title, self.detail, self.rule = title, detail, rule
+        self.title, self.detail = title, detail
 
     @property
     def is_violation(self) -> bool:

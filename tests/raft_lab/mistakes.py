@@ -278,7 +278,7 @@ PIPELINED = {
         {"(poll.term, poll.index) < (last.term, last.index)": "False"},
     ),
     "acknowledges its whole log": Mistake(
-        "snapshots",
+        "replication",
         rules.ACKNOWLEDGE,
         {"return Position(True, index)": "return Position(True, self.log.items[-1].index)"},
     ),

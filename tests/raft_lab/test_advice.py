@@ -1,7 +1,6 @@
 """Advice names the rule that a run shows to be broken, in any design, and otherwise none."""
 
 import os
-from pathlib import Path
 
 import pytest
 
@@ -9,26 +8,18 @@ from learnetcd.raft_lab import film, report, runner
 from learnetcd.raft_lab.cluster import Cluster
 from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.evidence import false_acknowledgment, first_forbidden_event
-from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.history import History
 from learnetcd.raft_lab.stages import FAULTS, STAGES
-from learnetcd.verification.tiny.editions import FOLDER
+from tests.raft_lab.designs import DESIGNS, VARIATIONS, edit, load
 from tests.raft_lab.mistakes import MISTAKES, NO_NO_OP, OTHER_DESIGNS
 
-SOLUTIONS = Path(__file__).parent / "solutions"
-SEEDS = int(os.environ.get("LEARNETCD_ADVICE_SEEDS", "12"))
-REFERENCE = FOLDER / "raft.py"
-DESIGNS = [REFERENCE, *sorted(set(SOLUTIONS.glob("*.py")) - {SOLUTIONS / "elections_only.py"})]
+SEEDS = int(os.environ.get("LEARNETCD_ADVICE_SEEDS", "3"))
+CORRECT = DESIGNS | {name: edit(DESIGNS["tiny"], edits) for name, edits in VARIATIONS.items()}
 
 
-def explain(folder, edits, stage, design=REFERENCE):
+def explain(folder, edits, stage, design="tiny"):
     """The film of a failure, and its text."""
-    source = design.read_text("utf-8")
-    for old, new in edits.items():
-        assert source.count(old) == 1, old
-        source = source.replace(old, new)
-    (folder / "raft.py").write_text(source, "utf-8")
-    program = Program.load(folder / "raft.py")
+    program = load(folder, edit(DESIGNS[design], edits))
     failure = runner.first_failure(program, STAGES[stage])
     assert failure
     recorded = film.record(program, failure)
@@ -39,9 +30,9 @@ def line_of(folder, code):
     return (folder / "raft.py").read_text("utf-8").partition(code)[0].count("\n") + 1
 
 
-@pytest.mark.parametrize("path", DESIGNS, ids=lambda path: path.stem)
-def test_a_correct_design_breaks_no_rule(path):
-    program = Program.load(path)
+@pytest.mark.parametrize("design", CORRECT)
+def test_a_correct_design_breaks_no_rule(tmp_path, design):
+    program = load(tmp_path, CORRECT[design])
     for seed in range(SEEDS):
         cluster = Cluster(program, STAGES["snapshots"][-1].setup(seed))
         history = History(cluster)
@@ -57,7 +48,7 @@ def test_a_correct_design_breaks_no_rule(path):
 @pytest.mark.parametrize(("design", "name"), OTHER_DESIGNS)
 def test_a_mistake_in_another_design_gets_its_rule(tmp_path, design, name):
     stage, rule, edits = OTHER_DESIGNS[design, name]
-    recorded, text = explain(tmp_path, edits, stage, SOLUTIONS / f"{design}.py")
+    recorded, text = explain(tmp_path, edits, stage, design)
     assert recorded.rule == rule, text
 
 

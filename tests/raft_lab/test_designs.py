@@ -74,7 +74,10 @@ def test_a_snapshot_that_clears_the_log_loses_a_committed_entry(tmp_path, design
     ids=["not saved", "not first", "with what it covers"],
 )
 def test_a_snapshot_must_shrink_the_disk(tmp_path, code):
-    edits = {REWRITE: code, "self.load(snapshot)": "covered = self.log.entries; self.load(snapshot)"}
+    edits = {
+        REWRITE: code,
+        "self.load(snapshot)": "covered = self.log.entries; self.load(snapshot)",
+    }
     failure = failure_in("snapshots", tmp_path, edit(TINY, edits))
     assert "the WAL never shrinks" in failure.error.detail
 
