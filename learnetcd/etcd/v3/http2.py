@@ -186,7 +186,7 @@ class Http2:
         self.reset(stream_id, code)
         return StreamReset(stream_id)
 
-    def _on_settings(self, payload: bytes) -> WindowChanged:
+    def _on_settings(self, payload: bytes) -> WindowChanged | None:
         if len(payload) % frames.SETTING.size:
             raise ProtocolError(frames.FRAME_SIZE_ERROR, "a setting is incomplete")
         window = self._initial_window
@@ -197,12 +197,13 @@ class Http2:
                 if value > frames.MAX_31_BITS:
                     raise ProtocolError(frames.FLOW_CONTROL_ERROR, f"a window can't be {value}")
                 window = value
-        if window != self._initial_window:
+        has_changed = window != self._initial_window
+        if has_changed:
             for stream in self._streams.values():
                 stream.windows.grant(window - self._initial_window)
         self._initial_window, self.has_settings = window, True
         self._send(frames.SETTINGS, frames.ACK, 0, b"")
-        return WindowChanged()
+        return WindowChanged(None) if has_changed else None
 
     def _on_window_update(self, stream_id: int, increment: int) -> Http2Event:
         if stream_id == 0:
@@ -215,7 +216,7 @@ class Http2:
             if stream.windows.sendable + increment > frames.MAX_31_BITS:
                 return self._stream_error(stream_id, frames.FLOW_CONTROL_ERROR)
             stream.windows.grant(increment)
-        return WindowChanged()
+        return WindowChanged(stream_id)
 
     def release(self, stream_id: int, size: int) -> None:
         """Credit `size` processed bytes back to a stream's window."""
@@ -235,6 +236,13 @@ class Http2:
         """Send the headers of a response. Without this, `send_data` sends those of gRPC."""
         self._streams[stream_id].has_headers = True
         self._send_block(stream_id, 0, NO_TABLE + encode_headers(headers))
+
+    def send_window(self, stream_id: int) -> int:
+        """How many bytes a stream's window allows us to send or, for 0, the connection's."""
+        if stream_id == 0:
+            return self._windows.sendable
+        stream = self._streams.get(stream_id)
+        return 0 if stream is None else stream.windows.sendable
 
     def send_data(self, stream_id: int, data: bytes) -> int:
         """Send as much as fits into the windows and one frame, and return that size."""

@@ -55,6 +55,9 @@ class StreamReset:
 class WindowChanged:
     """The client may now accept more of our data."""
 
+    stream_id: int | None
+    """0 for the connection's window, and None for the windows of all streams."""
+
 
 @fast_dataclass(frozen=True, slots=True)
 class PingReceived:

@@ -9,7 +9,7 @@
 
 | topic | modules, in reading order |
 |---|---|
-| a call | `call` `service` `grpc_call` `keepalive` `grpc_connection` |
+| a call | `call` `service` `grpc_call` `keepalive` `window_waiters` `grpc_connection` |
 | | `http_stream` `gateway` `capture` |
 | its response | `member_requests` `callers` `accounts` `auth_status` `leases` |
 | | `watch` `member_watch` |

@@ -54,6 +54,7 @@ from learnetcd.server.v3.grpc_call import GrpcCall
 from learnetcd.server.v3.http_stream import HttpStream
 from learnetcd.server.v3.keepalive import PingCount
 from learnetcd.server.v3.service import Service
+from learnetcd.server.v3.window_waiters import WindowWaiters
 
 CHUNK_BYTES = 1 << 16
 """The most bytes that a response sends before other tasks get their turn."""
@@ -86,8 +87,7 @@ class GrpcConnection:
         """When we last heard from the client, or started waiting for it to read."""
         self._is_pinged = False
         self._pings = PingCount(service.keepalive)
-        self._window_waiters = trio.lowlevel.ParkingLot()
-        """Calls that wait for the client's window."""
+        self._window_waiters = WindowWaiters(self._http2)
         self._written = 0
         """Bytes of responses written since the last `flush`."""
         self.is_closing = False
@@ -147,7 +147,7 @@ class GrpcConnection:
             case StreamReset():
                 self._requests[event.stream_id].close()
             case WindowChanged():
-                self._window_waiters.unpark_all()
+                self._window_waiters.on_window_changed(event.stream_id)
             case PingReceived():
                 if self._pings.exceeds_limit(trio.current_time(), has_calls=self._is_busy):
                     raise ProtocolError(ENHANCE_YOUR_CALM, "too_many_pings")
@@ -278,30 +278,27 @@ class GrpcConnection:
         The data is sent by the next `flush`, so that a short response and its trailers go out
         together.
         """
-        at = turn_began_at = 0
-        while at < len(data):
-            await trio.lowlevel.checkpoint_if_cancelled()  # a call that was reset has no stream
-            if self.transport.unsent_bytes:
-                await self.transport.drain()
-                continue
-            size = self._http2.send_data(stream_id, data[at : at + MAX_PAYLOAD])
-            if size == 0:
-                self.flush()
-                await self._wait_for_window(has_had_turn=at > turn_began_at)
-                turn_began_at = at
-                continue
-            at += size
-            self._written += size
-            self._pings.reset_strikes()
-            if self._written >= CHUNK_BYTES:
-                self.flush()
-                await trio.lowlevel.cancel_shielded_checkpoint()  # other tasks get their turn
-
-    async def _wait_for_window(self, *, has_had_turn: bool) -> None:
-        if has_had_turn:  # the other waiting calls queue first
-            await trio.lowlevel.checkpoint()
-        else:
-            await self._window_waiters.park()
+        at = 0
+        try:
+            while at < len(data):
+                await trio.lowlevel.checkpoint_if_cancelled()  # a call that was reset has no stream
+                if self.transport.unsent_bytes:
+                    await self.transport.drain()
+                    continue
+                size = self._http2.send_data(stream_id, data[at : at + MAX_PAYLOAD])
+                if size == 0:
+                    self.flush()
+                    await self._window_waiters.wait(stream_id)
+                    continue
+                at += size
+                self._written += size
+                self._pings.reset_strikes()
+                if self._written >= CHUNK_BYTES:
+                    self.flush()
+                    self._window_waiters.wake_next()
+                    await trio.lowlevel.cancel_shielded_checkpoint()  # other tasks get their turn
+        finally:
+            self._window_waiters.wake_next()
 
     def flush(self) -> None:
         """Send the frames that have been written."""

@@ -5,7 +5,14 @@ from functools import partial
 
 import pytest
 import trio
-from h2.events import DataReceived, RemoteSettingsChanged, StreamEnded
+import trio.testing
+from h2.events import (
+    DataReceived,
+    PingAckReceived,
+    RemoteSettingsChanged,
+    ResponseReceived,
+    StreamEnded,
+)
 from h2.settings import SettingCodes
 
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
@@ -66,6 +73,75 @@ def test_responses_share_the_window_of_their_connection(monkeypatch):
             await client.flush()
             await client.receive()
         assert min(len(client.body(call)) for call in calls) > 200_000
+
+    test()
+
+
+class WokenTasks(trio.abc.Instrument):
+    def __init__(self) -> None:
+        self.tasks: set[trio.lowlevel.Task] = set()
+
+    def before_task_step(self, task: trio.lowlevel.Task) -> None:
+        self.tasks.add(task)
+
+
+async def stall(client: GrpcTestClient, window: str) -> list[int]:
+    """Start 100 responses that wait for the window of their `stream` or of the `connection`."""
+    client.auto_acknowledges = False
+    client.h2.update_settings({SettingCodes.INITIAL_WINDOW_SIZE: 0})
+    if window == "connection":
+        first = await client.call(RANGE, RangeRequest(b"a", limit=100_000))
+        client.h2.increment_flow_control_window(65_535, first)
+        await client.flush()
+        while len(client.body(first)) < 65_535:
+            await client.receive()
+        client.h2.reset_stream(first)
+        client.h2.update_settings({SettingCodes.INITIAL_WINDOW_SIZE: 1000})
+    calls = [await client.call(RANGE, RangeRequest(b"a", limit=100)) for _ in range(100)]
+    for call in calls:
+        await client.until(ResponseReceived, call)
+    await trio.testing.wait_all_tasks_blocked()
+    return calls
+
+
+@pytest.mark.parametrize("window", ["stream", "connection"])
+def test_a_window_update_wakes_only_the_responses_that_can_proceed(window):
+    @run
+    async def test(server):
+        client = await server.connect()
+        calls = await stall(client, window)
+        trio.lowlevel.add_instrument(woken := WokenTasks())
+        # These open only the window that the responses are not waiting for.
+        for call in calls if window == "connection" else [None]:
+            client.h2.increment_flow_control_window(1000, call)
+        client.h2.update_settings({SettingCodes.ENABLE_PUSH: 0})
+        client.h2.ping(bytes(8))
+        await client.flush()
+        await client.until(PingAckReceived)
+        size = len(frame_message(range_response_bytes(100)))
+        client.h2.increment_flow_control_window(size, calls[50] if window == "stream" else None)
+        await client.flush()
+        while not any(isinstance(event, StreamEnded) for event in client.events):
+            await client.receive()
+        await trio.testing.wait_all_tasks_blocked()
+        assert len(woken.tasks) < 10
+
+    test()
+
+
+@pytest.mark.parametrize("window", ["stream", "connection"])
+def test_no_stalled_response_is_forgotten_when_others_are_reset(window):
+    @run
+    async def test(server):
+        client = await server.connect()
+        calls = await stall(client, window)
+        client.h2.increment_flow_control_window(1 << 20)
+        client.h2.update_settings({SettingCodes.INITIAL_WINDOW_SIZE: 2000})
+        for call in calls[::2]:
+            client.h2.reset_stream(call)
+        await client.flush()
+        for call in calls[1::2]:
+            assert (await client.read_response(call))[0] == [range_response_bytes(100)]
 
     test()
 

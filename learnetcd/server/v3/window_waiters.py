@@ -1,0 +1,52 @@
+"""The responses on one HTTP/2 connection that wait for the client's flow control windows.
+
+    its stream's window is closed      it waits alone, until an update names that stream
+    only the connection's is closed    it queues, and the first in the queue goes next
+
+A response that has had its turn wakes the next one if some of the connection's window is left. An
+update therefore costs the same however many responses are stalled.
+"""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+
+import trio
+
+from learnetcd.etcd.v3.http2 import Http2
+
+
+class WindowWaiters:
+    """The waiting responses, by stream ID. A stream has one writer at a time."""
+
+    def __init__(self, http2: Http2) -> None:
+        """Start with none."""
+        self._http2 = http2
+        self._wakeups: dict[int, trio.Event] = {}
+        self._queue: OrderedDict[int, None] = OrderedDict()
+        """Those whose own window is open. A plain dict gets slow at finding its first key."""
+
+    async def wait(self, stream_id: int) -> None:
+        """Wait until both windows are open. After its turn, the caller must call `wake_next`."""
+        try:
+            while min(self._http2.send_window(stream_id), self._http2.send_window(0)) <= 0:
+                wakeup = self._wakeups[stream_id] = trio.Event()
+                self.on_window_changed(stream_id)
+                await wakeup.wait()
+        finally:
+            self._wakeups.pop(stream_id, None)
+            self._queue.pop(stream_id, None)
+
+    def on_window_changed(self, stream_id: int | None) -> None:
+        """Handle a change to the window of a stream, the connection (0) or all streams (None)."""
+        for changed in self._wakeups if stream_id is None else (stream_id,):
+            if changed in self._wakeups and self._http2.send_window(changed) > 0:
+                self._queue[changed] = None  # if it is already queued, it keeps its place
+            else:
+                self._queue.pop(changed, None)
+        self.wake_next()
+
+    def wake_next(self) -> None:
+        """Wake the first response in the queue, if it can send."""
+        if self._queue and self._http2.send_window(0) > 0:
+            self._wakeups[next(iter(self._queue))].set()
