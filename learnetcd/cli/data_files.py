@@ -9,23 +9,31 @@ from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
 from learnetcd.data_files.findings import Progress
 from learnetcd.data_files.paths import DataPaths
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
 
 
 def describe_data_files(paths: DataPaths, args: Namespace) -> int:
-    """Print the report, and return 1 if there is damage other than a torn write."""
+    """Print the report, and return 1 if etcd cannot be trusted to run on the data."""
     progress = Progress()
     with show_elapsed(progress.describe):
         files = read_data_files(paths, progress)
-    browser = Browser(files, shows_secrets=getattr(args, "show_secrets", False))
+    shows_values = getattr(args, "show_secrets", False)
+    redaction = Redaction(shows_values or getattr(args, "show_keys", False), shows_values)
+    browser = Browser(files, redaction)
+    print("\n".join(report_lines(files, redaction, lists_all_events=args.narrate)))
+    print()
     if args.narrate and browser.pictures:
         for caption in browser.all_captions():
             print(printable(caption))
         print()
-    print("\n".join(report_lines(files, lists_all_events=args.narrate)))
+    if not redaction.shows_keys:
+        print("Names of keys and users are hidden, so this is safe to share. See --show-keys.")
+    if args.narrate and not redaction.shows_values:
+        print("Values are hidden. See --show-secrets.")
     if browser.pictures:
         command = f"learnetcd tui --recording {shlex.quote(str(paths.given))}"
-        print(f"\nStep through it: {printable(command)}")
+        print(f"Step through it: {printable(command)}")
     return 0 if files.is_usable else 1

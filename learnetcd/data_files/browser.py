@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from learnetcd.data_files.contents import DataFiles
 from learnetcd.data_files.disk_picture import DiskPicture
-from learnetcd.data_files.redaction import redact
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.store_picture import StorePicture
 from learnetcd.errors import UserError
 from learnetcd.stage.board import Board
@@ -19,12 +19,11 @@ from learnetcd.stage.board import Board
 class Browser:
     """A position in a member's files. An impossible move raises `UserError`."""
 
-    def __init__(self, files: DataFiles, *, shows_secrets: bool = False) -> None:
+    def __init__(self, files: DataFiles, redaction: Redaction) -> None:
         """Start at the end of each picture, or at the first damage in the WAL."""
-        self.files, self.shows_secrets = files, shows_secrets
-        show = (lambda _, value: value) if shows_secrets else redact
-        self._disk = DiskPicture(files, show)
-        self._store = StorePicture(files.keys, show) if files.keys else None
+        self.files, self.redaction = files, redaction
+        self._disk = DiskPicture(files, redaction)
+        self._store = StorePicture(files.keys, redaction) if files.keys else None
         self.pictures: list[DiskPicture | StorePicture] = [
             picture for picture in (self._disk, self._store) if picture and picture.steps
         ]

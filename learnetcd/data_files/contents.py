@@ -10,9 +10,8 @@ from pathlib import Path
 from learnetcd.core.member import cluster
 from learnetcd.core.store.snapshot_json import InvalidStoreSnapshotError, decode_store
 from learnetcd.core.wire import raftpb
-from learnetcd.core.wire.protobuf import MalformedMessageError
 from learnetcd.data_files import entries
-from learnetcd.data_files.database import DatabaseIndex, parse_member
+from learnetcd.data_files.database import DatabaseIndex
 from learnetcd.data_files.findings import (
     DISCARD_TORN_WRITE,
     REPLACE_MEMBER,
@@ -22,9 +21,12 @@ from learnetcd.data_files.findings import (
     Progress,
 )
 from learnetcd.data_files.key_index import KeyIndex, index_v2_store
+from learnetcd.data_files.membership import apply_changes, decode_changes, parse_member
 from learnetcd.data_files.paths import DataPaths, numbers_in_name, read_error
 from learnetcd.data_files.wal_index import WalIndex
 from learnetcd.etcd.disk import snapshots
+
+NO_DATABASE = "failed to find database snapshot file"
 
 
 def read_data_files(paths: DataPaths, progress: Progress | None = None) -> DataFiles:
@@ -52,6 +54,8 @@ class DataFiles:
         self.members: list[cluster.ClusterMember] = []
         self.members_source = ""
         self.names: dict[int, str] = {}
+        self.is_removed = False
+        """Whether the cluster has removed this member."""
         self.write_requests: Counter[bytes] = Counter()
         self.largest_writes: dict[bytes, int] = {}
         """By key, from the WAL. Both are filled only if there are no v3 keys to go by."""
@@ -73,9 +77,27 @@ class DataFiles:
         return max(self.wal.state.commit, self.applied_index)
 
     @property
-    def is_usable(self) -> bool:
+    def is_intact(self) -> bool:
         """Whether there is no damage other than a torn write."""
         return all(damage.kind == "torn write" for damage in self.damage)
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether etcd can run on this data."""
+        return self.is_intact and not self.is_removed and not self.alarmed("CORRUPT")
+
+    @property
+    def has_received_database(self) -> bool:
+        """Whether etcd has yet to move the database that came with a snapshot into place."""
+        index = self._recovery_index
+        name = f"{index:016x}.snap.db"
+        return index > self.applied_index and self.paths.snapshots[0].with_name(name).exists()
+
+    def alarmed(self, kind: str) -> str:
+        """The names of the members that have an alarm, such as `NOSPACE`."""
+        alarms = self.database.alarms if self.database else []
+        found = (alarm for alarm in alarms if getattr(alarm.alarm, "name", "") == kind)
+        return ", ".join(self.name_of(a.memberID) if a.memberID else "a member" for a in found)
 
     def name_of(self, member_id: int) -> str:
         """A member's name if the files have it, or else its ID."""
@@ -100,7 +122,10 @@ class DataFiles:
             self._check_database()
             self._check_log()
         elif self.database and (self.database.has_checksum or self.database.path.name != "db"):
-            self.damage = [replace(damage, advice=USE_ANOTHER_BACKUP) for damage in self.damage]
+            self.damage = [  # a backup has no WAL to repair a torn write from
+                replace(damage, kind="corruption", advice=USE_ANOTHER_BACKUP)
+                for damage in self.damage
+            ]
         self.damage += [damage for _, damage in self.wal.damage]
 
     def _read_snapshot(self, path: Path) -> None:
@@ -110,9 +135,11 @@ class DataFiles:
                 store = decode_store(snapshot.data or b"")
                 self.v2_keys, self.members = index_v2_store(store), list(cluster.members(store))
                 self.members_source = f"the snapshot at index {snapshot.metadata.index:,}"
-                self.names = {member.id: member.name for member in self.members}
-        except (snapshots.UnreadableSnapshotError, InvalidStoreSnapshotError) as error:
+                self.names = {member.id: member.name for member in self.members if member.name}
+        except snapshots.UnreadableSnapshotError as error:
             self.damage.append(Damage("corruption", path, None, str(error), SKIP_SNAPSHOT))
+        except InvalidStoreSnapshotError:  # its message may quote keys and values
+            self.damage.append(Damage("corruption", path, None, "its v2 store is invalid"))
         else:
             self.snapshots.append(snapshot.metadata)
 
@@ -123,17 +150,33 @@ class DataFiles:
                 self.largest_writes[key] = max(len(value), self.largest_writes.get(key, 0))
 
     def _collect_members(self) -> None:
-        """Prefer a current snapshot: a db restored by etcd 3.4 still lists the old members."""
-        members = list(self.database.members) if self.database else []
-        changes = self.wal.membership_changes
-        is_outdated = not self.members or (changes and changes[-1].index > self.snapshots[0].index)
-        if members and (is_outdated or not self.wal.paths):
-            self.members, self.members_source = list(members), "the database"
-        for entry in self.wal.membership_changes:
-            with suppress(MalformedMessageError):
-                change = raftpb.ConfChange.decode(entry.data or b"")
-                members.insert(0, parse_member(change.node_id, change.context or b""))
-        self.names |= {member.id: member.name for member in members if member.name}
+        wal, database = self.wal, self.database
+        stored = database.members if database else []
+        changes = decode_changes(wal.membership_changes)
+        added = [parse_member(change.node_id, change.context or b"") for change in changes]
+        self.names |= {member.id: member.name for member in added + stored if member.name}
+        start, commit = self.snapshots[0].index if self.snapshots else 0, self.known_commit_index
+        committed = [entry for entry in wal.membership_changes if entry.index <= commit]
+        if wal and not self._count_absent(start, commit):
+            later = [entry for entry in committed if entry.index > start]
+            self.members = apply_changes(self.members, later, {member.id for member in stored})
+            self.members_source = "the log" if later else self.members_source
+        elif database and stored:
+            self.members, self.members_source = stored, "the database"
+            if database.cluster_version.startswith("3.4") and len(stored) > 1:
+                self.members_source += " (a restore leaves the old ones in it)"
+        removed = {
+            change.node_id
+            for change in decode_changes(committed)
+            if change.type == raftpb.ConfChangeType.REMOVE_NODE
+        } | (database.removed_ids if database else set())
+        own = wal.metadata.node_id if wal.metadata else None
+        self.is_removed = own in removed and all(member.id != own for member in self.members)
+
+    def _count_absent(self, after: int, last: int) -> int:
+        """How many of the entries after one index, up to another, are not in the WAL."""
+        present = self.wal.position_of(last + 1) - self.wal.position_of(after + 1)
+        return last - after - present if last > after else 0
 
     @property
     def _recovery_index(self) -> int:
@@ -151,16 +194,33 @@ class DataFiles:
         return Damage("torn write", damage.path, None, reason, DISCARD_TORN_WRITE)
 
     def _check_database(self) -> None:
-        index = self._recovery_index
-        if not index or any(self.paths.snapshots[0].parent.glob(f"{index:016x}.snap.db")):
-            return  # etcd moves a database that it has received into place when it starts
-        if self.database is None:
-            self._report_missing("there is a snapshot, but no snap/db, which etcd 3 needs")
-        elif self.database.has_header and self.applied_index < index:
+        index, database = self._recovery_index, self.database
+        if self.has_received_database or (database and not database.has_header):
+            return
+        if index and database is None:
+            reason = "there is a snapshot, but no snap/db, which etcd 3 needs"
+            self._report_missing(reason, symptom=NO_DATABASE)
+        elif self.applied_index < index:
             self._report_missing(
                 f"the database ends at entry {self.applied_index:,}, before the snapshot at "
-                f"{index:,}"
+                f"{index:,}",
+                symptom=NO_DATABASE,
             )
+        elif not self.applied_index and any(
+            marker.index <= self.wal.state.commit for marker in self.wal.markers
+        ):
+            # The log may not have all the keys: those from a restored backup were never in it.
+            self._report_missing("the WAL refers to a snapshot, but it and the database are gone")
+        elif database and self._is_foreign(database):
+            reason = "it belongs to another cluster, because it has none of the log's members"
+            self.damage.append(Damage("corruption", database.path, None, reason))
+
+    def _is_foreign(self, database: DatabaseIndex) -> bool:
+        """A restored database lists only the old members until etcd applies a later term."""
+        stored, logged = ({m.id for m in members} for members in (database.members, self.members))
+        position = self.wal.position_of(self.applied_index)
+        has_started = position < len(self.wal) and self.wal.terms[position] > 1
+        return has_started and bool(stored and logged) and stored.isdisjoint(logged)
 
     def _check_log(self) -> None:
         wal = self.wal
@@ -173,8 +233,14 @@ class DataFiles:
         first = numbers_in_name(wal.paths[0])[1]
         if any(damage.kind != "torn write" for _, damage in wal.damage):
             return  # that explains whatever else is missing
-        if first > self._recovery_index:
-            self._report_missing(f"the WAL starts at entry {first:,}, and no snapshot reaches it")
+        start = self._recovery_index
+        if first > start:
+            reason = f"the WAL starts at entry {first:,}, and no snapshot reaches it"
+            self._report_missing(reason, symptom="wal: file not found")
+        elif absent := self._count_absent(start, min(wal.state.commit, wal.last_index)):
+            self._report_missing(
+                f"the log lacks {absent:,} of its entries, and no snapshot has them"
+            )
         # The database that comes with a snapshot from the leader may be ahead of the log.
         has_received_snapshot = wal.last_index > max(wal.indexes[-1:], default=0)
         if self.known_commit_index > wal.last_index and not has_received_snapshot:
@@ -189,5 +255,5 @@ class DataFiles:
             reason = f"it looks like a torn write, but {reason}"
             wal.damage.append((position, Damage("corruption", torn.path, torn.offset, reason)))
 
-    def _report_missing(self, reason: str, advice: str = REPLACE_MEMBER) -> None:
-        self.damage.append(Damage("missing data", self.paths.given, None, reason, advice))
+    def _report_missing(self, reason: str, advice: str = REPLACE_MEMBER, symptom: str = "") -> None:
+        self.damage.append(Damage("missing data", self.paths.given, None, reason, advice, symptom))

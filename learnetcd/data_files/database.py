@@ -7,10 +7,10 @@ so the batches fit together, except that a compaction may remove versions in bet
 
 from __future__ import annotations
 
-import json
 import struct
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
@@ -23,10 +23,12 @@ from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.data_files.findings import Damage, Progress
 from learnetcd.data_files.key_index import KeyIndex
+from learnetcd.data_files.membership import parse_member
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import backend
-from learnetcd.etcd.disk.bolt.meta import newest_meta
-from learnetcd.etcd.disk.bolt.page import Child
+from learnetcd.etcd.disk.bolt.free_pages import find_free_pages
+from learnetcd.etcd.disk.bolt.meta import newest_meta, read_meta
+from learnetcd.etcd.disk.bolt.page import BRANCH, FREE_LIST, HEADER, LEAF, Child
 from learnetcd.etcd.disk.bolt.read_transaction import MAX_DEPTH, ReadTransaction
 from learnetcd.etcd.disk.errors import CorruptDataError
 
@@ -38,6 +40,15 @@ CHECKSUM_BYTES = 32
 """`etcdctl snapshot save` appends a SHA-256 checksum to the pages."""
 
 INVALID_CONTENT = (ValueError, struct.error)
+PAGE_TYPES = (BRANCH, LEAF, FREE_LIST)
+USE_OTHER_META = (
+    "Check the disk, unless the machine has crashed. etcd uses the other page, which may be one "
+    "commit older, and catches up from the WAL."
+)
+
+
+class BusyError(UserError):
+    """A running member committed during every attempt to read."""
 
 
 class ReadOnlyFile:
@@ -65,10 +76,13 @@ class DatabaseIndex:
         self.path = path
         self.keys = KeyIndex("revision", self._load)
         self.size = self.revision = self.applied_index = self.leases = self.users = 0
+        self.used_bytes = self.free_bytes = 0
+        """Both stay 0 if a running member kept the pages from being counted."""
         self.is_auth_enabled = False
         self.cluster_version = ""
         self.alarms: list[AlarmMember] = []
         self.members: list[ClusterMember] = []
+        self.removed_ids: set[int] = set()
         self.damage: list[Damage] = []
         self.has_header = False
         """Whether the file is intact enough for the figures above."""
@@ -86,9 +100,11 @@ class DatabaseIndex:
                 last_key = _read_consistently(file, self._read_header)
                 self.has_header = True
                 self._read_versions(file, last_key, progress)
+                self._check_pages(file, progress)
                 self.has_changed = newest_meta(file) != first_meta
             except CorruptDataError as error:
-                self.damage.append(Damage("corruption", self.path, error.offset, error.reason))
+                damage = Damage("corruption", self.path, error.offset, error.reason)
+                self.damage.append(replace(damage, symptom=_symptom(file, error)))
             except INVALID_CONTENT as error:
                 self.damage.append(
                     Damage("corruption", self.path, None, f"invalid record: {error}")
@@ -131,6 +147,7 @@ class DatabaseIndex:
         self.members = [
             parse_member(int(key, 16), value) for key, value in tx.bucket(backend.MEMBERS).items()
         ]
+        self.removed_ids = {int(key, 16) for key, _ in tx.bucket(backend.REMOVED).items()}
         last_key = _last_key(tx)
         self.revision = max(1, self.keys.compacted, _main_revision(last_key) if last_key else 0)
         return last_key
@@ -149,6 +166,17 @@ class DatabaseIndex:
             by_revision = (main - self.keys.compacted) / max(1, self.revision - self.keys.compacted)
             progress.fraction = max(done / self.size, by_revision)
 
+    def _check_pages(self, file: ReadOnlyFile, progress: Progress) -> None:
+        """Walk every tree, as etcd does when it starts, and count the pages that none reaches."""
+        progress.task = "Checking the pages"
+        meta = newest_meta(file)
+        for offset in (0, meta.page_bytes):
+            if self.size and not read_meta(file, offset):
+                reason = "one of its two meta pages is invalid"
+                self.damage.append(Damage("torn write", self.path, offset, reason, USE_OTHER_META))
+        with suppress(BusyError):
+            self.used_bytes, self.free_bytes = _read_consistently(file, _measure, attempts=3)
+
     def _load(self, main: int, sub: int) -> KeyValue | None:
         key = Revision(main, sub).encode()
 
@@ -161,18 +189,19 @@ class DatabaseIndex:
         return None
 
 
-def parse_member(member_id: int, text: bytes) -> ClusterMember:
-    """Read a member's JSON, as it is in the database and in a membership change."""
-    try:
-        found = json.loads(text)
-        name, urls = str(found.get("name", "")), tuple(map(str, found.get("peerURLs") or ()))
-    except (ValueError, AttributeError, TypeError, RecursionError):
-        return ClusterMember(member_id)
-    return ClusterMember(member_id, name, urls, is_learner=found.get("isLearner") is True)
+def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
+    """What etcd says when bbolt opens the file, which checks the type of every page in use."""
+    if error.offset == 0:
+        return "cannot open database"
+    header = file.read(error.offset, HEADER.size) if error.offset else b""
+    is_invalid = len(header) == HEADER.size and HEADER.unpack(header)[1] not in PAGE_TYPES
+    return "freepages: failed to get all reachable pages" if is_invalid else ""
 
 
-def _read_consistently(file: ReadOnlyFile, read: Callable[[ReadTransaction], Result]) -> Result:
-    for _ in range(MAX_ATTEMPTS):
+def _read_consistently(
+    file: ReadOnlyFile, read: Callable[[ReadTransaction], Result], attempts: int = MAX_ATTEMPTS
+) -> Result:
+    for _ in range(attempts):
         meta = newest_meta(file)
         try:
             result = read(ReadTransaction(file, file.path, meta))
@@ -182,9 +211,15 @@ def _read_consistently(file: ReadOnlyFile, read: Callable[[ReadTransaction], Res
         else:
             if newest_meta(file) == meta:
                 return result
-    raise UserError(
+    raise BusyError(
         f"{file.path} changes too quickly to be read. Use a copy from `etcdctl snapshot save`."
     )
+
+
+def _measure(tx: ReadTransaction) -> tuple[int, int]:
+    """The bytes in used pages and in free pages."""
+    free = find_free_pages(tx).count * tx.meta.page_bytes
+    return tx.size - free, free
 
 
 def _read_batch(after: bytes, last: bytes, tx: ReadTransaction) -> list[tuple[bytes, bytes]]:

@@ -18,11 +18,11 @@ from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.data_files.contents import DataFiles
 from learnetcd.data_files.entries import (
     Description,
-    Redact,
     decode_request,
     describe_entry,
     requested_writes,
 )
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text, Tile
@@ -37,9 +37,9 @@ class DiskPicture:
     name = "disk"
     unit = "log index"
 
-    def __init__(self, files: DataFiles, redact: Redact) -> None:
+    def __init__(self, files: DataFiles, redaction: Redaction) -> None:
         """List the steps."""
-        self._files, self._wal, self._redact = files, files.wal, redact
+        self._files, self._wal, self._redaction = files, files.wal, redaction
         self.steps: Sequence[int]
         """The position of an entry or, if negative, `~number` of an item in the WAL's damage."""
         self.steps = steps = array("q", range(len(self._wal)))
@@ -96,7 +96,8 @@ class DiskPicture:
             yield f"{format_size(len(entry.data or b''))} at byte {offset:,} of {path.name}"
             for key, value in requested_writes(decode_request(entry)):
                 if value is not None:
-                    yield from ("", format_key(key), *value_lines(self._redact(key, value)))
+                    yield from ("", format_key(self._redaction.key(key)))
+                    yield from value_lines(self._redaction.value(key, value))
 
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, with a frame around one column."""
@@ -140,7 +141,7 @@ class DiskPicture:
         )
 
     def _describe(self, item: int) -> Description:
-        return describe_entry(self._wal.entry(item), self._files.name_of, self._redact)
+        return describe_entry(self._wal.entry(item), self._files.name_of, self._redaction)
 
     def _entry_tile(self, column: int, item: int) -> Tile:
         place = f"entry {item}", "entries", column, column

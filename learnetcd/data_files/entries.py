@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from learnetcd.core.kubernetes.values import iter_fields
 from learnetcd.core.member.api_v3.v3_descriptions import describe_request
@@ -15,17 +14,13 @@ from learnetcd.core.member.request import AuthRequest, ClusterRequest, KeyReques
 from learnetcd.core.mvcc.rules import format_bytes
 from learnetcd.core.wire import raftpb
 from learnetcd.core.wire.protobuf import MalformedMessageError
-from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RequestOp, TxnRequest
-from learnetcd.data_files.database import parse_member
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
+from learnetcd.data_files.membership import is_forced, parse_member
+from learnetcd.data_files.redaction import Redaction, without_credentials
 from learnetcd.etcd.disk.mapping import from_entry
 from learnetcd.stage.labels import abbreviate
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import text_to_bytes
-
-Redact = Callable[[bytes, bytes], bytes]
-"""Given a key and its value, returns the value to show."""
-
-Request = TypeVar("Request")
 
 
 class Description(NamedTuple):
@@ -78,7 +73,7 @@ def requested_writes(request: object) -> Iterator[tuple[bytes, bytes | None]]:
 
 
 def describe_entry(
-    entry: raftpb.Entry | None, name_of: Callable[[int], str], redact: Redact
+    entry: raftpb.Entry | None, name_of: Callable[[int], str], redaction: Redaction
 ) -> Description:
     """Describe an entry. Requests about users never show a password or a token."""
     if entry is None:
@@ -90,10 +85,11 @@ def describe_entry(
     request = decode_request(entry)
     match request:
         case KeyRequest():
-            text = f"{request.method.value.lower()} {format_bytes(text_to_bytes(request.path))}"
+            path = redaction.key(text_to_bytes(request.path))
+            text = f"{request.method.value.lower()} {format_bytes(path)}"
             for key, value in requested_writes(request):
-                text += f"={format_bytes(redact(key, value))}" if value else ""
-            return Description(_label(request, text, redact), f"{text} (v2)")
+                text += f"={format_bytes(redaction.value(key, value))}" if value else ""
+            return Description(_label(request, text, redaction), f"{text} (v2)")
         case AuthRequest():
             return Description("auth", "a request about v2 users or roles")
         case ClusterRequest() if request.path.endswith("/version"):
@@ -105,8 +101,8 @@ def describe_entry(
             return Description("TTL check", "delete the v2 keys that have expired")
     command = decode_uncached(entry.data) if request is not None else None
     if isinstance(command, V3Command):
-        text = describe_request(_redact_request(command.request.message, redact))
-        return Description(_label(request, text, redact), text)
+        text = describe_request(redaction.request(command.request.message))
+        return Description(_label(request, text, redaction), text)
     with suppress(ValueError):
         fields = dict(iter_fields(entry.data))
         if fields.get(2) == b"QGET":
@@ -134,40 +130,18 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
         raftpb.ConfChangeType.REMOVE_NODE: ("-", "remove the member"),
         raftpb.ConfChangeType.UPDATE_NODE: ("~", "update the peer URLs of"),
     }[change.type]
-    urls = ", ".join(parse_member(change.node_id, context).peer_urls)
-    return Description(f"{symbol}{name}", f"{verb} {name}" + (f" ({urls})" if urls else ""))
+    urls = ", ".join(map(without_credentials, parse_member(change.node_id, context).peer_urls))
+    remark = "--force-new-cluster" if is_forced(entry) else urls
+    return Description(f"{symbol}{name}", f"{verb} {name}" + (f" ({remark})" if remark else ""))
 
 
-def _label(request: object, text: str, redact: Redact) -> str:
+def _label(request: object, text: str, redaction: Redaction) -> str:
     """`+Pod web`, `counter=4`, or else the request's verb."""
     if (short := abbreviate(text)) != text:
         return short
     verb = text.split(maxsplit=1)[0]
     if verb == "put":
         for key, value in requested_writes(request):
-            name = format_bytes(key.rstrip(b"/").rpartition(b"/")[2])
-            return f"{name}={value_text(redact(key, value or b''))}"
+            name = format_bytes(redaction.key(key).rstrip(b"/").rpartition(b"/")[2])
+            return f"{name}={value_text(redaction.value(key, value or b''))}"
     return "txn" if verb in ("if", "atomically") else verb
-
-
-def _redact_request(request: Request, redact: Redact) -> Request:
-    def redact_all(operations: tuple[RequestOp, ...]) -> tuple[RequestOp, ...]:
-        return tuple(
-            replace(
-                op,
-                request_put=_redact_request(op.request_put, redact),
-                request_txn=_redact_request(op.request_txn, redact),
-            )
-            for op in operations
-        )
-
-    if isinstance(request, PutRequest):
-        return replace(request, value=redact(request.key, request.value))
-    if isinstance(request, TxnRequest):
-        compares = tuple(
-            replace(compare, value=compare.value and redact(compare.key, compare.value))
-            for compare in request.compare
-        )
-        success, failure = redact_all(request.success), redact_all(request.failure)
-        return replace(request, compare=compares, success=success, failure=failure)
-    return request

@@ -34,6 +34,8 @@ class Damage:
     offset: int | None
     reason: str
     advice: str = REPLACE_MEMBER
+    symptom: str = ""
+    """Part of etcd's error message, if this is known to keep it from starting."""
 
     def __str__(self) -> str:
         """`Corruption in db, byte 4,096: ...`."""

@@ -7,13 +7,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.text import is_binary, user_path
+from learnetcd.text import count, is_binary, user_path
 
 EXPECTED = (
     "Expected a recording, or etcd's data: a data directory (it contains member/), a WAL folder or "
     ".wal file, or a snapshot (.db or .snap)."
 )
 
+ARCHIVE_SUFFIXES = (".zip", ".gz", ".tgz", ".xz", ".zst", ".tar")
 START_BYTES = 8192
 BOLT_MAGIC = bytes.fromhex("edda0ced")
 WAL_START = bytes.fromhex("080410")
@@ -75,9 +76,26 @@ def _locate_in_folder(folder: Path) -> DataPaths:
     for paths in candidates:
         if paths.wal or paths.snapshots or paths.database:
             return paths
-    nearby = sorted(folder.glob("*/member")) or sorted(folder.glob("*.db"))
-    hint = f" Did you mean {str(nearby[0]).removesuffix('/member')}?" if nearby else ""
+    if backups := [path for path in sorted(folder.iterdir()) if _is_database(path)]:
+        newest = max(backups, key=lambda path: path.stat().st_mtime)
+        raise UserError(
+            f"{folder} is a folder with {count(len(backups), 'snapshot')}. Name one of them, such "
+            f"as the newest: {newest}"
+        )
+    nearby = sorted(folder.glob("*/member"))
+    hint = f" Did you mean {nearby[0].parent}?" if nearby else ""
+    if not nearby and any(path.suffix in ARCHIVE_SUFFIXES for path in folder.iterdir()):
+        hint = " If its archives are backups, unpack one first."
     raise UserError(f"{folder} is a folder without etcd's files.{hint} {EXPECTED}")
+
+
+def _is_database(path: Path) -> bool:
+    """Whether a file has bbolt's magic number in either meta page."""
+    if not path.is_file():
+        return False
+    with path.open("rb") as file:
+        start = file.read(START_BYTES)
+    return BOLT_MAGIC in (start[16:20], start[4112:4116])
 
 
 def _list(folder: Path, suffix: str) -> tuple[Path, ...]:
@@ -98,7 +116,7 @@ def _identify_file(path: Path) -> DataPaths | None:
     with path.open("rb") as file:
         start = file.read(START_BYTES)
     suffix = Path(path.name.removesuffix(".broken")).suffix
-    if BOLT_MAGIC in (start[16:20], start[4112:4116]):
+    if _is_database(path):
         return DataPaths(path, "database", database=path)
     if start[8:11] == WAL_START:
         return DataPaths(path, "WAL file", wal=(path,))

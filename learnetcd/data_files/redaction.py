@@ -1,82 +1,79 @@
-"""Hiding secrets in stored values.
+"""Hiding what users have stored.
 
-A Kubernetes Secret is recognized by its kind. Anything else is recognized by a word in its key, its
-field name or its text, or by its format, so a secret with an unremarkable name is not hidden.
+No list of patterns recognizes every secret, so every value is hidden until the user asks for it. A
+key can be a secret too, as in `/sessions/4f9a`, so a hidden key keeps only its top-level folder:
+
+    /registry/pods/shop/web     /registry/pods/(hidden)
+    /sessions/4f9a              /sessions/(hidden)
+    /ann@example.com/cart       (hidden)
 """
 
 from __future__ import annotations
 
 import json
 import re
-from base64 import b64encode
-from functools import lru_cache
+from dataclasses import dataclass, fields, is_dataclass, replace
+from typing import TypeVar, cast
 
-from learnetcd.core.kubernetes.objects import is_secret
-from learnetcd.core.kubernetes.values import Encrypted, Json, decode
+from learnetcd.core.kubernetes.keys import parse_key
+from learnetcd.core.kubernetes.values import ENCRYPTED, decode
+from learnetcd.core.mvcc.key_range import end_of_prefix
+
+Part = TypeVar("Part")
 
 HIDDEN = "(hidden)"
 
-SENSITIVE = re.compile(
-    r"secret|passw|passphrase|pwd|token|credential|bearer|(?:private|api|access|client)[ _.-]?key"
-    r"|(?:\b|_)pass\b|\.key$"
-    r"|\$(?:2[abxy]?|[156y]|argon2\w{1,2})\$"  # a password hash
-    r"|eyJ[\w-]{8}"  # a JSON Web Token
-    r"|://[^/\s:@]{0,256}:[^/\s@]{1,256}@",  # a URL with a password
-    re.IGNORECASE,
-)
-
-IDENTIFYING_FIELDS = ("apiVersion", "kind", "name", "namespace", "type", "secretName")
-MAX_DEPTH = 32
-MAX_SHOWN_BYTES = 64 * 1024
-"""No view shows more than this of a plain value, so the rest need not be searched."""
+PLAIN_FOLDER = re.compile(rb"/registry/[a-z][a-z0-9.-]{0,62}/|/?[a-z][a-z_-]{0,15}/")
+"""A Kubernetes resource or API group, or a short lowercase word."""
 
 
-@lru_cache(maxsize=32)  # a picture is drawn again after each key
-def redact(key: bytes, value: bytes) -> bytes:
-    """Return a value without its secrets. A Kubernetes object remains one, encoded as JSON."""
-    obj = decode(value)
-    if isinstance(obj, Encrypted) or not value:
-        return value
-    if obj is None:
-        texts = key, value[: MAX_SHOWN_BYTES + 1024]
-        is_sensitive = any(SENSITIVE.search(text.decode("latin-1")) for text in texts)
-        return HIDDEN.encode() if is_sensitive else value
-    redacted = _redact_field(obj, is_sensitive=False, depth=0)
-    if is_secret(obj):
-        redacted = {name: obj[name] for name in ("apiVersion", "kind", "type") if name in obj} | {
-            "metadata": redacted["metadata"] | _hide_all(obj["metadata"], "annotations", HIDDEN),
-            **_hide_all(obj, "data", b64encode(HIDDEN.encode()).decode()),
-        }
-    return json.dumps(redacted).encode()
+@dataclass(slots=True)
+class Redaction:
+    """What may be shown."""
+
+    shows_keys: bool = False
+    """The names of keys, users and roles."""
+    shows_values: bool = False
+
+    def key(self, key: bytes) -> bytes:
+        """The key to show."""
+        if self.shows_keys:
+            return key
+        folder = match[0] if (match := PLAIN_FOLDER.match(key)) else b""
+        return key if key == folder else folder + HIDDEN.encode()
+
+    def value(self, key: bytes, value: bytes) -> bytes:
+        """The value to show. A Kubernetes object keeps only what its key says about it."""
+        if self.shows_values or not value:
+            return value
+        name = parse_key(self.key(key))
+        if name is None or decode(value) is None:
+            return HIDDEN.encode()
+        if encrypted := ENCRYPTED.match(value):
+            return encrypted[0]
+        metadata = {"namespace": name.namespace, "name": name.name}
+        return json.dumps({"apiVersion": HIDDEN, "kind": name.kind, "metadata": metadata}).encode()
+
+    def request(self, part: Part) -> Part:
+        """A v3 request to show, or any part of one."""
+        if isinstance(part, tuple):
+            return cast(Part, tuple(map(self.request, part)))
+        if isinstance(part, str) and not self.shows_keys:
+            return cast(Part, HIDDEN)
+        if not is_dataclass(part) or isinstance(part, type):
+            return part
+        old = {field.name: getattr(part, field.name) for field in fields(part)}
+        new = {name: self.request(item) for name, item in old.items()}
+        if "key" in old:
+            new["key"] = self.key(old["key"])
+        if old.get("value"):
+            new["value"] = self.value(old["key"], old["value"])
+        if (end := old.get("range_end")) and end != b"\0":
+            is_prefix = end == end_of_prefix(old["key"])
+            new["range_end"] = end_of_prefix(new["key"]) if is_prefix else self.key(end)
+        return replace(part, **new)
 
 
-def _hide_all(parent: Json, name: str, replacement: str) -> Json:
-    found = parent.get(name)
-    return {name: dict.fromkeys(found, replacement)} if isinstance(found, dict) else {}
-
-
-def _redact_field(value: Json, *, is_sensitive: bool, depth: int) -> Json:
-    if depth > MAX_DEPTH:
-        return HIDDEN
-    if isinstance(value, list):
-        # In a command line, the argument after `--password` is the secret.
-        after_flag = [False, *(str(item)[:1] == "-" and _is_sensitive(item) for item in value)]
-        return [
-            _redact_field(item, is_sensitive=is_sensitive or hides, depth=depth + 1)
-            for item, hides in zip(value, after_flag, strict=False)
-        ]
-    if not isinstance(value, dict):
-        is_flag = isinstance(value, bool)
-        return HIDDEN if (is_sensitive and not is_flag) or _is_sensitive(value) else value
-    redacted = dict(value)
-    for name, item in value.items():
-        is_identity = name in IDENTIFYING_FIELDS and isinstance(item, str)
-        if not is_identity and name != "managedFields":
-            label = value.get("name") if name == "value" else name  # as in a container's `env`
-            hides = is_sensitive or _is_sensitive(label)
-            redacted[name] = _redact_field(item, is_sensitive=hides, depth=depth + 1)
-    return redacted
-
-
-def _is_sensitive(text: Json) -> bool:
-    return isinstance(text, str) and SENSITIVE.search(text) is not None
+def without_credentials(url: str) -> str:
+    """A URL without its user name and password, which etcd accepts in a peer URL."""
+    return re.sub(r"(?s)//.*@", f"//{HIDDEN}@", url)

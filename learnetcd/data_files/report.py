@@ -1,10 +1,10 @@
-"""The report that `learnetcd replay` prints for a member's files. It contains no values."""
+"""The report that `learnetcd replay` prints for a member's files. It never contains values."""
 
 from __future__ import annotations
 
 import textwrap
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from heapq import nlargest
 from itertools import groupby
 
@@ -14,6 +14,8 @@ from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.data_files.contents import DataFiles
 from learnetcd.data_files.entries import describe_membership_change
 from learnetcd.data_files.key_index import KeyIndex
+from learnetcd.data_files.redaction import Redaction, without_credentials
+from learnetcd.data_files.verdict import headline, list_findings
 from learnetcd.data_files.wal_index import Term
 from learnetcd.text import count, printable
 
@@ -22,18 +24,20 @@ TOP_KEYS = 5
 RECENT_EVENTS = 10
 
 
-def report_lines(files: DataFiles, *, lists_all_events: bool = False) -> list[str]:
+def report_lines(
+    files: DataFiles, redaction: Redaction, *, lists_all_events: bool = False
+) -> list[str]:
     """The whole report. By default, long lists of terms and changes keep only their end."""
     limit = None if lists_all_events else RECENT_EVENTS
     sections = {
+        headline(files): list(_findings(files)),
         f"{files.paths.given}: an etcd {files.paths.kind}": list(_overview(files)),
         "Terms and elections (a WAL records this member's votes, but not who won)": _last(
             list(_terms(files)), limit
         ),
         "Membership changes": _last(list(_membership_changes(files)), limit),
         f"Members, according to {files.members_source}": list(_members(files)),
-        **_key_sections(files),
-        "Damage": list(_damage(files)),
+        **_key_sections(files, redaction),
     }
     lines: list[str] = []
     for title, body in sections.items():
@@ -67,6 +71,14 @@ def _span(first: int, last: int, singular: str = "entry", plural: str = "entries
     return f"{singular} {first:,}" if first == last else f"{plural} {first:,} to {last:,}"
 
 
+def _findings(files: DataFiles) -> Iterator[str]:
+    for text, advice in list_findings(files):
+        for paragraph in (*text.split("\n"), f"What to do: {advice}" if advice else ""):
+            indent = "  " * paragraph.startswith("What to do")
+            lines = textwrap.wrap(paragraph, WIDTH - len(indent), break_on_hyphens=False)
+            yield from (indent + line for line in lines)
+
+
 def _overview(files: DataFiles) -> Iterator[str]:
     for label, text in _facts(files):
         first, *rest = textwrap.wrap(text, WIDTH - 12) or [""]
@@ -83,7 +95,10 @@ def _facts(files: DataFiles) -> Iterator[tuple[str, str]]:
         entries = _span(wal.indexes[0], wal.indexes[-1]) if wal else "no entries"
         absent = wal.indexes[-1] - wal.indexes[0] + 1 - len(wal) if wal else 0
         holes = f" (without {absent:,} of them)" if absent else ""
-        yield "log", f"{entries}{holes}, in {count(len(wal.paths), 'WAL file')}"
+        yield (
+            "log",
+            f"{entries}{holes}, in {count(len(wal.paths), 'WAL file')} ({format_size(wal.size)})",
+        )
     if wal.votes:
         lags = " (etcd saves it lazily)" * (files.applied_index > wal.state.commit)
         yield "hard state", f"term {wal.state.term:,}, commit index {wal.state.commit:,}{lags}"
@@ -94,6 +109,7 @@ def _facts(files: DataFiles) -> Iterator[tuple[str, str]]:
     if database and database.has_header:
         version = f", cluster version {database.cluster_version}" * bool(database.cluster_version)
         size = format_size(database.size)
+        size += f" ({format_size(database.used_bytes)} in use)" * bool(database.used_bytes)
         yield "database", f"{size}, applied up to entry {database.applied_index:,}{version}"
         compacted = database.keys.compacted
         compaction = f"compacted at {compacted:,}" if compacted else "never compacted"
@@ -101,7 +117,7 @@ def _facts(files: DataFiles) -> Iterator[tuple[str, str]]:
         totals = database.keys.totals.values()
         live = sum(key.size is not None for key in totals)
         values = format_size(sum(key.total_bytes for key in totals))
-        versions = f"{count(len(database.keys), 'stored version')} ({values})"
+        versions = f"{count(len(database.keys), 'stored version')} ({values} of values)"
         partial = "; read only as far as it is intact" * bool(database.damage)
         yield "v3 keys", f"{live:,}, with {versions} and {count(database.leases, 'lease')}{partial}"
         if database.users or database.is_auth_enabled:
@@ -136,8 +152,10 @@ def _terms(files: DataFiles) -> Iterator[str]:
     widths = [max((len(row[column]) for row in rows), default=0) for column in (0, 1)]
     for term, entries, action in rows:
         yield f"{term:<{widths[0]}}  {entries:<{widths[1]}}  {action}"
-    for first, last, by_term in wal.overwrites[-RECENT_EVENTS:]:
-        yield f"The leader of term {by_term:,} replaced the uncommitted {_span(first, last)}."
+    for first, last, by_term, is_forced in wal.overwrites[-RECENT_EVENTS:]:
+        # In a cluster of one, --force-new-cluster leaves no trace, so a leader is never named.
+        cause = "--force-new-cluster" if is_forced else f"The log of term {by_term:,}"
+        yield f"{cause} replaced the uncommitted {_span(first, last)}."
 
 
 def _membership_changes(files: DataFiles) -> Iterator[str]:
@@ -152,33 +170,37 @@ def _membership_changes(files: DataFiles) -> Iterator[str]:
 def _members(files: DataFiles) -> Iterator[str]:
     names = [files.names.get(member.id) or "(no name)" for member in files.members]
     for member, name in zip(files.members, names, strict=True):
-        urls = ", ".join(member.peer_urls) + " (learner)" * member.is_learner
+        urls = ", ".join(map(without_credentials, member.peer_urls))
+        urls += " (learner)" * member.is_learner
         yield f"{member.id:>16x}  {name:<{max(map(len, names))}}  {urls}"
 
 
-def _key_sections(files: DataFiles) -> dict[str, list[str]]:
+def _key_sections(files: DataFiles, redaction: Redaction) -> dict[str, list[str]]:
+    def name(key: bytes) -> str:
+        return format_key(redaction.key(key))
+
     sections = {}
     if keys := files.keys:
         sizes = ((key.key, key.size) for key in keys.totals.values() if key.size is not None)
         sections["Largest keys"] = [
-            f"{format_size(size):>7}  {format_key(key)}" for key, size in _top(sizes)
+            f"{format_size(size):>7}  {name(key)}" for key, size in _top(sizes)
         ]
     if keys and keys.unit == "revision":
         versions = _top((key.key, key.versions) for key in keys.totals.values())
         sections["Busiest keys, by stored versions"] = [
-            f"{number:>7,}  {format_key(key)}{' (deleted)' * (keys.totals[key].size is None)}"
+            f"{number:>7,}  {name(key)}{' (deleted)' * (keys.totals[key].size is None)}"
             for key, number in versions
             if number > 1
         ] or ["No key has more than one."]
-        sections["Largest prefixes, with all stored versions"] = _prefixes(keys)
+        sections["Largest prefixes, with all stored versions"] = _prefixes(keys, name)
         return sections
     if not keys:
         sections["Largest values in the log"] = [
-            f"{format_size(size):>7}  {format_key(key)}"
+            f"{format_size(size):>7}  {name(key)}"
             for key, size in _top(files.largest_writes.items())
         ]
     sections["Busiest keys, by write requests in the log"] = [
-        f"{number:>7,}  {format_key(key)}"
+        f"{number:>7,}  {name(key)}"
         for key, number in _top(files.write_requests.items())
         if number > 1
     ]
@@ -189,7 +211,7 @@ def _top(figures: Iterable[tuple[bytes, int]]) -> list[tuple[bytes, int]]:
     return nlargest(TOP_KEYS, figures, key=lambda pair: pair[1])
 
 
-def _prefixes(keys: KeyIndex) -> list[str]:
+def _prefixes(keys: KeyIndex, name: Callable[[bytes], str]) -> list[str]:
     """Totals for each top-level folder, which for Kubernetes is each resource."""
     sizes: Counter[bytes] = Counter()
     live: Counter[bytes] = Counter()
@@ -198,19 +220,6 @@ def _prefixes(keys: KeyIndex) -> list[str]:
             sizes[prefix] += totals.total_bytes
             live[prefix] += totals.size is not None
     return [
-        f"{format_size(size):>7}  {format_key(prefix)} ({count(live[prefix], 'key')})"
+        f"{format_size(size):>7}  {name(prefix)} ({count(live[prefix], 'key')})"
         for prefix, size in _top(sizes.items() if len(sizes) > 1 else ())
     ]
-
-
-def _damage(files: DataFiles) -> Iterator[str]:
-    for advice, group in groupby(files.damage, lambda damage: damage.advice):
-        for damage in group:
-            yield from textwrap.wrap(str(damage), WIDTH, break_on_hyphens=False)
-        yield from textwrap.wrap(f"What to do: {advice}", WIDTH, break_on_hyphens=False)
-    if files.damage:
-        return
-    if files.database is None or files.database.has_checksum:
-        yield "None found. All checksums match."
-    else:
-        yield "None found. The database has no checksum, so only its structure was checked."

@@ -14,15 +14,15 @@ from learnetcd.core.kubernetes.values import Encrypted, decode
 from learnetcd.core.kubernetes.writes import object_name_from_key
 from learnetcd.core.mvcc.rules import format_bytes
 from learnetcd.ctl.v3.commands.cluster import format_size
-from learnetcd.data_files.entries import Redact
 from learnetcd.data_files.key_index import NO_POSITION, KeyIndex
-from learnetcd.data_files.redaction import MAX_SHOWN_BYTES
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import format_key
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Tile
 from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import count, format_lease_id, text_to_bytes
 
 LABEL_WIDTH_PER_COLUMN = 5
+MAX_SHOWN_BYTES = 64 * 1024
 
 
 class StorePicture:
@@ -30,9 +30,9 @@ class StorePicture:
 
     name = "store"
 
-    def __init__(self, index: KeyIndex, redact: Redact) -> None:
+    def __init__(self, index: KeyIndex, redaction: Redaction) -> None:
         """Start with all keys."""
-        self._index, self._redact, self.unit = index, redact, index.unit
+        self._index, self._redaction, self.unit = index, redaction, index.unit
         self.steps: Sequence[int] = range(len(index))
         """The positions of the versions that are shown."""
 
@@ -49,14 +49,14 @@ class StorePicture:
 
     def caption(self, item: int) -> str:
         """One sentence about a version."""
-        key, kv = self._index.keys[item].key, self._index.load(item)
+        key, kv = self._redaction.key(self._index.keys[item].key), self._index.load(item)
         start = f"{self.unit.capitalize()} {self.number_of(item):,}"
         if kv is None:
             return f"{start} of {format_key(key)} has left the file since it was read."
         if not kv.version:
             return f"{start} deletes {object_name_from_key(key) or format_key(key)}."
         verb = "creates" if kv.create_revision == kv.mod_revision and kv.version == 1 else "updates"
-        value = self._redact(key, kv.value)
+        value = self._redaction.value(kv.key, kv.value)
         if decode(value) is None:
             return end_sentence(f"{start} {verb} {format_key(key)}={format_bytes(value)}")
         name = objects.format_object_name(key, value) or format_key(key)
@@ -80,7 +80,8 @@ class StorePicture:
     def details(self, item: int) -> Iterator[str]:
         """A version's key and its whole value."""
         if (kv := self._index.load(item)) and kv.version:
-            yield from (format_key(kv.key), *value_lines(self._redact(kv.key, kv.value)))
+            yield format_key(self._redaction.key(kv.key))
+            yield from value_lines(self._redaction.value(kv.key, kv.value))
 
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, and highlight one of them."""
@@ -91,7 +92,9 @@ class StorePicture:
         lines = []
         for item in items:
             key, column = index.keys[item].key, revisions.index(self.number_of(item))
-            label = _row_label(key, LABEL_WIDTH_PER_COLUMN * max(5, len(items)))
+            label = _row_label(
+                self._redaction.key(key), LABEL_WIDTH_PER_COLUMN * max(5, len(items))
+            )
             row = rows.setdefault(key, Row(f"key {len(rows)}", label, is_code=True))
             tile = self._tile(item, row.id, column, is_selected=item == items[selected])
             if item == items[selected] or (row.id, column) not in tiles:
@@ -118,7 +121,7 @@ class StorePicture:
     def _previous_value(self, item: int) -> bytes:
         position = self._index.previous[item]
         kv = None if position == NO_POSITION else self._index.load(position)
-        return self._redact(kv.key, kv.value) if kv else b""
+        return self._redaction.value(kv.key, kv.value) if kv else b""
 
     def _tile(self, item: int, row: str, column: int, *, is_selected: bool) -> Tile:
         kv, place = self._index.load(item), (f"version {item}", row, column, column)
@@ -126,7 +129,9 @@ class StorePicture:
             text = "gone" if kv is None else "deleted"
             return Tile(*place, text, "active" if is_selected else "muted", "dashed")
         obj = decode(kv.value)
-        text = value_text(self._redact(kv.key, kv.value)) if obj is None else f"v{kv.version}"
+        text = (
+            value_text(self._redaction.value(kv.key, kv.value)) if obj is None else f"v{kv.version}"
+        )
         is_latest = self._index.keys[item].latest == item
         return Tile(
             *place, text, "active" if is_selected else "good", "filled" if is_latest else "outline"

@@ -18,6 +18,7 @@ from typing import NamedTuple
 from learnetcd.core.wire import etcdserverpb, raftpb, walpb
 from learnetcd.core.wire.protobuf import MalformedMessageError
 from learnetcd.data_files.findings import DISCARD_TORN_WRITE, Damage, Progress
+from learnetcd.data_files.membership import is_forced
 from learnetcd.data_files.paths import numbers_in_name
 from learnetcd.etcd.disk import tail
 from learnetcd.etcd.disk.record import (
@@ -43,11 +44,12 @@ class Term(NamedTuple):
 
 
 class Overwrite(NamedTuple):
-    """Uncommitted entries that a later leader replaced."""
+    """Uncommitted entries that a later leader or `--force-new-cluster` replaced."""
 
     first: int
     last: int
     by_term: int
+    is_forced: bool
 
 
 class WalIndex:
@@ -56,6 +58,8 @@ class WalIndex:
     def __init__(self, paths: Sequence[Path]) -> None:
         """Start empty; `read` fills it."""
         self.paths = paths
+        self.size = 0
+        """The bytes in all files. etcd allocates 64 MB for each in advance."""
         self.metadata: etcdserverpb.Metadata | None = None
         self.state = raftpb.HardState()
         """The last term, vote and commit index."""
@@ -126,6 +130,7 @@ class WalIndex:
             except FileNotFoundError:  # a running etcd deletes its oldest files
                 self._checksum = 0
                 continue
+            self.size += len(data)
             try:
                 self._read_file(number, data, progress, on_entry)
             except CorruptRecordError as error:
@@ -173,7 +178,7 @@ class WalIndex:
 
     def _append(self, entry: raftpb.Entry, number: int, offset: int) -> None:
         if self.indexes and entry.index <= self.indexes[-1]:
-            self._discard_from(entry.index, entry.term)
+            self._discard_from(entry.index, entry.term, by_force=is_forced(entry))
         if self.terms and entry.term < self.terms[-1]:
             raise CorruptRecordError(offset, f"the term decreases at entry {entry.index}")
         self.indexes.append(entry.index)
@@ -193,10 +198,11 @@ class WalIndex:
             # It came from the leader. Our uncommitted entries may differ from those that it covers.
             self._discard_from(self.state.commit + 1, marker.term)
 
-    def _discard_from(self, index: int, by_term: int) -> None:
+    def _discard_from(self, index: int, by_term: int, *, by_force: bool = False) -> None:
         position = self.position_of(index)
         if position < len(self):
-            self.overwrites.append(Overwrite(self.indexes[position], self.indexes[-1], by_term))
+            first, last = self.indexes[position], self.indexes[-1]
+            self.overwrites.append(Overwrite(first, last, by_term, by_force))
         for column in (self.indexes, self.terms, self._files, self._offsets):
             del column[position:]
         while self.membership_changes and self.membership_changes[-1].index >= index:
@@ -205,6 +211,11 @@ class WalIndex:
     def _diagnose(self, path: Path, data: bytes, error: CorruptRecordError) -> None:
         """Tell a write in progress, a torn write and corruption apart."""
         damage = Damage("corruption", path, error.offset, error.reason)
+        is_mismatch = error.reason.startswith("record checksum mismatch")
+        if is_mismatch and not tail.has_holes(data, error.offset + LENGTH_BYTES, error.end or 0):
+            damage = replace(damage, symptom="walpb: crc mismatch")
+        elif len(self.paths) == 1 and not any(data[:LENGTH_BYTES]):
+            damage = replace(damage, symptom="cannot use none as id")
         if path == self.paths[-1] and error.offset:
             end = error.end or error.offset + LENGTH_BYTES
             with path.open("rb") as file:

@@ -1,6 +1,8 @@
 """`learnetcd replay PATH` and the pictures of `tui --recording PATH`, on files that etcd wrote."""
 
 import json
+import os
+import re
 import shutil
 import subprocess
 import time
@@ -15,8 +17,11 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import DataFiles, read_data_files
+from learnetcd.data_files.database import ReadOnlyFile
 from learnetcd.data_files.paths import locate
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
+from learnetcd.etcd.disk.bolt.meta import Meta, newest_meta
 from tests.processes import REAL, TIMEOUT_S, Process, environment, free_ports, free_url
 
 FAST = ("--heartbeat-interval=20", "--election-timeout=200")
@@ -42,6 +47,10 @@ def read(path: Path) -> DataFiles:
     paths = locate(str(path))
     assert paths is not None
     return read_data_files(paths)
+
+
+def browse(files: DataFiles) -> Browser:
+    return Browser(files, Redaction(shows_keys=True, shows_values=True))
 
 
 def fingerprint(folder: Path) -> dict[Path, tuple[int, bytes]]:
@@ -135,7 +144,7 @@ def test_the_figures_match_what_etcd_reported(history: History):
 def test_the_report_has_elections_membership_changes_and_keys(
     history: History, capsys: pytest.CaptureFixture[str]
 ):
-    assert main(["replay", str(history.data), "--narrate"]) == 0
+    assert main(["replay", str(history.data), "--narrate", "--show-keys"]) == 0
     output = capsys.readouterr().out
     assert output.count("this member was a candidate") >= len(history.terms)
     assert f"add the learner {history.learner} (http://127.0.0.1:" in output
@@ -168,8 +177,8 @@ def test_each_kind_of_path_opens_in_its_pictures(history: History):
     for path, names in expected.items():
         files = read(path)
         assert files.damage == []
-        assert [picture.name for picture in Browser(files).pictures] == names
-        assert "n1" in "\n".join(report_lines(files)[1:])
+        assert [picture.name for picture in browse(files).pictures] == names
+        assert "n1" in "\n".join(report_lines(files, Redaction())[1:])
 
 
 def test_a_restored_directory_has_its_new_members_and_no_election(history: History, folder: Path):
@@ -180,7 +189,7 @@ def test_a_restored_directory_has_its_new_members_and_no_election(history: Histo
     files = read(folder / "restored")
     assert files.damage == []
     assert [files.name_of(member.id) for member in files.members] == ["default"]
-    assert "candidate" not in "\n".join(report_lines(files)[1:])
+    assert "candidate" not in "\n".join(report_lines(files, Redaction())[1:])
 
 
 def test_read_only_files_are_left_unchanged(data: Path):
@@ -188,7 +197,7 @@ def test_read_only_files_are_left_unchanged(data: Path):
         path.chmod(0o500 if path.is_dir() else 0o400)
     before = fingerprint(data)
     try:
-        browser = Browser(read(data))
+        browser = browse(read(data))
         for _ in range(2):
             assert all(browser.all_captions())
             browser.switch_picture()
@@ -244,20 +253,16 @@ def test_a_torn_write_is_one_that_etcd_repairs(
     assert etcdctl(etcd, "get", "a", "c").split() == ["a", "1"]
 
 
-def test_corruption_is_what_stops_etcd(data: Path, capsys: pytest.CaptureFixture[str]):
+def test_corruption_is_located_and_comes_with_advice(
+    data: Path, capsys: pytest.CaptureFixture[str]
+):
     path = next(data.glob("member/wal/*.wal"))
-    overwrite(path, path.read_bytes().index(b"xxxxxxxx") + 100, b"y")
-    assert main(["replay", str(data)]) == 1
-    output = " ".join(capsys.readouterr().out.split())
+    change_a_value(path)
+    output = replay(capsys, data)[1]
     assert f"Corruption in {path.name}" in output
     assert "etcdctl member remove" in output
-    browser = Browser(read(data))
+    browser = browse(read(data))
     assert "checksum mismatch" in browser.picture.caption(browser.item)
-    etcd = Process(REAL, data, name="n1")
-    try:
-        assert etcd.exit_code() != 0
-    finally:
-        etcd.kill()
 
 
 def test_a_torn_record_that_the_database_has_applied_is_corruption(data: Path):
@@ -279,6 +284,170 @@ def test_an_incomplete_snapshot_is_torn_only_if_the_wal_does_not_refer_to_it(dat
     newest.with_name(f"{9:016x}-{999:016x}.snap").write_bytes(start)
     newest.write_bytes(start)
     assert [damage.kind for damage in read(data).damage] == ["torn write", "corruption"]
+
+
+def replay(capsys: pytest.CaptureFixture[str], path: Path, *flags: str) -> tuple[int, str]:
+    code = main(["replay", str(path), *flags])
+    return code, " ".join(capsys.readouterr().out.split())
+
+
+def meta_of(db: Path) -> Meta:
+    with db.open("rb", buffering=0) as stream:
+        return newest_meta(ReadOnlyFile(db, stream))
+
+
+def erase_root_page(db: Path) -> None:
+    meta = meta_of(db)
+    overwrite(db, meta.root * meta.page_bytes, bytes(meta.page_bytes))
+
+
+def erase_older_meta_page(db: Path) -> None:
+    meta = meta_of(db)
+    overwrite(db, meta.page_bytes - meta.offset, bytes(meta.page_bytes))
+
+
+def change_a_value(path: Path) -> None:
+    overwrite(path, path.read_bytes().index(b"xxxxxxxx") + 100, b"y")
+
+
+@pytest.mark.parametrize(
+    ("pattern", "spoil"),
+    [
+        ("wal/*.wal", change_a_value),
+        ("wal/*.wal", lambda path: os.truncate(path, 0)),
+        ("wal/*.wal", lambda path: path.rename(path.with_name(f"{1:016x}-{999:016x}.wal"))),
+        ("snap/db", Path.unlink),
+        ("snap/db", lambda path: os.truncate(path, 0)),
+        ("snap/db", lambda path: overwrite(path, 0, bytes(8192))),
+        ("snap/db", erase_root_page),
+    ],
+    ids=["changed", "empty WAL", "late WAL", "no db", "empty db", "no meta", "no root"],
+)
+def test_when_etcd_will_not_start_the_verdict_quotes_its_error(
+    data: Path, pattern: str, spoil: Callable[[Path], object], capsys: pytest.CaptureFixture[str]
+):
+    spoil(next(data.glob(f"member/{pattern}")))
+    code, output = replay(capsys, data)
+    assert (code, output.startswith("Damaged. etcd will not start.")) == (1, True)
+    etcd = Process(REAL, data, name="n1")
+    try:
+        assert etcd.exit_code() != 0
+    finally:
+        etcd.kill()
+    assert output.split('"')[1] in etcd.server_log()
+
+
+@pytest.mark.parametrize(
+    ("pattern", "spoil"),
+    [("snap/*.snap", Path.unlink), ("snap/db", erase_older_meta_page)],
+    ids=["no snapshots", "one meta page"],
+)
+def test_when_the_verdict_says_that_etcd_can_start_it_does(
+    data: Path,
+    pattern: str,
+    spoil: Callable[[Path], object],
+    start_etcd: Callable[..., Process],
+    capsys: pytest.CaptureFixture[str],
+):
+    for path in data.glob(f"member/{pattern}"):
+        spoil(path)
+    code, output = replay(capsys, data)
+    assert (code, "etcd can start" in output) == (0, True)
+    assert etcdctl(start_etcd(data, *FAST), "get", "/app/counter").split()[1] == "2.3"
+
+
+def test_a_restore_a_member_add_and_a_forced_cluster_are_followed(
+    history: History,
+    folder: Path,
+    start_etcd: Callable[..., Process],
+    capsys: pytest.CaptureFixture[str],
+):
+    data = folder / "restored"
+    restore = ["etcdctl", "snapshot", "restore", str(history.backup), f"--data-dir={data}"]
+    subprocess.run(restore, capture_output=True, env=environment(), timeout=TIMEOUT_S, check=True)
+    etcd = start_etcd(data, *FAST)
+    with pytest.raises(AssertionError, match="Peer URLs already exists"):  # but it is in the log
+        etcdctl(etcd, "member", "add", "twin", "--peer-urls=http://localhost:2380")
+    url = free_url().replace("//", f"//ann:{PASSWORD}@")
+    added = json.loads(etcdctl(etcd, "member", "add", "n2", f"--peer-urls={url}", "-w=json"))
+    etcd.stop()
+    assert {member.id for member in read(data).members} == {m["ID"] for m in added["members"]}
+    output = replay(capsys, data, "--narrate")[1]
+    assert f"no sign that {added['member']['ID']:x} ever started" in output
+    assert PASSWORD not in output
+
+    etcd = start_etcd(data, *FAST, "--force-new-cluster")
+    etcdctl(etcd, "put", "a", "1")
+    etcd.stop()
+    assert [member.id for member in read(data).members] == [added["header"]["member_id"]]
+    code, output = replay(capsys, data)
+    assert code == 0
+    assert f"remove the member {added['member']['ID']:x} (--force-new-cluster)" in output
+
+    shutil.rmtree(data / "member/snap")  # etcd would start, without the backup's keys
+    assert replay(capsys, data)[0] == 1
+
+
+def test_the_database_of_another_cluster_is_damage(
+    data: Path, folder: Path, start_etcd: Callable[..., Process]
+):
+    etcd = start_etcd(folder / "other", *FAST, "--initial-cluster-token=other")
+    etcdctl(etcd, "put", "a", "1")
+    etcd.stop()
+    for path in data.glob("member/snap/*.snap"):
+        path.unlink()
+    shutil.copy(etcd.data / "member/snap/db", data / "member/snap/db")
+    (damage,) = read(data).damage
+    assert "another cluster" in damage.reason
+
+
+def test_a_large_database_is_explained_until_it_is_small(
+    start_etcd: Callable[..., Process], folder: Path, capsys: pytest.CaptureFixture[str]
+):
+    etcd = start_etcd(folder / "data", *FAST)
+    for _ in range(5):
+        etcdctl(etcd, "put", "large", stdin=b"x" * 1_000_000)
+    etcd.stop()
+    etcd = start_etcd(etcd.data, *FAST, "--quota-backend-bytes=4000000")
+    with pytest.raises(AssertionError, match="space exceeded"):
+        etcdctl(etcd, "put", "a", "1")
+    etcd.stop()
+    output = replay(capsys, etcd.data)[1]
+    assert output.startswith("No damage found, but etcd rejects writes")
+    assert "Old versions of keys take up 4.0 MB" in output
+    assert "`etcdctl compact 6`" in output
+
+    etcd = Process(REAL, etcd.data, *FAST)  # with an alarm, it does not report itself healthy
+    try:
+        etcd.wait_until_ready()
+        etcdctl(etcd, "compact", "--physical", "6")
+        etcdctl(etcd, "alarm", "disarm")
+        etcd.stop()
+    finally:
+        etcd.kill()
+    output = replay(capsys, etcd.data)[1]
+    assert ("Free pages" in output, "Old versions" in output) == (True, False)
+
+    etcd = start_etcd(etcd.data, *FAST)
+    etcdctl(etcd, "defrag")
+    etcd.stop()
+    assert "What to do" not in replay(capsys, etcd.data)[1]
+
+
+def test_the_default_output_names_no_key_and_no_user(
+    history: History, capsys: pytest.CaptureFixture[str]
+):
+    for path in (history.data, history.backup):
+        words = re.findall(r"\w+", replay(capsys, path, "--narrate")[1])
+        assert not {"counter", "large", "horse", "ann", "xxxxxxxx"}.intersection(words)
+
+
+def test_a_backup_without_its_checksum_is_not_called_sound(
+    history: History, folder: Path, capsys: pytest.CaptureFixture[str]
+):
+    assert "matches its checksum" in replay(capsys, history.backup)[1]
+    (folder / "cut").write_bytes(history.backup.read_bytes()[:-32])
+    assert "--skip-hash-check" in replay(capsys, folder / "cut")[1]
 
 
 def test_a_corrupt_backup_fails_its_checksum(history: History, folder: Path):

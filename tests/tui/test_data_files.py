@@ -3,6 +3,7 @@
 import asyncio
 import io
 import json
+import os
 import tarfile
 from base64 import b64decode, b64encode
 from pathlib import Path
@@ -22,6 +23,7 @@ from learnetcd.data_files.contents import DataFiles, read_data_files
 from learnetcd.data_files.database import ReadOnlyFile
 from learnetcd.data_files.findings import Progress
 from learnetcd.data_files.paths import DataPaths, locate
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import report_lines
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk.backend import serialize_store
@@ -45,6 +47,10 @@ def read(path: Path) -> DataFiles:
     paths = locate(str(path))
     assert paths is not None
     return read_data_files(paths)
+
+
+def browse(files: DataFiles) -> Browser:
+    return Browser(files, Redaction(shows_keys=True, shows_values=True))
 
 
 def write_wal(folder: Path, *segments: list[Record]) -> list[Path]:
@@ -92,7 +98,7 @@ def press(screen: DataFilesScreen, *keys: str, size: tuple[int, int] = (80, 24))
 
 def all_text(browser: Browser) -> str:
     """Everything that can be displayed: the report, and each step with its details."""
-    texts = report_lines(browser.files)
+    texts = report_lines(browser.files, browser.redaction)
     for picture in browser.pictures:
         for item in picture.steps:
             texts += [picture.caption(item), picture.note(item), *picture.details(item)]
@@ -104,7 +110,7 @@ def test_elections_and_overwritten_entries_come_from_the_wal(tmp_path: Path):
     records: list[Record] = [entry(1, 2), entry(2, 2), entry(3, 2), raftpb.HardState(2, 0xB, 1)]
     records += [raftpb.HardState(term, 0xA, 1) for term in (3, 4, 5)]
     write_wal(tmp_path, [*records, entry(2, 6), raftpb.HardState(6, 0, 1)])
-    browser = Browser(read(tmp_path))
+    browser = browse(read(tmp_path))
     text = " ".join(all_text(browser).split())
     assert "term 2 entry 1 this member voted for b" in text
     assert "terms 3 to 5 no entries this member was a candidate" in text
@@ -127,11 +133,11 @@ def test_reading_continues_after_a_missing_or_corrupt_wal_file(tmp_path: Path):
     files = read(tmp_path)
     assert list(files.wal.indexes) == [1, 3, 5]
     assert [damage.kind for damage in files.damage] == ["missing data", "corruption"]
-    assert "Corruption in" in press(DataFilesScreen(Browser(files)), "down")
+    assert "Corruption in" in press(DataFilesScreen(browse(files)), "down")
 
 
 def test_files_that_disappear_after_reading_are_shown_as_gone(tmp_path: Path):
-    browser = Browser(read(write_member(tmp_path, [(b"a", b"1")])))
+    browser = browse(read(write_member(tmp_path, [(b"a", b"1")])))
     for path in tmp_path.glob("member/*/*"):
         path.unlink()
     assert all_text(browser).count("since it was read") == 2
@@ -156,21 +162,68 @@ def test_secrets_are_hidden_unless_requested(tmp_path: Path):
         *((b"/registry/x.test/apps/shop/db", encode(custom | {"spec": spec})) for spec in specs),
         (b"api-token", SECRET.encode()),
         (b"a", f"postgres://ann:{SECRET}@db".encode()),
-        (b"b", f"$2a$10${SECRET}".encode()),
+        (b"b", f"$apr1${SECRET}".encode()),
+        (b"c", SECRET.encode()),
+        (b"/vault/secrets/db", encode(custom | {"data": {"a": SECRET}})),
+        (b"/registry/x.test/apps/shop/url", encode(custom | {"name": f"db://a:{SECRET}@b"})),
+        (b"/registry/pods/shop/web", encode(custom | {"metadata": {"name": SECRET}})),
     ]
     files = read(write_member(tmp_path, pairs))
-    hidden = all_text(Browser(files))
+    hidden = all_text(Browser(files, Redaction(shows_keys=True)))
     assert "Secret shop/db" in hidden
     assert SECRET not in hidden
     assert b64encode(SECRET.encode()).decode()[:8] not in hidden
-    for picture in Browser(files, shows_secrets=True).pictures:
+    for picture in browse(files).pictures:
         assert all(SECRET in "".join(picture.details(item)) for item in picture.steps)
+
+
+def test_by_default_nothing_that_a_user_has_named_is_shown(tmp_path: Path):
+    keys = [f"/sessions/{SECRET}", f"/{SECRET}/a", f"/{SECRET}/b", SECRET]
+    keys += [f"/registry/pods/{SECRET}/{SECRET}", f"/registry/x.test/apps/{SECRET}"]
+    pod = encode({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": SECRET}})
+    files = read(write_member(tmp_path, [(key.encode(), pod) for key in keys * 2]))
+    text = all_text(Browser(files, Redaction()))
+    assert SECRET not in text
+    assert "/sessions/(hidden)" in text
+    assert "/registry/pods/ (1 key)" in text
+
+
+def test_v_shows_and_hides_the_values(tmp_path: Path):
+    files = read(write_member(tmp_path, [(b"a", SECRET.encode())]))
+    screen = DataFilesScreen(Browser(files, Redaction(shows_keys=True)))
+    assert [SECRET in press(screen, key) for key in ("tab", "v", "v")] == [False, True, False]
+
+
+def test_a_log_that_depends_on_a_lost_snapshot_is_incomplete(tmp_path: Path):
+    write_member(tmp_path, [(b"a", b"1")])
+    records: list[Record] = [entry(1, 2), raftpb.HardState(2, 0, 1), walpb.Snapshot(9, 3)]
+    write_wal(tmp_path / "member/wal", [*records, entry(10, 3), raftpb.HardState(3, 0, 10)])
+    assert [damage.kind for damage in read(tmp_path).damage] == ["missing data"]
+
+
+def test_a_removed_member_is_not_usable(tmp_path: Path):
+    write_member(tmp_path, [(b"a", b"1")])
+    removal = raftpb.ConfChange(7, raftpb.ConfChangeType.REMOVE_NODE, 0xA).encode()
+    change = raftpb.Entry(term=2, index=2, type=raftpb.EntryType.CONF_CHANGE, data=removal)
+    for commit, code in ((1, 0), (2, 1)):
+        write_wal(tmp_path / "member/wal", [entry(1, 2), change, raftpb.HardState(2, 0, commit)])
+        assert main(["replay", str(tmp_path)]) == code
+
+
+def test_a_folder_of_snapshots_is_recognized_by_their_contents(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+):
+    for age, name in enumerate(("etcd-snapshot-a", "etcd-snapshot-b")):
+        (tmp_path / name).write_bytes(serialize_store(Mvcc()))
+        os.utime(tmp_path / name, (0, 1000 - age))
+    assert main(["replay", str(tmp_path)]) == 2
+    assert f"the newest: {tmp_path}/etcd-snapshot-a" in capsys.readouterr().err
 
 
 def test_kubernetes_objects_are_decoded(tmp_path: Path):
     vectors = json.loads((VECTORS / "kubernetes.json").read_text())
     pairs = [(b64decode(vector["key"]), b64decode(vector["value"])) for vector in vectors]
-    screen = DataFilesScreen(Browser(read(write_member(tmp_path, pairs))))
+    screen = DataFilesScreen(browse(read(write_member(tmp_path, pairs))))
     assert "create ConfigMap shop/hello" in press(screen, "home")
     assert "creates ConfigMap shop/hello: data.greeting=world" in press(screen, "tab", "home")
     assert "metadata.labels.tier: front" in press(screen, "enter")
@@ -178,7 +231,7 @@ def test_kubernetes_objects_are_decoded(tmp_path: Path):
 
 def test_keys_step_jump_and_find(tmp_path: Path):
     pairs = [(b"key%d" % (number % 3), b"v%d" % number) for number in range(20)]
-    screen = DataFilesScreen(Browser(read(write_member(tmp_path, pairs))))
+    screen = DataFilesScreen(browse(read(write_member(tmp_path, pairs))))
     assert "Entry 19 (term 2): put key0=v18." in press(screen, "left")
     assert "Entry 7 (term 2)" in press(screen, "g", "7", "enter")
     assert "only 1 to 20" in press(screen, *"g99", "enter")
@@ -195,15 +248,15 @@ def test_stored_text_cannot_control_the_terminal(
 ):
     folder = str(write_member(tmp_path, [(b"\x1b[2J\xff", b"\x1b[2J")]))
     monkeypatch.setattr("sys.stdin", io.StringIO("enter\ntab\nenter\ni\nq\n"))
-    assert main(["replay", "--narrate", folder]) == 0
-    assert main(["tui", "--narrate", "--recording", folder]) == 0
+    assert main(["replay", "--narrate", "--show-secrets", folder]) == 0
+    assert main(["tui", "--narrate", "--show-secrets", "--recording", folder]) == 0
     output = capsys.readouterr().out
     assert r"Revision 2 creates \x1b[2J" in output
     assert "\x1b" not in output
 
 
 def test_the_application_takes_keys_and_quits(tmp_path: Path):
-    screen = DataFilesScreen(Browser(read(write_member(tmp_path, [(b"a", b"1"), (b"b", b"2")]))))
+    screen = DataFilesScreen(browse(read(write_member(tmp_path, [(b"a", b"1"), (b"b", b"2")]))))
     application = DataFilesApplication(screen, light=False, ascii_only=False)
 
     async def use() -> None:
@@ -223,7 +276,7 @@ def test_files_of_etcd_3_5_are_intact_and_fully_decoded(tmp_path: Path):
     for name in ("saved.db", "stopped", "restored", "restored-bumped"):
         files = read(tmp_path / name)
         assert files.damage == []
-        assert "cannot decode" not in all_text(Browser(files))
+        assert "cannot decode" not in all_text(browse(files))
 
 
 def test_reading_a_database_costs_the_same_for_each_key_and_reports_progress(
@@ -254,7 +307,7 @@ def test_reading_a_database_costs_the_same_for_each_key_and_reports_progress(
 def test_a_snap_file_shows_its_v2_keys():
     files = read(max(VECTORS.glob("single/member/snap/*.snap")))
     assert files.keys is not None
-    assert "Index " in press(DataFilesScreen(Browser(files)))
+    assert "Index " in press(DataFilesScreen(browse(files)))
 
 
 def test_changed_bytes_never_cause_an_internal_error(tmp_path: Path):
@@ -270,8 +323,8 @@ def test_changed_bytes_never_cause_an_internal_error(tmp_path: Path):
             except UserError:
                 continue
             damaged += bool(files.damage)
-            press(DataFilesScreen(Browser(files)), "tab")
-            report_lines(files)
+            press(DataFilesScreen(browse(files)), "tab")
+            report_lines(files, Redaction())
         path.write_bytes(original)
     assert damaged > 50
 

@@ -21,6 +21,7 @@ from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
 from learnetcd.data_files.findings import Progress
 from learnetcd.data_files.paths import DataPaths
+from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
@@ -40,7 +41,8 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
             raise UserError(f"{flag_for_attribute(name)} cannot be used with etcd's files.")
     progress = Progress()
     with show_elapsed(progress.describe):
-        browser = Browser(read_data_files(paths, progress), shows_secrets=args.show_secrets)
+        files = read_data_files(paths, progress)
+    browser = Browser(files, Redaction(shows_keys=True, shows_values=args.show_secrets))
     if args.step is not None and browser.pictures:
         browser.go_to(args.step)
     screen = DataFilesScreen(browser)

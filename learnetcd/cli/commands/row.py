@@ -109,9 +109,9 @@ def invalid_value_error(message: str) -> Exception:
 
 
 def add_show_secrets_option(parser: ArgumentParser) -> None:
-    """Add the switch that reveals the secrets in etcd's files."""
+    """Add the switch that reveals the values in etcd's files."""
     parser.add_argument(
         "--show-secrets",
         action="store_true",
-        help="etcd's files: show Kubernetes Secrets and other values that look secret",
+        help="etcd's files: show keys and values, which may be secret",
     )

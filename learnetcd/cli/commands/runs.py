@@ -33,6 +33,11 @@ def add_replay_options(parser: ArgumentParser) -> None:
         help="a recording, a share code (LE1-...), or etcd's data directory, WAL or snapshot",
     )
     add_narrate_option(parser)
+    parser.add_argument(
+        "--show-keys",
+        action="store_true",
+        help="etcd's files: show the names of keys, users and roles",
+    )
     add_show_secrets_option(parser)
 
 

@@ -66,7 +66,7 @@ def is_torn(data: bytes, corruption: CorruptRecordError) -> bool:
         if any(rest_of_sector):
             return False
     else:
-        if corruption.end is None or not _has_holes(data, start, corruption.end):
+        if corruption.end is None or not has_holes(data, start, corruption.end):
             return False
         head = _RecordHeader(data, start, corruption.end)
         if head.contradicts:
@@ -77,7 +77,7 @@ def is_torn(data: bytes, corruption: CorruptRecordError) -> bool:
     return could_share_one_sync(kinds + _record_types_after(data, start))
 
 
-def _has_holes(data: bytes, start: int, end: int) -> bool:
+def has_holes(data: bytes, start: int, end: int) -> bool:
     """Whether the range extends past the end of the file or contains an all-zero sector."""
     if end > len(data):
         return True

@@ -21,12 +21,12 @@ KEYS = (
     "g          go to a log index or a revision",
     "/          show only the keys that contain a text; Esc shows all again",
     "Enter      the whole value, with a Kubernetes object decoded",
+    "v          show or hide the values, which may be secret",
     "Tab        switch between the disk and the store",
     "i          the summary that `learnetcd replay` prints",
     "q          quit",
     "",
     "A filled tile is a committed entry, or a key's latest version.",
-    "Secrets are hidden unless you start with --show-secrets.",
 )
 
 MOVES = {"right": 1, "n": 1, "space": 1, "left": -1, "b": -1, "pagedown": 100, "pageup": -100}
@@ -41,7 +41,7 @@ class DataFilesScreen:
     def __init__(self, browser: Browser) -> None:
         """Start with the picture or, if there is none, with the summary."""
         self.browser = browser
-        self.page: list[str] = [] if browser.pictures else report_lines(browser.files)
+        self.page = [] if browser.pictures else report_lines(browser.files, browser.redaction)
         self.prompt = ""
         """The key that opened the prompt: `g` or `/`."""
         self.typed = self.notice = ""
@@ -79,9 +79,12 @@ class DataFilesScreen:
             self.prompt, self.typed = key, ""
         elif key == "enter":
             self.page = [picture.caption(item), picture.note(item), "", *picture.details(item)]
+            if not browser.redaction.shows_values:
+                self.page += ["", "Values are hidden. To show them, press Esc and then v."]
         elif key == "i":
-            self.page = report_lines(browser.files, lists_all_events=True)
-            self._scroll = MOVES["end"] if browser.files.damage else 0  # damage is listed last
+            self.page = report_lines(browser.files, browser.redaction, lists_all_events=True)
+        elif key == "v":
+            browser.redaction.shows_values = not browser.redaction.shows_values
         elif key in ("f1", "?"):
             self.page = list(KEYS)
         elif key == "escape":
@@ -133,8 +136,12 @@ class DataFilesScreen:
         if files.damage:
             worst = next((d for d in files.damage if d.kind != "torn write"), files.damage[0])
             corner.add(f" ✗ {worst.kind}: press i ", "warn" if files.is_usable else "bad").add(" ")
-        if self.browser.shows_secrets:
-            corner.add("secrets shown  ", "warn")
+        elif not files.is_usable or files.alarmed("NOSPACE"):
+            corner.add(" ✗ problem: press i ", "bad").add(" ")
+        if self.browser.redaction.shows_values:
+            corner.add("values shown  ", "warn")
+        elif self.browser.pictures and corner.width + 80 <= width:
+            corner.append(draw_key_hints("", [("v", "v", "show values")], width)).add("  ")
         corner.append(draw_key_hints("", [HELP], width)).add(" ")
         line, path = Line(" learnetcd  ", "dim"), printable(str(files.paths.given))
         room = max(2, width - line.width - corner.width - len(" (read-only) "))

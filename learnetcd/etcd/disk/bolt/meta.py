@@ -85,10 +85,10 @@ def newest_meta(file: Readable) -> Meta:
     """
     if file.size() == 0:
         return Meta(PAGE_BYTES, 0, NOT_STORED, 2, 0)
-    first = _read_meta(file, 0)
+    first = read_meta(file, 0)
     # If the first meta page is invalid, the page size is unknown, so try each one.
     sizes = PAGE_SIZES if first is None else (first.page_bytes,)
-    second = next(filter(None, (_read_meta(file, size) for size in sizes)), None)
+    second = next(filter(None, (read_meta(file, size) for size in sizes)), None)
     found = [meta for meta in (first, second) if meta is not None]
     if not found:
         reason = "not a bbolt file: neither of its two meta pages is valid"
@@ -102,7 +102,7 @@ def newest_meta(file: Readable) -> Meta:
     return newest
 
 
-def _read_meta(file: Readable, offset: int) -> Meta | None:
+def read_meta(file: Readable, offset: int) -> Meta | None:
     """The meta page at `offset`, or None if it is missing or invalid."""
     data = file.read(offset, META_BYTES)
     if len(data) < META_BYTES:

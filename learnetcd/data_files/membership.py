@@ -1,0 +1,67 @@
+"""The cluster's members, as etcd works them out: a snapshot's, changed by the entries after it.
+
+The database has a list too, but after a restore by etcd 3.4, it includes the old cluster's members.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.wire import raftpb
+from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.core.wire.raftpb import ConfChangeType
+
+
+def parse_member(member_id: int, text: bytes) -> ClusterMember:
+    """Read a member's JSON, as it is in the database and in a membership change."""
+    try:
+        found = json.loads(text)
+        name, urls = str(found.get("name", "")), tuple(map(str, found.get("peerURLs") or ()))
+    except (ValueError, AttributeError, TypeError, RecursionError):
+        return ClusterMember(member_id)
+    return ClusterMember(member_id, name, urls, is_learner=found.get("isLearner") is True)
+
+
+def decode_changes(entries: Iterable[raftpb.Entry]) -> Iterator[raftpb.ConfChange]:
+    """The membership changes in some entries."""
+    for entry in entries:
+        if entry.type == raftpb.EntryType.CONF_CHANGE:
+            with suppress(MalformedMessageError):
+                yield raftpb.ConfChange.decode(entry.data or b"")
+
+
+def is_forced(entry: raftpb.Entry) -> bool:
+    """Whether `--force-new-cluster` wrote an entry. Any other removal has a request ID."""
+    changes = decode_changes([entry])
+    return any(change.type == ConfChangeType.REMOVE_NODE and not change.id for change in changes)
+
+
+def apply_changes(
+    start: Iterable[ClusterMember], entries: Iterable[raftpb.Entry], stored_ids: set[int]
+) -> list[ClusterMember]:
+    """Apply committed entries, except those that etcd rejected when it applied them.
+
+    The limit on learners is a flag, so a second one counts only if its ID is in the database.
+    """
+    members = {member.id: member for member in start}
+    for change in decode_changes(entries):
+        new, old = parse_member(change.node_id, change.context or b""), members.get(change.node_id)
+        taken = {url for other in members.values() if other is not old for url in other.peer_urls}
+        has_learner = any(member.is_learner for member in members.values())
+        if change.type == ConfChangeType.REMOVE_NODE:
+            members.pop(new.id, None)
+        elif taken.intersection(new.peer_urls):
+            continue
+        elif change.type == ConfChangeType.UPDATE_NODE:
+            if old:
+                members[new.id] = replace(old, peer_urls=new.peer_urls)
+        elif b'"isPromote":true' in (change.context or b""):
+            if old:
+                members[new.id] = replace(old, is_learner=False)
+        elif not (new.is_learner and has_learner) or new.id in stored_ids:
+            members.setdefault(new.id, new)
+    return list(members.values())

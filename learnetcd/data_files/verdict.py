@@ -1,0 +1,163 @@
+"""The answer that an operator wants first: is this data sound, and what should be done next?
+
+The verdict claims no more than the files show. It says that etcd will not start only for damage
+that is known to stop it, because etcd starts on much else, silently and with data missing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import groupby
+from typing import NamedTuple
+
+from learnetcd.ctl.v3.commands.cluster import format_size
+from learnetcd.data_files.contents import DataFiles
+from learnetcd.data_files.findings import REPLACE_MEMBER
+from learnetcd.text import count
+
+NOTABLE_BYTES = 1_000_000
+"""Less wasted space than this is not worth a word."""
+DEFAULT_QUOTA = 2 << 30
+
+
+class Finding(NamedTuple):
+    """Something that the operator should know."""
+
+    text: str
+    advice: str = ""
+
+
+def headline(files: DataFiles) -> str:
+    """The verdict in a sentence or two."""
+    database, is_whole = files.database, files.paths.is_data_directory
+    if not files.is_intact:
+        if not is_whole:
+            return "Damaged."
+        if any(damage.symptom for damage in files.damage):
+            return "Damaged. etcd will not start."
+        return "Damaged. etcd may fail to start, or may start with data missing."
+    if files.alarmed("CORRUPT"):
+        return "Do not trust this data: etcd has raised a CORRUPT alarm."
+    if files.is_removed:
+        return "No damage found, but this member was removed from its cluster."
+    if files.alarmed("NOSPACE"):
+        return "No damage found, but etcd rejects writes: it ran out of space."
+    if is_whole:
+        torn = ", apart from a torn write" * bool(files.damage)
+        return f"No damage found{torn}. etcd can start from these files."
+    if database and database.has_checksum:
+        return "No damage found. This backup matches its checksum."
+    return "No damage found, but only some checks are possible."
+
+
+def list_findings(files: DataFiles) -> Iterator[Finding]:
+    """The reasons for the verdict, the most serious first."""
+    for advice, group in groupby(files.damage, lambda damage: damage.advice):
+        texts = (
+            f'{damage} etcd 3.4 fails with "{damage.symptom}".'
+            if damage.symptom and files.paths.is_data_directory
+            else str(damage)
+            for damage in group
+        )
+        yield Finding("\n".join(texts), advice)
+    if files.is_intact:  # otherwise, the figures are incomplete
+        yield from _alarms(files)
+        yield from _membership(files)
+        yield from _wasted_space(files)
+        yield from _unchecked(files)
+
+
+def _alarms(files: DataFiles) -> Iterator[Finding]:
+    if names := files.alarmed("CORRUPT"):
+        yield Finding(
+            f"The data of {names} differed from the other members'.",
+            f"Compare the members with `etcdctl endpoint hashkv --cluster`. On the one that "
+            f"differs: {REPLACE_MEMBER} Then run `etcdctl alarm disarm`.",
+        )
+    if names := files.alarmed("NOSPACE"):
+        yield Finding(
+            f"The database of {names} reached its quota, which raised a NOSPACE alarm.",
+            "Delete the keys that you do not need, compact, and defragment each member, or raise "
+            "--quota-backend-bytes. Then run `etcdctl alarm disarm`.",
+        )
+
+
+def _membership(files: DataFiles) -> Iterator[Finding]:
+    voters = [member for member in files.members if not member.is_learner]
+    if files.is_removed:
+        yield Finding(
+            "The cluster rejects a removed member's ID forever, so etcd cannot rejoin with it.",
+            "Move the data directory away, run `etcdctl member add`, and start etcd with the "
+            "flags that it prints.",
+        )
+    elif files.paths.is_data_directory and len(voters) > 1:
+        unnamed = ", ".join(f"{voter.id:x}" for voter in voters if voter.id not in files.names)
+        yield Finding(
+            f"The cluster works only while {len(voters) // 2 + 1} of the {len(voters)} voting "
+            "members are running."
+            + f" These files have no sign that {unnamed} ever started."
+            * bool(unnamed),
+            "If etcd is waiting for a leader, start the other members. Only if they are lost for "
+            "good, restore a backup, or keep a copy and start once with --force-new-cluster.",
+        )
+    if files.v2_keys:
+        yield Finding("etcd 3.6 and later refuse to start while there are v2 keys.")
+
+
+def _wasted_space(files: DataFiles) -> Iterator[Finding]:
+    database = files.database
+    if database is None:
+        return
+    used, free = database.used_bytes, database.free_bytes
+    old = sum(key.total_bytes - (key.size or 0) for key in database.keys.totals.values())
+    if used + free > 0.8 * DEFAULT_QUOTA:
+        yield Finding("etcd stops accepting writes at its quota, which is 2.1 GB by default.")
+    if old > max(NOTABLE_BYTES, used / 4):
+        yield Finding(
+            f"Old versions of keys take up {format_size(old)} of the database.",
+            f"If no client needs them, run `etcdctl compact {database.revision}` and then "
+            "`etcdctl defrag`. --auto-compaction-retention compacts regularly.",
+        )
+    if free > max(NOTABLE_BYTES, used / 2):
+        yield Finding(
+            f"Free pages take up {format_size(free)} of the database. etcd reuses them, but never "
+            "shrinks the file by itself.",
+            "Run `etcdctl defrag` on one member at a time, because it blocks that member.",
+        )
+    with suppress(OSError):  # a running etcd renames these files
+        leftovers = [*database.path.parent.glob("db.tmp*"), *database.path.parent.glob("tmp*")]
+        size = sum(path.stat().st_size for path in leftovers if files.paths.is_data_directory)
+        if size > NOTABLE_BYTES:
+            yield Finding(
+                f"An unfinished defragmentation or snapshot transfer has left {format_size(size)} "
+                f"in {count(len(leftovers), 'temporary file')}.",
+                "While etcd is stopped, delete snap/db.tmp* and snap/tmp*.",
+            )
+
+
+def _unchecked(files: DataFiles) -> Iterator[Finding]:
+    """What the verdict does not cover."""
+    database = files.database
+    if database and database.has_checksum:
+        if not database.keys and not files.paths.is_data_directory:
+            yield Finding("It contains no keys. A backup never includes the v2 keys.")
+    elif files.paths.kind == "database":
+        yield Finding(
+            "It has no checksum, so a changed value would go unnoticed. It is either a member's "
+            "snap/db or a backup that has lost its end.",
+            "Prefer a file from `etcdctl snapshot save`. Restoring this one needs "
+            "--skip-hash-check.",
+        )
+    elif not files.paths.is_data_directory:
+        advice = "To learn whether etcd can start, run this command on the data directory."
+        yield Finding("This is only part of a member's data.", advice)
+    elif files.has_received_database:
+        yield Finding("etcd will switch to a database from its leader, which was not checked.")
+    elif database:
+        yield Finding(
+            "The database has no checksum, so only its structure was checked. Flags, certificates, "
+            "file permissions and free disk space were not."
+        )
+    else:
+        yield Finding("There is no snap/db. etcd will rebuild it from the WAL.")
