@@ -157,7 +157,7 @@ class DataFiles:
         self.names |= {member.id: member.name for member in added + stored if member.name}
         start, commit = self.snapshots[0].index if self.snapshots else 0, self.known_commit_index
         committed = [entry for entry in wal.membership_changes if entry.index <= commit]
-        if wal and not self._count_absent(start, commit):
+        if wal.metadata and not self._count_absent(start, commit):
             later = [entry for entry in committed if entry.index > start]
             self.members = apply_changes(self.members, later, {member.id for member in stored})
             self.members_source = "the log" if later else self.members_source

@@ -36,6 +36,8 @@ def headline(files: DataFiles) -> str:
             return "Damaged."
         if any(damage.symptom for damage in files.damage):
             return "Damaged. etcd will not start."
+        if not files.paths.wal and len(files.damage) == 1:
+            return "Incomplete. The WAL is lost, or is in another folder."
         return "Damaged. etcd may fail to start, or may start with data missing."
     if files.alarmed("CORRUPT"):
         return "Do not trust this data: etcd has raised a CORRUPT alarm."
