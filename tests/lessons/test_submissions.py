@@ -7,7 +7,7 @@ import re
 import tarfile
 import tomllib
 import zipfile
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import pytest
 
@@ -135,6 +135,13 @@ def test_a_stranger_is_not_taken_for_a_student(label: str, handouts: list[str]):
 def test_a_doubtful_submission_is_not_graded(label: str, handouts: list[str]):
     with pytest.raises(UserError, match="could belong to ann or lee"):
         identify_sender(CLASS, label, handouts)
+
+
+def test_a_sheet_names_its_owner_only_if_the_folder_does_not():
+    files = {PurePosixPath("votes.txt"): b"# Count the votes: questions for ann. Read chapter 3"}
+    assert list(submission.handout_owners(files).values()) == ["ann"]
+    files[PurePosixPath("assignment.json")] = b'{"student": "bob"}'
+    assert list(submission.handout_owners(files).values()) == ["bob"]
 
 
 def test_a_platforms_loose_files_are_grouped_by_student():

@@ -70,15 +70,15 @@ def group_submissions(paths: Iterable[Path]) -> list[list[Path]]:
 
 
 def handout_owners(files: Files) -> dict[PurePosixPath, str]:
-    """Return the folders and sheets that say for whom they were written."""
-    owners = {}
+    """Return the folders that say for whom they were written, or else the sheets that do."""
+    owners, sheets = {}, {}
     for path, data in files.items():
         if data and path.name == handout.FILE:
             with suppress(ValueError, TypeError, LookupError, RecursionError):
                 owners[path.parent] = str(json.loads(data)["student"])
         elif data and (match := SHEET_OWNER.match(decode(data))):
-            owners[path] = match[1]
-    return owners
+            sheets[path] = match[1]
+    return owners or sheets
 
 
 def without_other_handouts(files: Files, student: str) -> Files:
