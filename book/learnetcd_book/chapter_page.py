@@ -32,7 +32,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Wrong,
 )
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations
@@ -104,6 +104,10 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return f"**{text}**\n\n{raw_html(frames.collapsible_stepper(name))}"
         case lesson.QuizPart(name):
             return quiz_block(chapter, chapter.quiz(name))
+        case lesson.WorkedPart(name):
+            summary = f"<summary>{worked.warning(chapter, name)}</summary>"
+            opening = raw_html(f'<details class="later">{summary}')
+            return f"{opening}\n\n{worked.markdown(chapter, name)}\n\n{raw_html('</details>')}"
         case lesson.ExercisePart(name):
             return exercise_block(chapter, chapter.exercise(name))
 

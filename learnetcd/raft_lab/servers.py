@@ -1,7 +1,8 @@
 """The lab's final check: three processes of the tiny edition, with a student's `raft.py`.
 
-They serve curl and etcdctl, where those are installed. Then the leader is killed with SIGKILL and
-catches up from a snapshot, and finally all three are killed. No acknowledged write may be lost.
+They serve curl and etcdctl's v2 commands, where those are installed. Then the leader is killed with
+SIGKILL and catches up from a snapshot, and finally all three are. No acknowledged write may be
+lost.
 """
 
 import json
@@ -45,7 +46,7 @@ def check_servers(path: Path) -> tuple[bool, str]:
             except ServerError as error:
                 failed = [f"    FAILED  {servers.step}", "", str(error)]
                 return False, "\n".join([*servers.report, *failed])
-    return True, "\n".join([*servers.report, "Your Raft runs a real etcd cluster."])
+    return True, "\n".join([*servers.report, "Your Raft serves the v2 API of etcd."])
 
 
 class Servers:
@@ -69,7 +70,7 @@ class Servers:
         steps: dict[str, Callable[[], None]] = {
             "every member accepts a write": self._start_and_write,
             "curl writes a key": lambda: self._write_with(curl, "curl"),
-            "etcdctl writes a key": lambda: self._write_with(etcdctl, "etcdctl"),
+            "etcdctl (v2 API) writes a key": lambda: self._write_with(etcdctl, "etcdctl"),
             "the leader survives kill -9, and catches up from a snapshot": self._kill_leader,
             "all three survive kill -9": self._kill_all,
         }

@@ -31,7 +31,7 @@ class HardState:
     """The current term and the vote in it. A member that forgot them could vote twice."""
 
     term: int
-    voted_for: str
+    voted_for: str  # a member's name, or "" for no vote; the WAL does not accept None
 
 
 @dataclass(frozen=True)

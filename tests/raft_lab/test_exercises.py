@@ -9,6 +9,7 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.report import run_lab_test
 from learnetcd.raft_lab.servers import check_servers
 from learnetcd.tiny import raft
 from learnetcd.verification.tiny.editions import FOLDER
@@ -17,7 +18,6 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.cells import Lesson
-from learnetcd_lessons.terminal.output import outputs
 from learnetcd_tui.stage.film import FilmApplication
 
 CHAPTER = chapter_by_number(18)
@@ -105,11 +105,14 @@ def test_the_film_steps_and_rewinds_in_the_terminal(mine):
     assert "step(term 1, RequestVoteReply" in explained
 
 
-def test_each_naive_version_in_the_chapter_fails_and_each_fix_passes():
-    results = [
-        str(output) for cell, output in outputs(CHAPTER).items() if "run_lab_test(" in str(cell)
-    ]
-    assert "".join("P" if "The test passes" in text else "F" for text in results) == "FPFFPFPFPFPFP"
+def test_a_released_notebook_can_still_test_a_subclass():
+    class VoteForAnyone(raft.Raft):
+        def handle_vote_request(self, candidate, request):
+            self.send(candidate, raft.RequestVoteReply(True))
+
+    name = "two candidates ask for the same vote"
+    assert "Election Safety" in run_lab_test(VoteForAnyone, name)
+    assert run_lab_test(raft.Raft, name) == "The test passes."
 
 
 def test_a_design_with_its_own_messages_serves_clients_and_survives_kill():

@@ -20,7 +20,7 @@ from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.folder import open_scene_command
@@ -90,6 +90,8 @@ class ChapterPrinter:
                 return self.quiz(self.chapter.quiz(name))
             case lesson.ExercisePart(name):
                 return self.exercise(self.chapter.exercise(name))
+            case lesson.WorkedPart(name):
+                return self.worked_version(name)
             case _:
                 assert_never(part)
 
@@ -112,6 +114,14 @@ class ChapterPrinter:
         name = symbol.partition(":")[2]
         note = inline(f"`{name}` solves {title.lower()}, so it is printed on ")
         return call("aside", f'{note}{link}#"."')
+
+    def worked_version(self, stage: str) -> str:
+        """Add a lab stage's worked version to the answers, and return a reference to it."""
+        label = self.chapter.label_of(self.chapter.exercise(stage))
+        warning = worked.warning(self.chapter, stage)
+        text = blocks(f"**{warning}**\n\n{worked.markdown(self.chapter, stage)}")
+        link = self.add_answer(f"Exercise {label}, worked version", text)
+        return call("aside", f'{inline(f"{warning} It is printed on ")}{link}#"."')
 
     def scene(self, part: lesson.ScenePart) -> str:
         """Return a scene's figure: its decisive frame, or its strip."""

@@ -13,6 +13,7 @@ from learnetcd_lessons.assignments.student_check import (
     check_assignment,
     watch_assignment,
 )
+from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
     QUIZ,
@@ -132,6 +133,8 @@ def run_skip(args: argparse.Namespace) -> int:
 
 def run_solution(args: argparse.Namespace) -> int:
     """Show our solution of an exercise that the learner has solved."""
+    if args.worked or args.worked_file:
+        return show_worked_version(args.id, as_file=args.worked_file)
     lessons_dir = folder.find(Path())
     progress = Progress.read(lessons_dir)
     id_ = resolve_id(args.id, progress)
@@ -145,6 +148,19 @@ def run_solution(args: argparse.Namespace) -> int:
         raise UserError("Quizzes have no reference solution, and your answers are correct.")
     print(messages.solution_text(lessons_dir, id_))
     return 0
+
+
+def show_worked_version(typed: str | None, *, as_file: bool) -> int:
+    """Print the steps of a lab stage, or the file that they add up to. Neither needs a folder."""
+    stages = [(chapter, name) for chapter in chapters() for name in worked.stages(chapter)]
+    for chapter, name in stages:
+        exercise = chapter.exercise(name)
+        if typed in (chapter.label_of(exercise), chapter.id_of(exercise)):
+            render = worked.program_after if as_file else messages.worked_text
+            print(render(chapter, name).rstrip())
+            return 0
+    labels = ", ".join(chapter.label_of(chapter.exercise(name)) for chapter, name in stages)
+    raise UserError(f"Name a stage of the Raft lab that has a worked version: {labels}.")
 
 
 def run_assemble(args: argparse.Namespace) -> int:

@@ -107,6 +107,9 @@ def build_parser() -> argparse.ArgumentParser:
     ):
         add = command(name, summary, handler)
         add("id", nargs="?", metavar="N", help="such as 3.2 (default: the next one)")
+        if name == "solution":
+            add("--worked", action="store_true", help="spoiler: work through a Raft lab stage")
+            add("--worked-file", action="store_true", help="spoiler: print the resulting raft.py")
 
     add = command("reset", "restore an exercise's original file", exercises.run_reset)
     add("id", nargs="?", metavar="N", help="such as 3.2")

@@ -9,6 +9,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{strip} fig8                  the same in small pictures, with its rule and without
     ```{quiz} who_is_needed
     ```{exercise} grant_vote
+    ```{worked} elections            the way to a lab stage's worked version, behind a warning
     ```{terminal} alone v3           commands and their output, with the cluster and the API used
     ```{form} hosts                  a form for the configurations of three hosts
 
@@ -99,6 +100,13 @@ class ExercisePart:
 
 
 @dataclass(frozen=True, slots=True)
+class WorkedPart:
+    """The worked version of a lab stage, which a reader sees only by asking for it."""
+
+    exercise: str
+
+
+@dataclass(frozen=True, slots=True)
 class FormPart:
     """A form for the reader's own configurations, shown as a table in static formats."""
 
@@ -140,6 +148,7 @@ Part = (
     | ScenePart
     | QuizPart
     | ExercisePart
+    | WorkedPart
     | TerminalPart
     | FormPart
     | StatementPart
@@ -158,6 +167,7 @@ KINDS: dict[str, Callable[[str], Part]] = {
     "strip": partial(ScenePart, in_strip=True),
     "quiz": QuizPart,
     "exercise": ExercisePart,
+    "worked": WorkedPart,
     "form": FormPart,
 }
 

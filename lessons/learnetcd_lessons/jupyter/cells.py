@@ -46,7 +46,7 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations, folder, member_file
@@ -133,6 +133,22 @@ class Listing:
         return self.markdown
 
 
+@dataclass(frozen=True, slots=True)
+class WorkedVersion:
+    """The worked version of a lab stage."""
+
+    chapter: Chapter
+    stage: str
+
+    def __repr__(self) -> str:
+        """Return it as plain text."""
+        return messages.worked_text(self.chapter, self.stage)
+
+    def _repr_markdown_(self) -> str:
+        """For a notebook."""
+        return worked.markdown(self.chapter, self.stage)
+
+
 class Lesson:
     """One chapter, in a notebook."""
 
@@ -176,6 +192,12 @@ class Lesson:
         if messages.is_done(self.chapter, exercise, progress):
             return Listing(symbol)
         return CellOutput(messages.hidden_code_placeholder(self.chapter, exercise, symbol))
+
+    def worked(self, name: str) -> WorkedVersion | CellOutput:
+        """The worked version of a lab stage, which gives its code away."""
+        if name in (stages := worked.stages(self.chapter)):
+            return WorkedVersion(self.chapter, name)
+        return CellOutput(f"Stages with a worked version: {', '.join(stages) or 'none'}.")
 
     def open(self, name: str) -> object:
         """An exercise's cluster. It shows its goal, and saves the run that reaches it."""

@@ -36,7 +36,7 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
 )
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, folder
@@ -167,6 +167,9 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.QuizPart(name):
             page = pages.quiz_page(chapter, chapter.quiz(name), pages.WorkSaver(chapter, None))
             yield code_cell(f'lesson.quiz("{name}")', question_output(f"**Quiz.** {page.text}"))
+        case lesson.WorkedPart(name):  # not a code cell, which "Run All" would open
+            how = f'To read it anyway, run `lesson.worked("{name}")` in a new cell.'
+            yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")
         case lesson.ExercisePart(name):
             exercise = chapter.exercise(name)
             title = (

@@ -26,7 +26,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import claims, lesson
+from learnetcd_lessons.content import claims, lesson, worked
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
@@ -320,6 +320,9 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             number = chapter.quizzes.index(quiz) + 1
             how = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
             return format_aside(f"Quiz: {quiz.question}\n\n{options}\n\n{how}")
+        case lesson.WorkedPart(name):
+            warning = wrap_prose(f"{worked.warning(chapter, name)} To read it anyway, run:")
+            return f"{warning}\n\n    {worked.command(chapter, name)}"
         case lesson.ExercisePart(name):
             task_exercise = chapter.exercise(name)
             label, task = (
@@ -333,6 +336,12 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return format_aside(
                 f"Exercise {label}: {title_with_note(task_exercise)}\n\n{task}\n\n{how}"
             )
+
+
+def worked_text(chapter: Chapter, stage: str) -> str:
+    """Render the worked version of a lab stage."""
+    text = f"{worked.warning(chapter, stage)}\n\n{worked.markdown(chapter, stage)}"
+    return wrap_prose(lesson.format_for_terminal(text, WIDTH))
 
 
 def title_with_note(exercise: Exercise) -> str:

@@ -70,7 +70,7 @@ PERSISTENCE = LabStage(
     task="""\
 Make a member survive a crash. Whenever its term or its vote changes, append a `HardState` to
 `unsaved`, and whenever its log gains an entry, append that `Entry`. In `__init__`, rebuild the
-term, the vote and the log from `saved`.
+term, the vote and the log from `saved`. Save "no vote" as `""`, never as `None`.
 """,
     hints=Hints(
         question="The disk is append-only. How can it say that an entry was replaced?",
@@ -90,7 +90,8 @@ SNAPSHOTS = LabStage(
     task="""\
 Write `compact`, and let the log begin after its snapshot. Send `InstallSnapshot` to a follower
 that needs discarded entries. The follower makes it its `log.snapshot`, from which the caller
-restores the store, and replies with an `AppendEntriesReply`. Save and recover snapshots, too.
+restores the store, and replies with an `AppendEntriesReply`. It keeps its later entries only if
+it has the snapshot's last entry. Save and recover both your own snapshots and the leader's.
 """,
     hints=Hints(
         question="Where does your code still assume that the log begins at index 1?",
@@ -210,7 +211,7 @@ TIMEOUT = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Write all of Raft yourself, and run a complete etcd on it.",
+    summary="Write all of Raft yourself, and run a key-value server on it.",
     exercises=(TTL, PRE_VOTE, PLANTED_BUG, ELECTIONS, REPLICATION, PERSISTENCE, SNAPSHOTS, SERVERS),
     is_lettered=True,
     quizzes=(TIMEOUT,),

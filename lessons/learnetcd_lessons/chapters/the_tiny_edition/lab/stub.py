@@ -34,7 +34,7 @@ class HardState:
     """The current term and the vote in it. A member that forgot them could vote twice."""
 
     term: int
-    voted_for: str
+    voted_for: str  # a member's name, or "" for no vote; the WAL does not accept None
 
 
 @dataclass(frozen=True)
@@ -149,8 +149,11 @@ class Raft:
     def __init__(self, name: str, peers: list[str], saved: list[Record], random: Random) -> None:
         """Start as a follower. `peers` names the other members, of which there may be none.
 
-        Stage 3: `saved` has the records on the disk, oldest first. A crash may have kept only the
+        Stage 3: `saved` has the records on the disk, oldest first. The last `HardState` counts, and
+        an `Entry` replaces the one at its index and all later ones. A crash may have kept only the
         first few of the records that were in `unsaved` together.
+
+        Stage 4: `saved` may begin with a `Snapshot`. Everything that it covers is committed.
         """
         self.name = name
         self.peers = peers
@@ -166,11 +169,22 @@ class Raft:
         self.outbox: list[Message] = []
 
     def tick(self) -> None:
-        """Stage 1: advance the clock by one heartbeat interval."""
+        """Stage 1: advance the clock by one heartbeat interval.
+
+        Once the faults end, any majority must agree on a leader, keep it, and from stage 2 on,
+        commit commands. Ticks are the only clock, so they also drive every retry.
+        """
         raise NotImplementedError
 
     def step(self, message: Message) -> None:
-        """Stage 1: handle a message from a peer."""
+        """Stage 1: handle a message from a peer, by the rules of Figure 2.
+
+        Stage 3: queue a record in `unsaved` for every change to the term, the vote or the log.
+
+        Stage 4: an `InstallSnapshot` follows Figure 13. If the log has the snapshot's last entry,
+        with the same index and term, keep the entries after it (rule 6). Otherwise, discard the
+        whole log (rule 7). Never go back to an older snapshot.
+        """
         raise NotImplementedError
 
     def propose(self, command: str) -> None:
@@ -184,6 +198,11 @@ class Raft:
     def compact(self, snapshot: Snapshot) -> None:
         """Stage 4: make this the log's snapshot, and discard the entries that it covers.
 
-        If `unsaved` begins with a snapshot, its records atomically replace everything on the disk.
+        The caller passes a snapshot of applied entries, so the later entries stay. For a leader's
+        snapshot, they stay only if the log has its last entry (Figure 13, rules 6 and 7).
+
+        Save every snapshot that you adopt, your own too, or the WAL grows forever. If `unsaved`
+        begins with a snapshot, its records atomically replace everything on the disk. They must
+        therefore include the term, the vote and the remaining entries, and no covered entry.
         """
         raise NotImplementedError

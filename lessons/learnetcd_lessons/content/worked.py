@@ -1,0 +1,147 @@
+"""The worked version of the Raft lab, which is kept apart from the lab's instructions.
+
+Each stage has a text, `lab/STAGE.md`, whose code grows the lab's stub into the tiny edition's
+`raft.py`. A listed method replaces the one of the same name, or else is added to its class.
+
+    ```python                        methods that a later step replaces, under `class Raft:`
+    ```{methods} Raft tick send      methods in their final form, from `learnetcd/tiny/raft.py`
+    ```{test} a vote arrives twice   the result of a test of the lab, on the file so far
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from textwrap import fill
+
+from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.chapter.programs import LAB_FILE, tiny_edition_files
+from learnetcd_lessons.content.lesson import WorkedPart
+
+BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
+WIDTH = 76
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """A piece of a stage's text, and the file as it is afterward."""
+
+    markdown: str
+    program: str
+    test: str = ""
+    """The test whose result follows the text."""
+
+
+def stages(chapter: Chapter) -> list[str]:
+    """Return the names of the exercises that have a worked version, in reading order."""
+    return [part.exercise for part in chapter.body() if isinstance(part, WorkedPart)]
+
+
+def warning(chapter: Chapter, stage: str) -> str:
+    """Return what a reader must know before opening a stage's worked version."""
+    label = chapter.label_of(chapter.exercise(stage))
+    return f"Spoiler: the worked version of {label} shows the code that you are to write."
+
+
+def command(chapter: Chapter, stage: str) -> str:
+    """Return the command that prints a stage's worked version."""
+    return f"learnetcd lesson solution {chapter.label_of(chapter.exercise(stage))} --worked"
+
+
+@cache
+def markdown(chapter: Chapter, stage: str) -> str:
+    """Return a stage's text, with its listings and the results of its tests."""
+    texts = [
+        f"```text\n{run_test(step.program, step.test)}\n```" if step.test else step.markdown
+        for step in steps(chapter, stage)
+    ]
+    ending = f"To print the whole file so far:\n\n```text\n{command(chapter, stage)}-file\n```"
+    return "\n\n".join([*filter(None, texts), ending])
+
+
+def program_after(chapter: Chapter, stage: str) -> str:
+    """Return the file that the listings add up to, at the end of a stage."""
+    return [*steps(chapter, stage)][-1].program
+
+
+def steps(chapter: Chapter, stage: str) -> Iterator[Step]:
+    """Yield the steps of a stage, which starts from the file that the previous one left."""
+    names = stages(chapter)
+    earlier = names[: names.index(stage)]
+    program = program_after(chapter, earlier[-1]) if earlier else chapter.text("lab/stub.py")
+    text, position = chapter.text(f"lab/{stage}.md"), 0
+    for block in BLOCK.finditer(text):
+        yield Step(text[position : block.start()].strip(), program)
+        position, (kind, arguments, body) = block.end(), block.groups()
+        if kind == "{test}":
+            yield Step("", program, test=arguments)
+        else:
+            listing = body if kind == "python" else final_methods(*arguments.split())
+            program = apply_listing(program, listing)
+            yield Step(f"```python\n{listing}```", program)
+    yield Step(text[position:].strip(), program)
+
+
+def final_methods(class_name: str, *names: str) -> str:
+    """Return a listing of some methods of the tiny edition's `raft.py`."""
+    source = tiny_edition_files()[LAB_FILE]
+    lines, spans = source.splitlines(keepends=True), method_spans(source)[class_name]
+    return f"class {class_name}:\n" + "\n".join("".join(lines[spans[name]]) for name in names)
+
+
+def apply_listing(program: str, listing: str) -> str:
+    """Put the methods of a listing into the program's classes of the same names."""
+    lines = program.splitlines(keepends=True)
+    for class_name, methods in method_spans(listing).items():
+        for name, span in methods.items():
+            method = listing.splitlines(keepends=True)[span]
+            existing = method_spans("".join(lines))[class_name]
+            if name in existing:
+                lines[existing[name]] = method
+            else:
+                end = [*existing.values()][-1].stop
+                lines[end:end] = ["\n", *method]
+    return "".join(lines)
+
+
+def method_spans(source: str) -> dict[str, dict[str, slice]]:
+    """Return the lines of each method, with its decorators, by class and name."""
+    return {
+        node.name: {
+            method.name: slice(first_line(method) - 1, method.end_lineno)
+            for method in node.body
+            if isinstance(method, ast.FunctionDef)
+        }
+        for node in ast.parse(source).body
+        if isinstance(node, ast.ClassDef)
+    }
+
+
+def first_line(method: ast.FunctionDef) -> int:
+    """Return the line on which a method or its first decorator begins."""
+    return method.decorator_list[0].lineno if method.decorator_list else method.lineno
+
+
+def run_test(source: str, name: str) -> str:
+    """Run one test of the lab on a program, and describe the result."""
+    # Only a reader who opens the worked version waits for the lab to load.
+    from learnetcd.raft_lab.film import record
+    from learnetcd.raft_lab.guard import Program
+    from learnetcd.raft_lab.report import describe_failure
+    from learnetcd.raft_lab.runner import first_failure
+    from learnetcd.raft_lab.stages import STAGES
+
+    tests = {test.name: test for stage in STAGES.values() for test in stage}
+    with TemporaryDirectory(prefix="learnetcd-worked-") as directory:
+        path = Path(directory, "raft.py")
+        path.write_text(source, encoding="utf-8")
+        program = Program.load(path)
+        if (failure := first_failure(program, [tests[name]])) is None:
+            return f"ok      {name}"
+        text = f"FAILED  {name}\n\n{describe_failure(failure, record(program, failure))}"
+    return "\n".join(fill(line, WIDTH) for line in text.split("\n"))
