@@ -35,6 +35,9 @@ def index_script(source: Path, python_names: Iterable[tuple[str, str]]) -> str:
     ]
     data = {
         "word": words.WORD,
+        "negation": words.NEGATION,
+        "logNoise": words.LOG_NOISE,
+        "logLineLengths": words.LOG_LINE_LENGTHS,
         "stopWords": sorted(words.STOP_WORDS),
         "endings": [(pattern, new.replace("\\", "$")) for pattern, new in words.ENDINGS],
         "synonyms": list(SYNONYMS.items()),

@@ -20,7 +20,7 @@ from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.jupyter import lab
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal import pages as guiding
-from tests.lessons.search_queries import OTHERS, SECTIONS
+from tests.lessons.search_queries import OTHERS, REPORTED, SECTIONS, UNRELATED
 from tests.paths import ROOT
 
 
@@ -179,13 +179,18 @@ def search_in_javascript(book: Path, expression: str) -> list:
 
 
 def test_the_search_page_ranks_the_course_as_the_command_line_does(book: Path):
-    queries = [*SECTIONS, *OTHERS, "electi", "xyzzy", ""]
+    queries = [*SECTIONS, *OTHERS, *UNRELATED, *(row[2] for row in REPORTED), "electi", "xyzzy", ""]
     found = search_in_javascript(
         book,
-        f"(index => {json.dumps(queries)}.map(query => index.search(query).map(r => r.entry.name)))"
+        f"(index => {json.dumps(queries)}.map(query => "
+        "[index.search(query).map(r => r.entry.name), index.unknownWords(query)]))"
         "(new Index(SEARCH_INDEX.course))",
     )
-    assert found == [[entry.name for entry in course_index().search(query)] for query in queries]
+    index = course_index()
+    assert found == [
+        [[entry.name for entry in index.search(query)], index.unknown_words(query)]
+        for query in queries
+    ]
 
 
 def test_the_search_page_finds_the_manual_the_commands_and_the_api(book: Path):

@@ -1,5 +1,14 @@
 """Queries, each with the chapter and a part of the heading that must be its first result."""
 
+from pathlib import Path
+
+REPORTED = [
+    (group, {int(number) for number in chapters.split()}, query)
+    for line in Path(__file__).with_name("reported_queries.txt").read_text("utf-8").splitlines()
+    if not line.startswith("#")
+    for group, chapters, query in [line.split("|", 2)]
+]
+
 SLOW_REQUEST_LOG_LINE = (
     '{"level":"warn","ts":"2024-03-01T09:12:44.120Z","caller":"etcdserver/util.go:170",'
     '"msg":"apply request took too long","took":"212.4ms","expected-duration":"100ms",'
@@ -39,6 +48,13 @@ SECTIONS = {
         "resourceVersion",
     ),
     "too old resource version: 1234 (5678)": (20, "watch"),
+    "panic: invalid freelist page": (19, "Damaged files"),
+    "panic: page 1938 already freed": (19, "Damaged files"),
+    "listen tcp 127.0.0.1:2380: bind: address already in use": (19, "Startup errors"),
+    "remote error: tls: bad certificate": (19, "certificate"),
+    "etcd won't start after a power cut": (19, "won't start"),
+    "etcd cannot start": (19, "won't start"),
+    "lost two control plane nodes": (19, "Recovering"),
 }
 
 OTHERS = {
@@ -49,3 +65,12 @@ OTHERS = {
     "defragmen": ("glossary", "defragmentation"),
 }
 """Queries whose first result is no section, with its kind and the start of its name."""
+
+UNRELATED = {
+    "etcd 启动失败": ["启动失败"],
+    "etcd集群无法选举": ["集群无法选举"],
+    "postgres vacuum is slow": ["postgres", "vacuum"],
+    "etcd helm chart values": ["helm", "chart"],
+    "java.lang.NullPointerException at Foo.bar": ["java", "lang", "nullpointerexception"],
+}
+"""Queries that share words with the course but must find nothing, with their unknown words."""

@@ -12,10 +12,17 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.search.entries import course_index, plain
 from learnetcd_lessons.search.index import stem_line
 from learnetcd_lessons.search.synonyms import SYNONYMS
+from learnetcd_lessons.search.words import query_words
 from learnetcd_lessons.terminal import menu
 from learnetcd_lessons.terminal.sections import OTHER_SCENE, open_section
 from learnetcd_tui.app import Application
-from tests.lessons.search_queries import OTHERS, SECTIONS
+from tests.lessons.search_queries import (
+    OTHERS,
+    REPORTED,
+    SECTIONS,
+    SLOW_REQUEST_LOG_LINE,
+    UNRELATED,
+)
 from tests.tui.screen_helpers import play
 
 
@@ -34,6 +41,43 @@ def test_everyday_words_and_error_lines_find_their_section_first(query: str):
 def test_terms_and_scenes_are_found_too(query: str):
     first, (kind, name) = course_index().search(query)[0], OTHERS[query]
     assert (first.kind, first.name[: len(name)]) == (kind, name)
+
+
+def test_most_reported_queries_have_a_right_chapter_among_the_first_three_results():
+    queries = [(chapters, query) for group, chapters, query in REPORTED if group != "tuning"]
+    missed = [
+        query
+        for chapters, query in queries
+        if not any(entry.chapter in chapters for entry in course_index().search(query)[:3])
+    ]
+    print(f"{len(queries) - len(missed)} of {len(queries)}")
+    assert len(missed) <= 0.15 * len(queries), missed
+
+
+@pytest.mark.parametrize("query", UNRELATED)
+def test_an_unrelated_query_finds_nothing_and_names_its_unknown_words(query: str, capsys):
+    assert main(["lesson", "search", query]) == 2
+    assert f"matched nothing: {', '.join(UNRELATED[query])}." in capsys.readouterr().err
+
+
+def test_results_begin_with_the_words_that_matched_nothing(capsys):
+    assert main(["lesson", "search", "k8s database space exceeded xyzzy"]) == 0
+    assert capsys.readouterr().out.startswith("Words that matched nothing: xyzzy.\n\nChapter ")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        SLOW_REQUEST_LOG_LINE,
+        f"Jan 10 07:55:33 control-1 k3s[820]: {SLOW_REQUEST_LOG_LINE}",
+        "2017-03-15 13:00:43.015534 W | etcdserver/api: apply request took too long (1.2s)",
+        "E1116 15:01:02.492690 5299 util.go:263] apply request took too long /var/lib/etcd",
+        'time="2018-06-17T12:08:50Z" level=error msg="apply request took too long" pkg=cluster',
+        "f1d74eb7f5870412 https://10.0.0.1:2379 apply request took too long",
+    ],
+)
+def test_only_the_message_of_a_log_line_is_searched_for(line: str):
+    assert query_words(line) == ["apply", "request", "took", "too", "long"]
 
 
 def test_every_synonym_consists_of_words_that_the_course_uses():

@@ -3,6 +3,9 @@
 // `stems` and `Index` follow `learnetcd_lessons/search/words.py` and `index.py`, which explain them.
 
 const WEIGHTS = SEARCH_INDEX.weights;
+const WORD = new RegExp(SEARCH_INDEX.word, "g");
+const NEGATION = new RegExp(SEARCH_INDEX.negation, "g");
+const LOG_NOISE = SEARCH_INDEX.logNoise.map((pattern) => new RegExp(pattern, "g"));
 const STOP_WORDS = new Set(SEARCH_INDEX.stopWords);
 /** @type {[RegExp, string][]} */
 const ENDINGS = SEARCH_INDEX.endings.map(([pattern, replacement]) => [new RegExp(pattern), replacement]);
@@ -25,17 +28,36 @@ function stem(word) {
 }
 
 /** @param {string} text */
-function stems(text) {
-  const words = text.toLowerCase().match(new RegExp(SEARCH_INDEX.word, "g")) ?? [];
-  return words.filter((word) => !STOP_WORDS.has(word)).map(stem);
+function words(text) {
+  const found = text.toLowerCase().replace(NEGATION, "not").match(WORD) ?? [];
+  return found.filter((word) => !STOP_WORDS.has(word));
 }
 
+/** @param {string} query */
+function queryWords(query) {
+  const [shortest, longest] = SEARCH_INDEX.logLineLengths;
+  const text = query.slice(0, longest).toLowerCase();
+  const noise = text.length >= shortest ? LOG_NOISE : [];
+  const message = words(noise.reduce((rest, pattern) => rest.replace(pattern, " "), text));
+  return (message.length ? message : words(text)).slice(0, SEARCH_INDEX.maxStems);
+}
+
+/** @param {string} text */
+const stems = (text) => words(text).map(stem);
 /** @param {string} text */
 const stemLine = (text) => ` ${stems(text).join(" ")} `;
 /** @param {string} text @param {string} part */
 const occurrences = (text, part) => text.split(part).length - 1;
 /** @param {string} line */
 const wordsOf = (line) => line.split(" ").filter(Boolean);
+
+const SYNONYM_STEMS = new Set(SEARCH_INDEX.synonyms.flatMap(([phrase]) => stems(phrase)));
+
+/** @param {string[]} typed */
+function synonymsOf(typed) {
+  const line = ` ${typed.join(" ")} `;
+  return SEARCH_INDEX.synonyms.filter(([phrase]) => line.includes(stemLine(phrase)));
+}
 
 /** @param {string[]} words @param {number} weight */
 function weightedTerms(words, weight) {
@@ -53,8 +75,8 @@ function matchStrength(term, [title, keywords, text], terms) {
   let strength = count && count / (count + 0.6 + (0.6 * occurrences(text, " ")) / WEIGHTS.typical_length);
   if (keywords.includes(term)) strength += WEIGHTS.keywords;
   if (title.includes(term)) {
-    const isWhole = wordsOf(title).every((word) => terms.has(` ${word} `));
-    strength += WEIGHTS.title + (isWhole ? WEIGHTS.whole_title : 0);
+    const share = wordsOf(title).filter((word) => terms.has(` ${word} `)).length / wordsOf(title).length;
+    strength += WEIGHTS.title * Math.sqrt(share) + (share === 1 ? WEIGHTS.whole_title : 0);
   }
   return strength;
 }
@@ -70,42 +92,67 @@ class Index {
   /** Returns the matching entries with their scores, best first. @param {string} query */
   search(query) {
     const terms = this.terms(query);
-    const results = this.entries.map((entry) => ({ entry, score: 0 }));
+    const typed = this.typedStems(query);
+    if (!typed.length) return [];
+    const results = this.entries.map((entry) => ({ entry, score: 0, covered: 0 }));
+    let total = 0;
     for (const [term, weight] of terms) {
       const matches = this.fields.map((fields) => matchStrength(term, fields, terms));
       const count = matches.filter(Boolean).length;
       const rarity = Math.log(1 + (matches.length - count + 0.5) / (count + 0.5));
+      const limited = Math.min(rarity, WEIGHTS.max_word);
+      if (typed.includes(term.trim())) total += limited;
       results.forEach((result, number) => {
-        result.score += weight * rarity * matches[number] * SEARCH_INDEX.kindWeights[result.entry.kind];
+        if (!matches[number]) return;
+        result.score += weight * rarity * matches[number];
+        result.covered += weight * limited * Math.max(1, matches[number]);
       });
+    }
+    const required = WEIGHTS.coverage + WEIGHTS.unknown * (this.unknownWords(query).length / typed.length);
+    for (const result of results) {
+      const coverage = Math.min(1, result.covered / Math.min(total, WEIGHTS.max_query));
+      result.score *= coverage >= required ? SEARCH_INDEX.kindWeights[result.entry.kind] * coverage : 0;
     }
     results.sort((a, b) => Math.round(b.score * 1e6) - Math.round(a.score * 1e6));
     return results.filter(({ score }) => score > results[0].score * WEIGHTS.cutoff);
   }
 
   /** @param {string} query */
+  unknownWords(query) {
+    const typed = this.typedStems(query);
+    const explained = synonymsOf(typed).flatMap(([phrase]) => stems(phrase));
+    const unknown = queryWords(query).filter(
+      (_, number) => !this.vocabulary.has(typed[number]) && !explained.includes(typed[number]),
+    );
+    return [...new Set(unknown)];
+  }
+
+  /** @param {string} query */
   terms(query) {
-    const typed = stems(query).slice(0, SEARCH_INDEX.maxStems);
-    const last = typed.pop();
-    if (last) typed.push(this.complete(last));
-    const line = stemLine(query);
-    const synonyms = SEARCH_INDEX.synonyms.filter(([phrase]) => line.includes(stemLine(phrase)));
+    const typed = this.typedStems(query);
     return new Map([
       ...weightedTerms(typed, 1),
-      ...synonyms.flatMap(([, synonym]) => weightedTerms(stems(synonym), WEIGHTS.synonym)),
+      ...synonymsOf(typed).flatMap(([, synonym]) => weightedTerms(stems(synonym), WEIGHTS.synonym)),
     ]);
+  }
+
+  /** @param {string} query */
+  typedStems(query) {
+    const typed = queryWords(query);
+    return typed.map((word, number) => (number < typed.length - 1 ? stem(word) : this.complete(word)));
   }
 
   /** @param {string} word */
   complete(word) {
-    if (this.vocabulary.has(word) || !/^[a-z]{3,}$/.test(word)) return word;
-    const shortened = [word.slice(0, -1), word.slice(0, -2)];
+    const own = stem(word);
+    if (this.vocabulary.has(own) || SYNONYM_STEMS.has(own) || !/^[a-z]{3,}$/.test(word)) return own;
+    const shortened = [own.slice(0, -1), own.slice(0, -2)];
     /** @param {string} known */
-    const distance = (known) => Math.abs(known.length - word.length);
+    const distance = (known) => Math.abs(known.length - own.length);
     const similar = [...this.vocabulary].filter(
       (known) => known.startsWith(word) || (known.length > 3 && shortened.includes(known)),
     );
-    return similar.sort().sort((a, b) => distance(a) - distance(b))[0] ?? word;
+    return similar.sort().sort((a, b) => distance(a) - distance(b))[0] ?? own;
   }
 }
 
@@ -187,9 +234,14 @@ function startPage() {
     const [course, manual] = groups.map(({ results }) => results[0].score);
     if (manual > course * MANUAL_LEAD) groups.reverse();
     document.getElementById("search-results")?.replaceChildren(...groups.map(resultGroup));
-    const status =
-      query && !groups.length ? "Nothing matches. Try other words, or paste an error message." : "";
-    document.getElementById("search-status")?.replaceChildren(status);
+    const [inCourse, inManual] = Object.values(indexes).map((index) => index.unknownWords(query));
+    const unknown = inCourse.filter((word) => inManual.includes(word));
+    const status = unknown.length ? [`Words that matched nothing: ${unknown.join(", ")}.`] : [];
+    if (query && !groups.length) {
+      status.unshift("Nothing matches this query.");
+      status.push("Try other words, in English, or paste an error message.");
+    }
+    document.getElementById("search-status")?.replaceChildren(status.join(" "));
   }
 
   field.value = new URLSearchParams(location.search).get("q") ?? "";

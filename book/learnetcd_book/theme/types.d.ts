@@ -71,6 +71,9 @@ type SearchTerms = Map<string, number>;
 
 declare const SEARCH_INDEX: {
   word: string;
+  negation: string;
+  logNoise: string[];
+  logLineLengths: [number, number];
   stopWords: string[];
   endings: [string, string][];
   synonyms: [string, string][];

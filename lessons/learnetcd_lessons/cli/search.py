@@ -26,10 +26,13 @@ def run_search(args: argparse.Namespace) -> int:
     """Search the chapters, the scenes and the glossary."""
     query, index = " ".join(args.words), course_index()
     found = index.search(query)
+    unknown = index.unknown_words(query)
+    note = [f"Words that matched nothing: {', '.join(unknown)}."] if unknown else []
     if not found:
-        raise UserError(
-            f"Nothing in the course matches {query!r}. Try other words, or paste an error message."
-        )
+        advice = "Try other words, in English, or paste an error message."
+        raise UserError(" ".join(["Nothing in the course matches this query.", *note, advice]))
+    if note:
+        print(fill(note[0], WIDTH), end="\n\n")
     shown = found if args.all else found[:SHOWN_RESULTS]
     for entry in shown:
         excerpt = index.excerpt(entry, query, 400 if entry.kind == "glossary" else 150)

@@ -49,10 +49,11 @@ def section_entries(chapter: Chapter) -> Iterator[Entry]:
     for number, (heading, body) in enumerate(split_sections(text)):
         if number == 0:
             body = f"{chapter.summary}\n\n{body}"
-            yield Entry("section", plain(heading), chapter.title, plain(body), "", chapter.number)
-        elif heading not in REPEATED_SECTIONS:
-            title = plain(heading)
-            yield Entry("section", title, title, plain(body), "", chapter.number)
+        if heading not in REPEATED_SECTIONS:
+            title = plain(heading) if number else chapter.title
+            yield Entry(
+                "section", plain(heading), title, plain(body), chapter.title, chapter.number
+            )
 
 
 def part_markdown(chapter: Chapter, part: lesson.Part) -> str:

@@ -1,8 +1,9 @@
 """The index, which ranks entries by how well they match a query.
 
-An entry need not contain every word, so a pasted error line with its timestamp still finds
-something. A query's *terms* are its stems and their adjacent pairs. A term counts more the rarer it
-is, and more in a title than in a text.
+A query's *terms* are its stems, their adjacent pairs, and its synonyms. A term counts more the
+rarer it is, and more in a title than in a text. An entry need not contain every term, but it must
+*cover* enough of the query. Words that occur nowhere raise that bar, so that a question about
+something else does not find every section that contains `etcd` or `error`.
 
 `learnetcd_book/theme/search.js` ranks the same entries in a browser. A test compares the two.
 
@@ -15,17 +16,22 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import pairwise
-from math import log
+from math import log, sqrt
+from statistics import fmean
 from typing import Literal
 
 from learnetcd_lessons.search.synonyms import SYNONYMS
-from learnetcd_lessons.search.words import stems
+from learnetcd_lessons.search.words import query_words, stem, stems
 
 Kind = Literal["section", "scene", "glossary", "manual", "api"]
 
 WEIGHTS = {
-    "title": 1.5,  # of a term in the title; in the text, it approaches 1 as it is repeated
+    "title": 1.5,  # at most, of a term in the title; in the text, it approaches 1 when repeated
     "whole_title": 1.0,  # added if the query has all words of the title
+    "coverage": 0.4,  # entries that cover less of the query's total rarity are left out
+    "unknown": 0.55,  # added to that, times the share of the words that occur nowhere
+    "max_word": 4,  # the most that one word adds to that total
+    "max_query": 20,  # the limit of that total, because no entry covers most of a long query
     "keywords": 0.6,
     "pair": 0.6,
     "synonym": 1.5,
@@ -41,6 +47,8 @@ KIND_WEIGHTS: dict[Kind, float] = {
 }
 MAX_STEMS = 60
 """The rest of a longer query is ignored."""
+
+SYNONYM_STEMS = frozenset(stems(" ".join(SYNONYMS)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,39 +80,64 @@ class Index:
 
     def search(self, query: str) -> list[Entry]:
         """Return the matching entries, best first."""
-        terms = self.terms(query)
-        scores = [0.0] * len(self.entries)
+        terms, typed = self.terms(query), self.typed_stems(query)
+        if not typed:
+            return []
+        scores, covered, total = [0.0] * len(self.entries), [0.0] * len(self.entries), 0.0
         for term, weight in terms.items():
             matches = [match_strength(term, fields, terms) for fields in self._fields]
             count = sum(map(bool, matches))
             rarity = log(1 + (len(matches) - count + 0.5) / (count + 0.5))
-            for number, (entry, match) in enumerate(zip(self.entries, matches, strict=True)):
-                scores[number] += weight * rarity * match * KIND_WEIGHTS[entry.kind]
+            limited = min(rarity, WEIGHTS["max_word"])
+            total += limited * (term.strip() in typed)
+            for number, match in enumerate(matches):
+                if match:
+                    scores[number] += weight * rarity * match
+                    covered[number] += weight * limited * max(1, match)
+        unknown = len(self.unknown_words(query)) / len(typed)
+        required = WEIGHTS["coverage"] + WEIGHTS["unknown"] * unknown
+        for number, entry in enumerate(self.entries):
+            coverage = min(1, covered[number] / min(total, WEIGHTS["max_query"]))
+            scores[number] *= KIND_WEIGHTS[entry.kind] * coverage * (coverage >= required)
         cutoff = max(scores, default=0) * WEIGHTS["cutoff"]
         ranked = sorted(range(len(scores)), key=lambda number: -round(scores[number] * 1e6))
         return [self.entries[number] for number in ranked if scores[number] > cutoff]
 
+    def unknown_words(self, query: str) -> list[str]:
+        """Return the words of a query that neither an entry nor a synonym accounts for."""
+        typed = self.typed_stems(query)
+        explained = stems(" ".join(synonym_phrases(typed)))
+        unknown = (
+            word
+            for word, found in zip(query_words(query), typed, strict=False)
+            if found not in self._vocabulary and found not in explained
+        )
+        return list(dict.fromkeys(unknown))
+
     def terms(self, query: str) -> dict[str, float]:
         """Return the terms to search for, with their weights."""
-        typed = stems(query)[:MAX_STEMS]
-        if typed:
-            typed[-1] = self.complete(typed[-1])
-        terms, line = weighted_terms(typed, 1), stem_line(query)
-        for phrase, synonym in SYNONYMS.items():
-            if stem_line(phrase) in line:
-                terms |= weighted_terms(stems(synonym), WEIGHTS["synonym"])
+        typed = self.typed_stems(query)
+        terms = weighted_terms(typed, 1)
+        for phrase in synonym_phrases(typed):
+            terms |= weighted_terms(stems(SYNONYMS[phrase]), WEIGHTS["synonym"])
         return terms
 
-    def complete(self, stem: str) -> str:
-        """Return the known stem that an unfinished word most likely stands for."""
-        if stem in self._vocabulary or len(stem) < 3 or not stem.isalpha():
-            return stem
+    def typed_stems(self, query: str) -> list[str]:
+        """Return the stem of each word of a query. The last word may be unfinished."""
+        typed = query_words(query)[:MAX_STEMS]
+        return [*map(stem, typed[:-1]), *map(self.complete, typed[-1:])]
+
+    def complete(self, word: str) -> str:
+        """Return the known stem that a word most likely stands for, or else its own."""
+        own = stem(word)
+        if own in self._vocabulary or own in SYNONYM_STEMS or not re.fullmatch("[a-z]{3,}", word):
+            return own
         similar = [
             known
             for known in self._vocabulary
-            if known.startswith(stem) or (len(known) > 3 and known in (stem[:-1], stem[:-2]))
+            if known.startswith(word) or (len(known) > 3 and known in (own[:-1], own[:-2]))
         ]
-        return min(similar, key=lambda known: (abs(len(known) - len(stem)), known), default=stem)
+        return min(similar, key=lambda known: (abs(len(known) - len(own)), known), default=own)
 
     def excerpt(self, entry: Entry, query: str, width: int) -> str:
         """Return the entry's sentence that has the most words of the query."""
@@ -124,6 +157,12 @@ def stem_line(text: str) -> str:
     return f" {' '.join(stems(text))} "
 
 
+def synonym_phrases(typed: list[str]) -> list[str]:
+    """Return the phrases of `SYNONYMS` that occur among some stems."""
+    line = f" {' '.join(typed)} "
+    return [phrase for phrase in SYNONYMS if stem_line(phrase) in line]
+
+
 def weighted_terms(words: list[str], weight: float) -> dict[str, float]:
     """Return the terms of some stems: each stem, and each adjacent pair."""
     pairs = {f" {first} {second} ": weight * WEIGHTS["pair"] for first, second in pairwise(words)}
@@ -139,6 +178,6 @@ def match_strength(term: str, fields: tuple[str, str, str], terms: dict[str, flo
     if term in keywords:
         strength += WEIGHTS["keywords"]
     if term in title:
-        is_whole = all(f" {word} " in terms for word in title.split())
-        strength += WEIGHTS["title"] + WEIGHTS["whole_title"] * is_whole
+        share = fmean(f" {word} " in terms for word in title.split())
+        strength += WEIGHTS["title"] * sqrt(share) + WEIGHTS["whole_title"] * (share == 1)
     return strength

@@ -1,53 +1,86 @@
-"""Everyday words and etcd's messages that the course words differently.
+"""Operators' words and etcd's messages that the course words differently.
 
-A query that contains a phrase on the left also searches for the words on the right. Add a line only
-if the text itself cannot lead there. The scenes and the glossary have keywords of their own.
+A query that contains one of the phrases on the right also searches for the words on the left. Add a
+phrase only if the text itself cannot lead there. Scenes and the glossary have their own keywords.
 """
 
-SYNONYMS = {
-    # Everyday words
-    "add a node": "membership changes",
-    "back up": "backup, snapshot",
-    "cluster down": "losing the quorum",
-    "defrag": "defragmentation",
-    "disaster recovery": "restoring a snapshot",
-    "disk full": "NOSPACE",
-    "even number": "odd size",
-    "how many nodes": "cluster odd size",
-    "k8s": "Kubernetes",
-    "kube": "Kubernetes",
-    "leader keeps changing": "slow disk, disruptive follower",
-    "lost quorum": "losing the quorum",
-    "master": "leader",
-    "monitoring": "metrics",
-    "mutex": "lock",
-    "node": "member",
-    "odd number": "odd size",
-    "old data": "stale reads",
-    "old value": "stale reads",
-    "quorum lost": "losing the quorum",
-    "race condition": "lost update",
-    "remove a node": "membership changes",
-    "ssl": "TLS certificate",
-    # etcd's errors, and the lines of its log
-    "already been bootstrapped": "common mistakes, bootstrap",
-    "clock difference": "slow clocks and fast clocks",
-    "clock drift": "slow clocks and fast clocks",
-    "cluster ID mismatch": "cluster identity",
-    "context deadline exceeded": "when no response arrives",
-    "crc mismatch": "torn writes and corruption",
-    "failed to send out heartbeat": "diagnosing the outage",
-    "leader changed": "the ReadIndex protocol, leader election",
-    "lease not found": "leases",
-    "object has been modified": "lost updates and resourceVersion",
-    "request is too large": "the limits",
-    "request timed out": "when no response arrives",
-    "revision has been compacted": "compacting the key history",
-    "no leader": "losing the quorum",
-    "slow fdatasync": "slow disk",
-    "space exceeded": "NOSPACE",
-    "too old resource version": "list and watch",
-    "took too long": "diagnosing the outage",
-    "unhealthy cluster": "a new member counts immediately",
-    "x509": "certificate",
+PHRASES = {
+    # Single words
+    "authentication, users and roles": "auth, rbac, login, credentials, user name, invalid token",
+    "backup, snapshot": "back up",
+    "corruption checks": "inconsistent, inconsistency, different data, out of sync, hash mismatch",
+    "database": "db",
+    "defragmentation": "defrag",
+    "etcd": "etcd2, etcd3",
+    "Kubernetes": "k8s, kube, k3s",
+    "leader": "master",
+    "leases": "keepalive, lease not found",
+    "lock": "mutex",
+    "member": "node",
+    "metrics": "monitoring, grafana",
+    "TLS certificate": "ssl, x509, cert, handshake",
+    "transactions": "txn, compare and swap",
+    "watch": "watcher",
+    "upgrades": "downgrade, rolling update",
+    # Starting and recovering
+    "when etcd won't start": (
+        "not start, not starting, not restart, not come up, not boot, fail to start, start failed, "
+        "fail to restart, restart failed, start failure, startup failed, unable to start, "
+        "refuse to start, crashloop, crash loop, keeps restarting, power cut, power failure, "
+        "power loss, power off, power outage, poweroff"
+    ),
+    "damaged files": "corrupt db, corrupt database, corrupt data, db corrupt, data corrupt",
+    "recovering lost members": (
+        "recover cluster, recover etcd, recover control plane, recover quorum, cluster recovery, "
+        "lost two, lost majority, restore quorum, recover failure"
+    ),
+    "restoring a snapshot": "disaster recovery, accidentally deleted",
+    "losing the quorum": "cluster down, lost quorum, quorum lost, no leader, two nodes down",
+    # Deploying
+    "cluster odd size": (
+        "how many nodes, even number, odd number, two node, 2 node, two member, 2 member"
+    ),
+    "network partitions, the cost of more members": (
+        "datacenter, data center, region, availability zone, two locations, two sites"
+    ),
+    "common mistakes, bootstrap": "already been bootstrapped, not join, not showing",
+    "cluster identity": "cluster ID mismatch",
+    "listen URLs and advertised URLs": (
+        "connection refused, not connect, unable to connect, no route to host, remote access, "
+        "dial tcp, localhost"
+    ),
+    "membership changes": (
+        "add node, add member, add new, remove node, remove member, replace node, replace member, "
+        "member add, member remove, scale up, scale down, reconfigure, member not found"
+    ),
+    "a new member counts immediately": "unhealthy cluster, not enough started members",
+    # Running
+    "NOSPACE": (
+        "disk full, space exceeded, db size, database size, db large, db file, db growing, "
+        "size growing, keeps growing, size increase, increase limit, shrink, reclaim, disk usage, "
+        "disk space"
+    ),
+    "slow disk": (
+        "slow fdatasync, sync duration, etcd slow, high latency, disk latency, iops, ssd, hdd"
+    ),
+    "slow disk, disruptive follower": (
+        "leader keeps changing, frequent leader, leader frequently, frequent election, "
+        "leader flapping, thrashing"
+    ),
+    "diagnosing the outage": "failed to send out heartbeat, took too long, overloaded",
+    "slow clocks and fast clocks": "clock difference, clock drift, clock skew, ntp",
+    "leader election": "msgvote, msgprevote, msgvoteresp, became candidate, new election",
+    "the ReadIndex protocol, leader election": "leader changed",
+    "when no response arrives": "context deadline exceeded, request timed out",
+    "torn writes and corruption": "crc mismatch",
+    # Clients
+    "stale reads": "old data, old value, outdated",
+    "lost update": "race condition",
+    "the limits": "request is too large, larger than max, value size",
+    "compacting the key history": "revision has been compacted",
+    "lost updates and resourceVersion": "object has been modified",
+    "list and watch": "too old resource version",
+    "a slow disk restarts the controllers": "leaderelection, failed to renew lease",
 }
+
+SYNONYMS = {phrase: words for words, phrases in PHRASES.items() for phrase in phrases.split(", ")}

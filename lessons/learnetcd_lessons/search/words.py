@@ -12,13 +12,36 @@ from __future__ import annotations
 import re
 from functools import cache
 
-WORD = "[a-z0-9]+"
+WORD = r"[a-z0-9\u00df-\u024f]+|[\u0370-\u1fff\u3040-\ud7ff]+"
+"""Other scripts count as words too, so that the search can say that it does not know them."""
+
+NEGATION = r"\b(?:[a-z]{2,6}n['\u2019]t|cannot|(?:ca|wo|does)nt)\b"
+"""All of these are read as `not`."""
+
+LOG_NOISE = (
+    r"\b[a-z]{3} +\d+ [\d:.]{8,} \S+ \S+:",  # syslog's date, host and program
+    # All JSON fields except the message and the error, and then the names of those.
+    r'"(?!(?:msg|error|[a-z-]*message)")[\w-]+": ?(?:"(?:\\.|[^"\\])*"?|\[[^\]]*\]|[\w.]+)',
+    r'"[\w-]+\\?":',
+    r'\b(?:time|level|pkg|component)=(?:"[^"]*"|\S*)',
+    r"\b[a-z] \| [\w/]+:",  # the level and the package in etcd's old format
+    r"\brpc error: code = \w+",
+    r'(?<![^\s"(\[=])(?:[a-z-]+://|[\w.-]*/[^\s"/]*/)[^\s"]*',  # paths and URLs
+    r"\b[\w-]+\.go:\d+",
+    r"\b(?:\d[\w\u00b5.:+-]*|[a-f]\d{4}|[0-9a-f]{12,})",  # times, numbers, addresses and IDs
+)
+"""The parts of a log line that differ from one occurrence of a message to the next."""
+
+LOG_LINE_LENGTHS = (40, 4000)
+"""A shorter query is taken as typed, and the rest of a longer one is ignored."""
 
 STOP_WORDS = frozenset(
     """
     a an and are as at be been by can could did do does for from get has have how i if in into is it
     its me my of on or our s should so t that the their them then there these they this to was we
     were what when where which who why will with would you your
+    about actually also always am any anyone anything being but due had hello hi just please
+    question really seem seems some someone something sometimes thanks trying us very via want way
     caller code desc etcdserver go level msg ts warn
     """.split()  # noqa: SIM905
 )
@@ -34,9 +57,25 @@ ENDINGS = (
 """Patterns and their replacements, all applied in this order."""
 
 
+def query_words(query: str) -> list[str]:
+    """Return the words of a query. Of a pasted log line, only the message counts."""
+    shortest, longest = LOG_LINE_LENGTHS
+    message = query = query[:longest].lower()
+    if len(query) >= shortest:
+        for pattern in LOG_NOISE:
+            message = re.sub(pattern, " ", message, flags=re.ASCII)
+    return words(message) or words(query)
+
+
+def words(text: str) -> list[str]:
+    """Return a text's words in lowercase, without the stop words."""
+    text = re.sub(NEGATION, "not", text.lower(), flags=re.ASCII)
+    return [word for word in re.findall(WORD, text) if word not in STOP_WORDS]
+
+
 def stems(text: str) -> list[str]:
-    """Return the stems of a text's words, without the stop words."""
-    return [stem(word) for word in re.findall(WORD, text.lower()) if word not in STOP_WORDS]
+    """Return the stems of a text's words."""
+    return [stem(word) for word in words(text)]
 
 
 @cache
