@@ -44,6 +44,7 @@ def _check(history: History, moment: Moment, committed: dict[int, Entry]) -> Fin
         yield from _check_restart(history, moment, committed)
         return
     yield from _check_terms(moment)
+    yield from _check_senders_role(history, moment)
     if moment.vote:
         yield from _check_single_vote(history, moment, moment.vote)
     if moment.after.role == "leader" and moment.before[:2] != moment.after[:2]:
@@ -79,9 +80,9 @@ def _check_terms(moment: Moment) -> Findings:
     elif before.term < message.term == message.origin.after.term:
         is_binding = (
             message.is_from_leader
-            or (message.asks_for_vote and (after.term > before.term or not before.leader))
+            or (message.asks_for_vote and (moment.vote or before.role == "candidate"))
             or message.kind == "AppendEntriesReply"
-            or message.fields == {"granted": False}
+            or (message.kind, message.fields) == ("RequestVoteReply", {"granted": False})
         )
         if is_binding and after.term < message.term:
             text = f"sees term {message.term}, but stays in term {after.term}"
@@ -89,6 +90,22 @@ def _check_terms(moment: Moment) -> Findings:
         elif (is_binding or before.role == "leader") and moment.campaigns:
             text = f"learns of term {message.term}, but remains a {after.role}"
             yield Finding(moment, text, rules.NEWER_TERM)
+
+
+def _check_senders_role(history: History, moment: Moment) -> Findings:
+    before, after = moment.before, moment.after
+    has_won = after.role == "leader" != before.role
+    if (has_won or any(s.asks_for_vote for s in moment.sent)) and not history.has_campaigned(
+        moment
+    ):
+        text = f"runs for leader in term {after.term}, without starting a new term"
+        yield Finding(moment, text, rules.ELECTIONS)
+    for sent in moment.sent:
+        if sent.kind.startswith("AppendEntries") and sent.term not in (before.term, after.term):
+            text = f"is in term {after.term}, but sends {sent.kind} with term {sent.term}"
+            yield Finding(moment, text, rules.SEND_TERM)
+        if sent.kind == "AppendEntries" and not sent.is_from_leader:
+            yield Finding(moment, f"sends AppendEntries as a {after.role}", rules.ONLY_LEADERS)
 
 
 def _check_single_vote(history: History, moment: Moment, candidate: str) -> Findings:
@@ -143,10 +160,9 @@ def _check_request(sent: Sent) -> Findings:
             yield Finding(moment, text, rules.VOTE_REQUEST)
     if sent.kind != "AppendEntries" or (index := sent.previous_index) is None:
         return
-    if not sent.is_from_leader:
-        if view.role != "leader":
-            yield Finding(moment, f"sends AppendEntries as a {view.role}", rules.ONLY_LEADERS)
-        return
+    if index > view.end[1]:
+        text = f"sends previous_index={index}, but its log ends at index {view.end[1]}"
+        yield Finding(moment, text, rules.APPEND_REQUEST)
     term, entries = view.term_at(index), sent.entries
     if term is not None and fields.get("previous_term", term) != term:
         text = f"sends previous_term={fields['previous_term']} for {_position(term, index)}"
@@ -277,7 +293,7 @@ def _check_majority(history: History, moment: Moment, entry: Entry) -> Findings:
             if reply.acknowledged is None and max(numbers, default=0) >= entry.index:
                 rule = ""  # this may be a false acknowledgment
         count = f"{len(holders)} of {size} members"
-        text = f"commits {describe(entry)}, but has heard in this term of only {count} storing it"
+        text = f"commits {describe(entry)}, but this term's replies show it on only {count}"
         yield Finding(moment, text, rule)
     if entry.term != moment.after.term and len(holders) < size:  # §5.4.2 allows it on all
         text = f"commits {describe(entry)} in term {moment.after.term} by counting its replicas"

@@ -11,6 +11,8 @@ from learnetcd.raft_lab.cluster import Cluster, Packet, Step
 from learnetcd.raft_lab.member import NO_SNAPSHOT
 from learnetcd.tiny.raft import Entry, Snapshot
 
+SUCCESS_FIELDS = ("success", "ok", "accepted", "matches")
+
 
 class View(NamedTuple):
     """A member between two events."""
@@ -73,7 +75,13 @@ class Sent:
     @property
     def is_from_leader(self) -> bool:
         """Whether the leader of its term sent it."""
-        return self.origin.after[:2] == ("leader", self.term)
+        return ("leader", self.term) in (self.origin.before[:2], self.origin.after[:2])
+
+    @property
+    def is_leaders_request(self) -> bool:
+        """Whether it is a heartbeat, entries or a snapshot, rather than a leader's reply."""
+        is_request = self.previous_index is not None or self.snapshot or not self.origin.received
+        return self.is_from_leader and bool(is_request)
 
     @property
     def asks_for_vote(self) -> bool:
@@ -104,9 +112,8 @@ class Sent:
     @property
     def acknowledged(self) -> int | None:
         """The index that it acknowledges, if it is known to be an acknowledgment."""
-        flags = [value for value in self.fields.values() if type(value) is bool]
         index = self.fields.get("match_index", self.fields.get("index"))
-        is_success = self.fields.get("success", flags == [True])
+        is_success = any(self.fields.get(name) is True for name in SUCCESS_FIELDS)
         return index if is_success and type(index) is int else None
 
 
@@ -195,6 +202,10 @@ class History:
     def until(self, moment: Moment) -> list[Moment]:
         """The moments of one member, up to and including this one."""
         return [other for other in self.by_member[moment.name] if other.number <= moment.number]
+
+    def has_campaigned(self, moment: Moment) -> bool:
+        """Whether a member has started its current term itself."""
+        return any(m.campaigns and m.after.term == moment.after.term for m in self.until(moment))
 
     def received_in_term(self, moment: Moment) -> list[Sent]:
         """The messages of its current term that a member has received by a moment."""

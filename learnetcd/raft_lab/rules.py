@@ -16,10 +16,11 @@ NEWER_TERM = (
     "decreases."
 )
 OLDER_TERM = "Figure 2, rule 1 of both RPCs: reject a request from an earlier term."
+SEND_TERM = "Figure 2, both RPCs: every request and every reply carries its sender's current term."
 
 ELECTIONS = (
-    f"{_ALL}, Followers and Candidates: whenever the election timeout elapses, start an election "
-    "in a new term."
+    f"{_ALL}, Followers and Candidates: whenever the election timeout elapses, increment the term, "
+    "vote for yourself, and ask all peers for their votes."
 )
 RESET_TIMER = f"{_ALL}, Followers: each request from the leader restarts the election timer."
 RANDOM_TIMEOUT = "§5.2: draw a new random timeout for each election, so that one member is first."

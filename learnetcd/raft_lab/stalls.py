@@ -6,7 +6,7 @@ from itertools import pairwise
 
 from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.evidence import false_acknowledgment
-from learnetcd.raft_lab.history import Finding, History, Moment, Sent
+from learnetcd.raft_lab.history import Finding, History, Moment, Sent, saved_state
 from learnetcd.raft_lab.properties import describe
 from learnetcd.tiny.raft import ELECTION_TICKS, Entry
 
@@ -44,13 +44,14 @@ def _findings(history: History, moments: list[Moment]) -> Findings:
 
 def _check_timer(history: History, moments: list[Moment]) -> Findings:
     """Check the moments of one member."""
-    silent_ticks, since_leader = 0, ELECTION_TICKS
+    silent_ticks, since_leader, since_campaign = 0, ELECTION_TICKS, 0
     unserved = Counter[str]()
     for moment in moments:
         is_tick, request = moment.step.event.kind == "tick", moment.received
         silent_ticks = 0 if moment.sent or request or moment.campaigns else silent_ticks + is_tick
         since_leader += is_tick
-        if request and request.is_from_leader and request.term == moment.after.term:
+        since_campaign = 0 if moment.campaigns else since_campaign + is_tick
+        if request and request.is_leaders_request and request.term == moment.after.term:
             since_leader = 0
         if moment.after.role == "leader":
             unserved.update([name for name in history.by_member if name != moment.name] * is_tick)
@@ -58,12 +59,19 @@ def _check_timer(history: History, moments: list[Moment]) -> Findings:
                 unserved[sent.receiver] = 0
             if late := [name for name, ticks in unserved.items() if ticks >= ELECTION_TICKS]:
                 text = f"leads, but has sent {late[0]} nothing for {ELECTION_TICKS} ticks"
+                if history.view(late[0]).shared_with(moment.after) < moment.after.snapshot.index:
+                    yield Finding(moment, f"{text}, not even its snapshot", rules.SEND_SNAPSHOT)
                 yield Finding(moment, text, rules.HEARTBEATS)
             continue
         unserved.clear()
         if silent_ticks > 4 * ELECTION_TICKS:
             text = f"is a {moment.after.role} and has heard nothing for {silent_ticks} ticks"
             yield Finding(moment, f"{text}, but starts no election", rules.ELECTIONS)
+        if since_campaign > 4 * ELECTION_TICKS and any(s.asks_for_vote for s in moment.sent):
+            text = (
+                f"has been asking for votes in term {moment.after.term} for {since_campaign} ticks"
+            )
+            yield Finding(moment, text, rules.ELECTIONS)
         if is_tick and moment.campaigns and since_leader < ELECTION_TICKS // 2:
             text = "starts an election, although it has just heard from the leader"
             yield Finding(moment, text, rules.RESET_TIMER)
@@ -81,14 +89,21 @@ def _check_election(history: History, moment: Moment) -> Findings:
         if count >= history.quorum and all(m.after.role == "candidate" for m in term):
             text = f"campaigns again, although it had {count} of {len(history.by_member)} votes"
             yield Finding(moment, text, rules.WIN)
+        if history.quorum > 1 and not any(m.sent for m in term):
+            text = f"was a candidate in term {before.term}, but asked nobody for a vote"
+            yield Finding(moment, text, rules.ELECTIONS)
     if not request or request.term != after.term:
         return
-    if request.is_from_leader and (after.role, after.leader) != ("follower", request.sender):
+    if request.is_leaders_request and (after.role, after.leader) != ("follower", request.sender):
         text = f"hears from the leader, but is a {after.role} with leader={after.leader!r}"
         yield Finding(moment, text, rules.FOLLOW)
     if request.asks_for_vote and any(r.fields.get("granted") is False for r in moment.replies):
         past = history.until(moment)
-        is_bound = any(m.after.term == after.term and (m.vote or m.after.leader) for m in past)
+        is_bound = any(
+            m.vote or m.after.leader or (m.step.event.is_crash and saved_state(m.after.disk)[1])
+            for m in past
+            if m.after.term == after.term
+        )
         # The first stage does not look at logs, but all are empty until someone has led.
         knows_logs = history.cluster.setup.has_log or not any(m.after.leader for m in past)
         if not is_bound and knows_logs and request.origin.after.end >= before.end:
@@ -147,13 +162,18 @@ def _check_follower(arrivals: list[Moment], last: Entry, is_storm: bool) -> Find
     if not view.holds(last) and arrivals[0].before.entries == view.entries:
         text = f"{name}'s log matches the leader's up to index {shared}, but {request.sender}"
         starts = [sent.previous_index for sent in requests]
-        if shared < leader.snapshot.index and not any(sent.snapshot for sent in requests):
+        answers = [reply for moment in arrivals for reply in moment.replies]
+        if not answers:
+            yield Finding(None, f"{name} lacks {describe(last)}, and never answers the leader.")
+        elif shared < leader.snapshot.index and not any(sent.snapshot for sent in requests):
             yield Finding(None, f"{text} does not send it the snapshot.", rules.SEND_SNAPSHOT)
         elif all(start is not None and start > shared for start in starts):
-            text += f" keeps sending it requests with previous index {starts[-1]}."
+            text += f" keeps sending it requests with previous index {starts[-1]}. "
+            fields = ", ".join(f"{key}={value}" for key, value in answers[-1].fields.items())
+            text += f"{name} answers {answers[-1].kind}({fields})."
             yield Finding(None, text, rules.BACK_UP)
         elif not any(entry.index == shared + 1 for sent in requests for entry in sent.entries):
-            is_told = any(s.acknowledged == shared for moment in arrivals for s in moment.sent)
+            is_told = any(reply.acknowledged == shared for reply in answers)
             text += f" does not send it entry {shared + 1}."
             yield Finding(None, text, rules.REPLICATE if is_told else "")
     elif view.commit_index < last.index <= leader.commit_index and not is_storm:

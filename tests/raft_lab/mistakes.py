@@ -35,6 +35,37 @@ EMPTY_HEARTBEATS = {
     )
 }
 """Two correct variations. The reference's own design happens to mask some mistakes."""
+AS_IN_ETCD = {
+    "    last_term: int\n": "    last_term: int\n    pre: bool = False\n",
+    "    granted: bool\n": "    granted: bool\n    pre: bool = False\n",
+    "    success: bool\n    index: int\n": """    rejected: bool
+    index: int
+    success = property(lambda self: not self.rejected)
+
+    def __post_init__(self):
+        object.__setattr__(self, "rejected", not self.rejected)
+""",
+    "            self.start_election()": """            self.reset_election_timer()
+            self.leader, self.polled, last = "", {self.name}, self.log.last
+            poll = RequestVote(last.index, last.term, True)
+            self.outbox += [Message(self.name, peer, self.term + 1, poll) for peer in self.peers]
+            if not self.peers:
+                self.start_election()""",
+    '"""Handle a message from a peer."""': """body, last = message.body, self.log.last
+        if getattr(body, "pre", False):
+            if message.term > self.term and type(body) is RequestVote:
+                if (body.last_term, body.last_index) >= (last.term, last.index):
+                    reply = RequestVoteReply(True, True)
+                    self.outbox.append(Message(self.name, message.sender, message.term, reply))
+            elif type(body) is RequestVote:
+                self.send(message.sender, RequestVoteReply(False))
+            elif message.term == self.term + 1 and not self.leader:
+                self.polled = getattr(self, "polled", {self.name}) | {message.sender}
+                if len(self.polled) >= self.quorum:
+                    self.start_election()
+            return""",
+}
+"""Also correct: a pre-vote in the usual messages with the next term, and an inverted flag."""
 
 ELECTIONS = {
     "votes twice in a term": (rules.VOTE_ONCE, {CAN_VOTE: "True"}),
@@ -50,6 +81,10 @@ ELECTIONS = {
         rules.VOTE_ONCE,
         {'= "follower", leader\n': '= "follower", leader\n        self.voted_for = ""\n'}
         | NO_NO_OP,
+    ),
+    "campaigns without a new term": (
+        rules.ELECTIONS,
+        {CAMPAIGN: "self.save(HardState(self.term, self.name))"},
     ),
     "has a fixed timeout": (
         rules.RANDOM_TIMEOUT,
@@ -173,6 +208,10 @@ REPLICATION = {
     "never moves a next index back": (
         rules.BACK_UP,
         {"if next_index < self.next_index[peer]:": "if False:"},
+    ),
+    "sends its last term as the previous term": (
+        rules.APPEND_REQUEST,
+        {"term, entries = self.log.term_at(index),": "term, entries = self.log.last.term,"},
     ),
     "does not forward commands": (rules.FORWARD, {"elif self.leader:": "elif False:"}),
 }

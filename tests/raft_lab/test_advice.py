@@ -11,10 +11,11 @@ from learnetcd.raft_lab.evidence import false_acknowledgment, first_forbidden_ev
 from learnetcd.raft_lab.history import History
 from learnetcd.raft_lab.stages import FAULTS, STAGES
 from tests.raft_lab.designs import DESIGNS, VARIATIONS, edit, load
-from tests.raft_lab.mistakes import MISTAKES, NO_NO_OP, OTHER_DESIGNS
+from tests.raft_lab.mistakes import AS_IN_ETCD, MISTAKES, NO_NO_OP, OTHER_DESIGNS
 
 SEEDS = int(os.environ.get("LEARNETCD_ADVICE_SEEDS", "3"))
 CORRECT = DESIGNS | {name: edit(DESIGNS["tiny"], edits) for name, edits in VARIATIONS.items()}
+CORRECT["pre-vote and rejections as in etcd"] = edit(DESIGNS["tiny"], AS_IN_ETCD)
 
 
 def explain(folder, edits, stage, design="tiny"):
@@ -50,6 +51,27 @@ def test_a_mistake_in_another_design_gets_its_rule(tmp_path, design, name):
     stage, rule, edits = OTHER_DESIGNS[design, name]
     recorded, text = explain(tmp_path, edits, stage, design)
     assert recorded.rule == rule, text
+
+
+@pytest.mark.parametrize(
+    "name", ["counts a denied vote", "commits with one replica too few", "never replaces an entry"]
+)
+def test_pre_votes_are_not_blamed_for_another_mistake(tmp_path, name):
+    stage, rule, edits = MISTAKES[name]
+    recorded, text = explain(tmp_path, AS_IN_ETCD | edits, stage)
+    assert recorded.rule == rule, text
+
+
+def test_no_rule_is_cited_if_either_of_two_members_may_be_wrong(tmp_path):
+    """In a reply of the student's own design, a number may mean anything."""
+    edits = {
+        "matches: bool\n    index: int": "matches: bool\n    number: int",
+        "return Position(True, index)": "return Position(True, index + 1)",
+    }
+    recorded, text = explain(tmp_path, edits, "replication", "pipelined")
+    assert "It first goes wrong" in text
+    assert "Reread" not in text
+    assert not recorded.rule
 
 
 def test_the_advice_points_to_the_step_and_the_caption_says_what_was_kept(tmp_path):
