@@ -129,11 +129,12 @@ def _check_single_vote(history: History, moment: Moment, candidate: str) -> Find
 
 
 def _check_victory(history: History, moment: Moment) -> Findings:
-    voters = {moment.name} | {
-        sent.sender
-        for sent in history.received_in_term(moment)
-        if sent.fields.get("granted", True) and not sent.asks_for_vote
-    }
+    voters = {moment.name}
+    for sent in history.received_in_term(moment):
+        question = sent.origin.received
+        is_earlier = question and question.origin.after.term < sent.term  # such as a pre-vote
+        if sent.fields.get("granted", True) and sent.kind != "RequestVote" and not is_earlier:
+            voters.add(sent.sender)
     if len(voters) < history.quorum:
         count = f"{len(voters)} of {len(history.by_member)} members"
         text = f"becomes the leader of term {moment.after.term} with the votes of only {count}"

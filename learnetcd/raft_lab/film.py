@@ -138,7 +138,7 @@ class Camera:
                         self.shots[number] = replace(
                             shot, label="mistake", why=f"{text} {shot.why}"
                         )
-            text = f"It first goes wrong {place}: {text}"
+            text = f"The first mistake happens {place}: {text}"
         return f"{text}\nReread {cause.rule}" if cause.rule else text
 
     def add_verdict(self, advice: str) -> None:

@@ -69,7 +69,7 @@ def test_no_rule_is_cited_if_either_of_two_members_may_be_wrong(tmp_path):
         "return Position(True, index)": "return Position(True, index + 1)",
     }
     recorded, text = explain(tmp_path, edits, "replication", "pipelined")
-    assert "It first goes wrong" in text
+    assert "The first mistake" in text
     assert "Reread" not in text
     assert not recorded.rule
 
@@ -79,7 +79,7 @@ def test_the_advice_points_to_the_step_and_the_caption_says_what_was_kept(tmp_pa
     recorded, text = explain(tmp_path, edits, stage)
     [number] = [n for n, beat in enumerate(recorded.beats) if beat.label == "mistake"]
     assert f"\n{number}. {recorded.beats[number].caption}\n" in text
-    assert f"wrong in step {number}: " in text
+    assert f"happens in step {number}: " in text
     assert "installs it" in recorded.beats[number].caption
     assert "keeps entr" in recorded.beats[number].caption
     assert "drops" not in recorded.beats[number].caption
