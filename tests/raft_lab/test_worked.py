@@ -12,6 +12,7 @@ from learnetcd.raft_lab.stages import STAGES
 from learnetcd.verification.tiny.editions import FOLDER
 from learnetcd_book.chapter_page import part_text
 from learnetcd_book.printed.chapter import chapter_files
+from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import folder
@@ -70,6 +71,14 @@ def test_each_naive_version_violates_a_property_and_each_fix_passes(stage):
     results = re.findall(r"^```text\n(ok|FAILED) ", text, re.M)
     assert "".join("P" if result == "ok" else "F" for result in results) == RESULTS[stage]
     assert "Error" not in text
+
+
+@pytest.mark.parametrize("stage", STAGES)
+def test_handing_in_the_worked_file_is_flagged(stage, tmp_path):
+    path = tmp_path / "raft.py"
+    path.write_text(worked.program_after(CHAPTER, stage), "utf-8")
+    review = review_program(CHAPTER.id_of(CHAPTER.exercise(stage)), path)
+    assert review.flags == ("copy of a shipped solution",)
 
 
 def test_no_format_shows_an_answer_before_the_lab_ends():

@@ -29,6 +29,7 @@ from types import ModuleType
 from learnetcd.student_code import values
 from learnetcd.student_code.parts import PARTS
 from learnetcd_lessons.checks.exercise import Code
+from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading.folder import stub
 
@@ -226,6 +227,8 @@ def shipped_solutions(id_: str) -> list[set[tuple[str, ...]]]:
     if exercise.part:  # `learnetcd exercise --stub` hands out the reference's docstrings
         functions = PARTS[exercise.part].functions
         trees.append(ast.parse("\n".join(inspect.getsource(item.reference) for item in functions)))
+    if exercise.name in worked.stages(chapter):
+        trees.append(ast.parse(worked.program_after(chapter, exercise.name)))
     code = [node_sequences(tree) - node_sequences(given) for tree in trees]
     return [*filter(None, prose), *(added for added in code if len(added) >= MIN_SEQUENCES)]
 
