@@ -67,6 +67,7 @@ SLOW = (
     "cluster/",
     "ctl/test_etcdctl.py",
     "ctl/test_guides.py",
+    "ctl/test_v3_bad_members.py",
     "ctl/test_on_our_server.py",
     "ctl/test_v3_snapshot_files.py",
     "examples/",

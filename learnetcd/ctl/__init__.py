@@ -19,8 +19,9 @@ Source: etcd 3.4 etcdctl/ctlv2, client.
 | topic | modules, in reading order |
 |---|---|
 | parsing the command line | `verbs` `flags` `settings` `line` `call` |
-| commands | `keys` `read_commands` `write_commands` `watch_commands` `members` `health` `accounts`
-`backup` | | | `restore` |
+| commands | `keys` `read_commands` `write_commands` `watch_commands` |
+| | `members` `health` `accounts` |
+| files | `backup` `restore`, and the package `files` |
 | sending requests | `host` `credentials` `exchange` `endpoints` `client` |
 | output | `output` `failures` `hints` `explain` `help` |
 | interactive use | `completion` `shell` |

@@ -42,12 +42,13 @@ from learnetcd.core.raft.entry import Entry, StoredState
 from learnetcd.core.wire.etcdserverpb import Metadata, Request
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.failures import BAD_USAGE, CommandEnded
+from learnetcd.ctl.files.staging import staged
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import v3_recovery
 from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.errors import V3DataLostError
 from learnetcd.etcd.disk.files import Files
-from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.real_files import ReadOnlyFiles, RealFiles
 from learnetcd.etcd.disk.recovery import RecoveredState, is_new, recover
 from learnetcd.etcd.disk.storage import create
 
@@ -67,7 +68,9 @@ def backup(call: Call) -> None:
         for folder in (source.snap, source.wal):
             if not files.exists(folder):
                 raise UserError(f"open {folder}: no such file or directory")
-        write(files, target, *read(files, source))
+        stored, database = read(ReadOnlyFiles(), source)
+        with staged(target) as draft:
+            write(files, draft, stored, database)
     except OSError as error:
         raise backup_error(f"{error.filename or target.root}: {error.strerror}") from None
     except UserError as error:

@@ -70,7 +70,7 @@ class EndpointClient:
         """Try endpoints until one responds; raise `RequestError` if none does in time."""
         deadline = self._deadline(request)
         errors: list[RequestError] = []
-        for number in self._endpoint_order():
+        for number in self._candidates(request):
             endpoint = self.endpoints[number]
             self._print_curl(request, endpoint)
             self._first = (number + 1) % len(self.endpoints)  # unless this one responds
@@ -127,7 +127,7 @@ class EndpointClient:
         """
         deadline = self._deadline(replace(request, waits=True))
         errors: list[RequestError] = []
-        for number in self._endpoint_order():
+        for number in self._candidates(request):
             endpoint = self.endpoints[number]
             self._print_curl(request, endpoint)
             try:
@@ -160,6 +160,10 @@ class EndpointClient:
             print_debug(f"cURL Command: {request.curl(endpoint)}")
         elif self.settings.curl:
             print_debug(request.quoted_curl_command(endpoint, self.settings.curl_options))
+
+    def _candidates(self, request: Request) -> Iterator[int]:
+        """Yield the index of each endpoint to which the request may be sent."""
+        yield from self._endpoint_order()
 
     def _endpoint_order(self) -> list[int]:
         """Return the endpoint indexes in the order to try, starting with the preferred one."""

@@ -19,9 +19,10 @@ from __future__ import annotations
 import http.client
 import socket
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 from types import MappingProxyType
 
 from learnetcd.ctl.credentials import Certificates, tls_error_text
@@ -58,6 +59,8 @@ class Request:
     """
     limit_s: float = 0
     """A per-request timeout that overrides the command's and also applies to a watch."""
+    idle_s: float = 0
+    """How long the member may send nothing, or 0 for no limit."""
 
     def target(self, root: str = "") -> str:
         """Return the escaped path and query; `root` is the path of the endpoint, before `/v2`."""
@@ -110,6 +113,8 @@ class StreamedResponse:
     headers: Mapping[str, str]
     chunks: Iterator[bytes]
     endpoint: Endpoint
+    abort: Callable[[], None] = lambda: None
+    """Break the connection, from another thread."""
 
     def read_all(self) -> Response:
         """Read the body to its end."""
@@ -147,7 +152,7 @@ def open_exchange(
         raise RequestError(f"unsupported protocol scheme {go_quote(endpoint.scheme)}")
     if not endpoint.host:
         raise RequestError("http: no Host in request URL")
-    limit = earliest_deadline(0 if request.waits else timeout, deadline)
+    limit = earliest_deadline(request.idle_s if request.waits else timeout, deadline)
     connect_limit = earliest_deadline(connect_timeout, limit)
     connection = http.client.HTTPConnection(*endpoint.address)
     is_connected = False
@@ -167,14 +172,17 @@ def open_exchange(
         # A response that is left open is closed by its finalizer, which would discard a Ctrl+C.
         with connection.getresponse() as response:
             response_headers = {name.lower(): value for name, value in response.getheaders()}
-            yield StreamedResponse(
-                response.status, response_headers, read_chunks(response, sock, deadline), endpoint
-            )
+            chunks = read_chunks(response, sock, deadline, request.idle_s)
+            # The plain socket's method, because that of TLS discards state that the reader uses.
+            abort = partial(socket.socket.shutdown, sock, socket.SHUT_RDWR)
+            yield StreamedResponse(response.status, response_headers, chunks, endpoint, abort)
     except (OSError, http.client.HTTPException) as failure:
         is_late = isinstance(failure, TimeoutError)
         if is_late and deadline is not None and time.monotonic() >= deadline:
             raise DeadlineExceededError from None
         error = describe_failure(endpoint, failure)
+        if is_late and is_connected and request.idle_s:
+            error = RequestError(f"{endpoint} has sent nothing for {request.idle_s:g} s")
         error.may_have_been_received = is_connected
         raise error from None
     finally:
@@ -225,11 +233,11 @@ def connect(endpoint: Endpoint, limit: float | None) -> socket.socket:
 
 
 def read_chunks(
-    response: http.client.HTTPResponse, sock: socket.socket, deadline: float | None
+    response: http.client.HTTPResponse, sock: socket.socket, deadline: float | None, idle_s: float
 ) -> Iterator[bytes]:
     """Read the body, piece by piece, up to the deadline."""
     while not response.isclosed():  # since Python 3.13, reading the last byte closes it
-        sock.settimeout(time_left(deadline))
+        sock.settimeout(time_left(earliest_deadline(idle_s, deadline)))
         if chunk := response.read1(65536):
             yield chunk
         elif response.length:

@@ -4,15 +4,19 @@
     No help topic for 'snapshot'
     `snapshot` belongs to the v3 API: use `learnetcd etcdctl` or set ETCDCTL_API=3.
 
-Differs: `ctl` rejects a flag that follows a command's arguments if the command does not have it.
-etcdctl ignores it in v2 mode, so that `set /k v --endpoints URL` writes to the default endpoint.
+Differs: in v2 mode, etcdctl silently ignores a flag that follows a command's arguments if the
+command does not have it, so that `set /k v --endpoints URL` writes to the default endpoint. `ctl`
+rejects such a flag if that could change the result, and otherwise ignores it with a warning.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 
+from learnetcd.ctl.endpoints import Endpoint
+from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, print_error
 from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.verbs import HINTS, Verb
 
@@ -20,6 +24,18 @@ USE_V3 = "belongs to the v3 API: use `learnetcd etcdctl` or set ETCDCTL_API=3"
 V2_EQUIVALENTS = {"put": "set", "del": "rm", "endpoint": "cluster-health"}
 """The v3 verbs that have a v2 equivalent."""
 FLAG = re.compile(r"--?([A-Za-z][\w-]*)(=.*)?", re.DOTALL)
+HARMLESS_FLAGS = {
+    *("output", "o", "write-out", "w", "debug", "explain", "no-sync"),
+    *("timeout", "total-timeout", "command-timeout", "dial-timeout"),
+    *("ca-file", "cert-file", "key-file", "username", "u", "cacert", "cert", "key", "user"),
+}
+"""Without one of these, a command either fails or reads and writes the same data."""
+HARMLESS_FOR_VERB = {
+    "get": ("recursive", "r", "print-value-only"),
+    "ls": ("keys-only",),
+    "mkdir": ("p",),
+}
+ENDPOINT_FLAGS = ("endpoints", "endpoint", "peers", "C")
 
 
 def verb_hint(name: str) -> str:
@@ -59,8 +75,37 @@ def find_ignored_flag(verb: Verb, arguments: Sequence[str]) -> str:
     """
     if "..." in verb.arguments or verb.name == "completion":
         return ""
-    # `updatedir` lists a value in its help, but takes none.
-    expected = 1 if verb.name == "updatedir" else len(verb.arguments.split())
-    if len(arguments) <= expected:
+    if len(arguments) <= count_arguments(verb):
         return ""
     return next((found[1] for arg in arguments if (found := FLAG.fullmatch(arg))), "")
+
+
+def count_arguments(verb: Verb) -> int:
+    """Return how many arguments a verb uses. `updatedir` lists a value, but takes none."""
+    return 1 if verb.name == "updatedir" else len(verb.arguments.split())
+
+
+def check_ignored_flags(verb: Verb, arguments: Sequence[str], in_use: Sequence[Endpoint]) -> None:
+    """Warn about each flag that the verb drops, or reject it if that could change the result."""
+    if not find_ignored_flag(verb, arguments):
+        return
+    warnings = ""
+    for position, (word, following) in enumerate(pairwise([*arguments, ""])):
+        if not (found := FLAG.fullmatch(word)):
+            continue
+        name, value = found[1], found[2][1:] if found[2] else following
+        is_harmless = name in HARMLESS_FLAGS or name in HARMLESS_FOR_VERB.get(verb.name, ())
+        if name in ENDPOINT_FLAGS:
+            is_harmless = names_same_member(value, in_use)
+        hint = flag_hint(verb.name, name)
+        if not is_harmless or position < count_arguments(verb):  # or it would become the value
+            raise CommandEnded(BAD_USAGE, f"flag provided but not defined: -{name}\n{hint}")
+        warnings += f"Warning: {word.partition('=')[0]} is ignored. {hint}".rstrip() + "\n"
+    print_error(warnings)
+
+
+def names_same_member(urls: str, in_use: Sequence[Endpoint]) -> bool:
+    """Whether a list of URLs includes the endpoint that the command tries first."""
+    first = in_use[0].text.rstrip("/").replace("//localhost:", "//127.0.0.1:")
+    given = urls.replace("//localhost:", "//127.0.0.1:").split(",")
+    return first in (url.rstrip("/") for url in given)

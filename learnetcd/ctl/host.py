@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, TypeVar
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from learnetcd.ctl.v3.session import Session
 
 MessageT = TypeVar("MessageT", bound="Message")
+Result = TypeVar("Result")
 
 
 class Host:
@@ -67,9 +68,16 @@ class Host:
 
     def connect(self, settings: Settings) -> EndpointClient:
         """Return a client for the endpoints in `settings`."""
-        from learnetcd.ctl.client import EndpointClient
+        from learnetcd.ctl.v3.balancer import BalancingClient
 
-        return EndpointClient(settings)
+        return BalancingClient(settings)
+
+    def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
+        """Run tasks concurrently, so that their timeouts do not add up."""
+        from concurrent.futures import ThreadPoolExecutor
+
+        with ThreadPoolExecutor(len(tasks) or 1) as threads:
+            return list(threads.map(lambda task: task(), tasks))
 
     def call_grpc(
         self, client: EndpointClient, name: str, request: Message, response: type[MessageT]

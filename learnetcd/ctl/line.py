@@ -20,7 +20,7 @@ from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.explain import run_and_explain
 from learnetcd.ctl.failures import BAD_USAGE, NO_SUCH_VERB, CommandEnded
 from learnetcd.ctl.flags import Flag, UsageError, Value, move_flags_first, parse
-from learnetcd.ctl.hints import find_ignored_flag, flag_hint, verb_hint
+from learnetcd.ctl.hints import check_ignored_flags, flag_hint, verb_hint
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import GROUPS, HELP, VERSION, Verb, find
 
@@ -71,10 +71,9 @@ def execute_verb(
         return
     if verb.argument_count not in (None, len(arguments)):
         raise CommandEnded(BAD_USAGE, f"{verb.argument_error}\n")
-    if "--" not in args and (flag := find_ignored_flag(verb, arguments)):
-        problem = f"flag provided but not defined: -{flag}"
-        raise CommandEnded(BAD_USAGE, f"{problem}\n{flag_hint(verb.name, flag)}")
     call_settings = settings(global_flags, os.environ)
+    if "--" not in args:
+        check_ignored_flags(verb, arguments, call_settings.endpoints)
     call = Call(call_settings, flags, arguments, EndpointClient(call_settings), global_flags)
     if call_settings.explain:
         run_and_explain(call.client, partial(run_verb, verb, call))

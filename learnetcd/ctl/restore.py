@@ -43,11 +43,13 @@ from learnetcd.core.wire.etcdserverpb import Metadata
 from learnetcd.ctl import endpoints
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.endpoints import InvalidUrlError
+from learnetcd.ctl.files.staging import staged
 from learnetcd.errors import UserError
+from learnetcd.etcd.api.peer_urls import BadRequestError, validate_url
 from learnetcd.etcd.disk import v3_recovery
 from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.files import Files
-from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.real_files import ReadOnlyFiles, RealFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.storage import create
 
@@ -65,12 +67,15 @@ def restore(call: Call) -> None:
     local_members = [member for member in members if member.name == name]
     if not local_members:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
-    files = RealFiles()
+    files = ReadOnlyFiles()
     recovered = recover(files, Directory(source))
     # It may be a data directory.
     stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
     database = v3_recovery.copy(files, Directory(source), recovered.v3)
-    keys = write(files, target, local_members[0], members, stored, database)
+    if not is_new(files, Directory(target)):
+        raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
+    with staged(Directory(target)) as draft:
+        keys = write(RealFiles(), draft, local_members[0], members, stored, database)
     urls = ",".join(local_members[0].peer_urls)
     as_of = f"as of entry {stored.hard_state.commit_index} of the backup"
     print(f"Restored {keys} node{'s' * (keys != 1)}, {as_of}.")
@@ -82,24 +87,20 @@ def restore(call: Call) -> None:
 
 def write(
     files: Files,
-    target: str,
+    target: Directory,
     local_member: ClusterMember,
     members: Sequence[ClusterMember],
     stored: StoredState,
     database: bytes,
-    wal_dir: str = "",
 ) -> int:
     """Write the data directory of a new member; return the number of its keys and directories."""
-    if not is_new(files, Directory(target)):
-        raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     last = stored.hard_state.commit_index
     if not last:
         raise UserError("This backup has no committed entries, so there is nothing to restore.")
     ids = tuple(sorted(member.id for member in members))
     term = stored.hard_state.term
-    storage = create(
-        files, target, Metadata(local_member.id, identity.cluster_id(ids)), wal_dir=wal_dir
-    )
+    metadata = Metadata(local_member.id, identity.cluster_id(ids))
+    storage = create(files, target.root, metadata, wal_dir=target.wal_dir)
     try:
         if database:
             v3 = storage.load_received_database(last, database).fork()
@@ -151,8 +152,13 @@ def parse_initial_cluster(text: str, token: str) -> list[ClusterMember]:
             )
         try:
             endpoints.parse(url)
-        except InvalidUrlError as error:
+            url = validate_url(url)
+        except (InvalidUrlError, BadRequestError) as error:
             raise UserError(f"--initial-cluster: {error}.") from None
+        if url.endswith(":"):
+            raise UserError(f"--initial-cluster: {url} has no port.")
+        if any(url in taken for taken in urls.values()):
+            raise UserError(f"--initial-cluster has {url} twice. Each member needs its own URL.")
         urls.setdefault(name, []).append(url)
     return [
         ClusterMember(identity.member_id(member_urls, token), name, tuple(member_urls))

@@ -16,7 +16,7 @@ NOT_AN_ETCD = (
 
 
 @contextmanager
-def stub_server(*responses: bytes | None) -> Iterator[str]:
+def stub_server(*responses: bytes | None, keeps_open: bool = False) -> Iterator[str]:
     """One that gives these answers, the last one again and again; None is silence."""
     listener = socket.create_server(("127.0.0.1", 0))
     connections = []
@@ -32,6 +32,8 @@ def stub_server(*responses: bytes | None) -> Iterator[str]:
             if response is not None:
                 connection.recv(65536)
                 connection.sendall(response)
+                if keeps_open:
+                    continue
                 connection.shutdown(socket.SHUT_WR)
                 while connection.recv(65536):
                     pass  # or else the end would come as a reset

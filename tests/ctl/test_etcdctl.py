@@ -172,6 +172,37 @@ def test_member_ids_are_hexadecimal_on_request(etcdctl):
     assert f'"ID" : {member["ID"]}\n' in etcdctl("member", "list", "-wfields", "--hex").out
 
 
+def test_output_follows_the_printers_of_3_6(etcdctl):
+    lease = etcdctl("lease", "grant", "600").out.split()[1]
+    etcdctl("put", "plain", "1")
+    etcdctl("put", "leased", "1", f"--lease={lease}")
+    assert '"Lease" : 0000000000000000\n' in etcdctl("get", "plain", "-wfields", "--hex").out
+    assert "keys([leased])" in etcdctl("lease", "timetolive", lease, "--keys", "--hex").out
+    etcdctl("lease", "revoke", lease)
+    assert etcdctl("lease", "keep-alive", lease, "-wjson").out == ""
+    assert '"Revision"' in etcdctl("get", "plain", "-wfields").out
+    assert '"Revision"' not in etcdctl("member", "list", "-wfields").out
+    assert etcdctl("role", "list", "-wfields").out.endswith('\n"Roles" :\n')
+
+    etcdctl("role", "add", "root")
+    everything = "\t[, <open ended>\n"
+    role = etcdctl("role", "get", "root").out
+    etcdctl("role", "delete", "root")
+    assert role == f"Role root\nKV Read:\n{everything}KV Write:\n{everything}"
+
+    added = etcdctl("member", "add", "m2", "--learner", f"--peer-urls={UNREACHABLE_URL}").out
+    members = json.loads(etcdctl("member", "list", "--hex", "-wjson").out)["members"]
+    assert etcdctl("member", "remove", added.split()[1]).code == 0
+    assert " added as learner to cluster " in added
+    assert {
+        "ID": added.split()[1],
+        "name": "",
+        "peerURLs": [UNREACHABLE_URL],
+        "clientURLs": None,
+        "isLearner": True,
+    } in members
+
+
 def test_lock_exits_with_the_code_of_its_command(etcdctl):
     assert etcdctl("lock", "l", "--", "sh", "-c", "exit 7").code == 7
 
@@ -242,7 +273,9 @@ def test_a_linearizable_member_list_needs_a_quorum(tmp_path):
         ("--cacert ca.crt get /k", "learnetcd etcdctl"),
         ("get /registry/ --prefix --snapshot s.db", "learnetcd etcdctl"),
         ("set /k --lease=7 v", "learnetcd etcdctl"),
-        ("set /k v --no-sync", "put it before `set`"),
+        ("set /k v --endpoints=http://127.0.0.1:2", "put it before `set`"),
+        ("set /k -o json", "put it before `set`"),
+        ("get /k -o json --prefix", "not defined: -prefix"),
         ("rm /k --nonsense", "not defined: -nonsense"),
     ],
 )
@@ -250,6 +283,18 @@ def test_v3_syntax_in_v2_mode_prints_a_hint_and_sends_nothing(line, advice):
     result = run("--endpoints", UNREACHABLE_URL, *line.split())
     assert result.code in (1, 3)
     assert advice in result.err
+
+
+@pytest.mark.parametrize(
+    "flags", ["-o json", "--no-sync --timeout=3s", "--print-value-only", "--endpoints URL"]
+)
+def test_a_harmless_flag_after_the_arguments_is_ignored_with_a_warning(our_cluster, flags):
+    url = our_cluster.clients[0]
+    args = flags.replace("URL", url).split()
+    run("--endpoints", url, "set", "/a", "1")
+    result = run("--endpoints", url, "get", "/a", *args)
+    assert (result.code, result.out) == (0, "1\n")
+    assert result.err.startswith(f"Warning: {args[0]} is ignored")
 
 
 @pytest.mark.parametrize("line", ["get x --rev=2", "set x 1 --lease=7", "-u root:x get x"])

@@ -18,7 +18,7 @@ takes precedence over its environment variable; etcdctl rejects the combination.
 |---|---|
 | parsing the command line | `verbs` `account_verbs` `programs` `lookup` `flags` `numbers` |
 | | `settings` `line` |
-| sending requests | `gateway` `grpc` |
+| sending requests | `gateway` `balancer` `grpc` |
 | locks | `session` `supervision` |
 | commands | the package `commands` |
 | output | `output`, `kubernetes_output` `go_fields` `failures` `hints` `explain` |

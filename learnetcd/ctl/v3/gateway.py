@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import TypeVar
 
 from learnetcd.core.wire.proto3 import Message
@@ -24,6 +25,7 @@ from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import (
     AllEndpointsFailedError,
+    DeadlineExceededError,
     NotEtcdServerError,
     RequestError,
 )
@@ -98,12 +100,14 @@ def stream_responses(
     response: type[MessageT],
     *,
     limit_s: float = 0,
+    idle_s: float = 0,
 ) -> Iterator[MessageT]:
     """Send a request, and yield responses as they arrive until the connection closes."""
     check_size(request, client.settings.max_request_bytes, "trying to send")
     unfinished = b""
+    stream = replace(http_request(path, request, limit_s=limit_s), waits=True, idle_s=idle_s)
     try:
-        for chunk in client.stream_body(http_request(path, request, waits=True, limit_s=limit_s)):
+        for chunk in client.stream_body(stream):
             *lines, unfinished = (unfinished + chunk).split(b"\n")
             yield from (
                 check_response_size(client, parse_stream_line(line, response))
@@ -131,15 +135,12 @@ def check_size(message: Message, limit: int, action: str) -> None:
         )
 
 
-def http_request(
-    path: str, message: Message, *, waits: bool = False, limit_s: float = 0
-) -> Request:
+def http_request(path: str, message: Message, *, limit_s: float = 0) -> Request:
     """Return the request for any member."""
     return Request(
         "POST",
         f"/v3/{path}",
         body=to_json(message),
-        waits=waits,
         is_secret=path in WITH_PASSWORD,
         is_repeatable=path not in NOT_IDEMPOTENT,
         limit_s=limit_s,
@@ -166,6 +167,8 @@ def parse_error(body: bytes) -> RequestError:
 def error_to_report(failure: AllEndpointsFailedError) -> RequestError:
     """Return the error to report when every endpoint has failed."""
     last = failure.errors[-1]
+    if isinstance(last, DeadlineExceededError):
+        return last
     if last.body:
         return parse_error(last.body)
     return ClusterUnreachableError(failure.detail) if last.is_connection_error else last

@@ -56,7 +56,10 @@ class Unquoted(str):
 def format_fields(fields: Iterable[Field]) -> Iterator[str]:
     """Return a line for each field."""
     for name, value in fields:
-        yield f'"{name}" : {format_value(value)}' if name else ""
+        if not name:
+            yield ""
+        else:
+            yield f'"{name}" :' if value is None else f'"{name}" : {format_value(value)}'
 
 
 def fields_of(response: Message) -> Iterator[Field]:
@@ -104,7 +107,7 @@ def fields_of(response: Message) -> Iterator[Field]:
         case AuthStatusResponse():
             yield from (("Enabled", response.enabled), ("AuthRevision", response.authRevision))
         case AuthRoleListResponse():
-            yield "Roles", Unquoted(" ".join(map(go_quote, response.roles)))
+            yield "Roles", Unquoted(" ".join(map(go_quote, response.roles))) or None
         case AuthRoleGetResponse():
             for permission in response.perm:
                 # etcdctl prints two spaces here. An unknown type is printed as a number.

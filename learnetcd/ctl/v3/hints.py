@@ -36,8 +36,8 @@ UNSUPPORTED_VERBS = {
 UNSUPPORTED_FLAGS = ("discovery-srv", "discovery-srv-name", "insecure-discovery")
 """Ignoring one of these would send requests to the wrong cluster."""
 IGNORED_FLAGS = {
-    "keepalive-time": "this client uses HTTP/1.1, which has no pings",
-    "keepalive-timeout": "this client uses HTTP/1.1, which has no pings",
+    "keepalive-time": "this client checks its member at fixed intervals",
+    "keepalive-timeout": "this client checks its member at fixed intervals",
     "initial-memory-map-size": "learnetcd does not map the database into memory",
 }
 """Tuning flags that cannot change a command's result."""

@@ -15,9 +15,10 @@ Source: etcd 3.4 etcdctl/ctlv3/command/printer*.go; Go's encoding/json.
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields
 from enum import IntEnum
+from itertools import pairwise
 from typing import Any
 
 from learnetcd.core.wire.proto3 import Message
@@ -27,10 +28,17 @@ from learnetcd.ctl.failures import CommandEnded
 from learnetcd.ctl.host import host
 from learnetcd.ctl.output import format_go_json
 from learnetcd.ctl.v3.failures import BAD_FEATURE, error
-from learnetcd.ctl.v3.go_fields import Field, Unquoted, fields_of, format_fields
+from learnetcd.ctl.v3.go_fields import EMPTY_LINE, Field, Unquoted, fields_of, format_fields
 from learnetcd.text import bytes_to_text
 
-IDS = ("ClusterID", "MemberID", "ID", "Lease", "PrevLease")
+HEX_FORMATS = {
+    "ClusterID": "x",
+    "MemberID": "x",
+    "ID": "016x",
+    "Lease": "016x",
+    "PrevLease": "016x",
+}
+"""How `--hex` prints IDs in the `fields` format. `ID` is a lease's, except in a list of members."""
 
 
 def show(
@@ -43,7 +51,8 @@ def show(
         case "json":
             print_lines([format_go_json(as_json(response) if json is None else json)])
         case "fields":
-            print_lines(format_fields(with_hex_ids(call, fields_of(response))))
+            formats = HEX_FORMATS | ({"ID": "x"} if hasattr(response, "members") else {})
+            print_fields(call, fields_of(response), formats)
         case "protobuf":
             host().write_bytes(response.encode())
         case other:
@@ -64,18 +73,23 @@ def show_rows(
         case "json":
             print_lines([format_go_json(json)])
         case "fields":
-            print_lines(format_fields(with_hex_ids(call, fields)))
+            print_fields(call, fields, HEX_FORMATS)
         case "table":
             print_lines(table(header, rows))
         case other:
             raise unsupported_format_error(other)
 
 
-def with_hex_ids(call: Call, fields: Iterable[Field]) -> Iterable[Field]:
-    """With `--hex`, etcdctl 3.6 prints IDs in the form that other verbs take as arguments."""
-    if not (call.emulates_etcd_3_6 and call.global_flags.get("hex")):
-        return fields
-    return [(name, Unquoted(f"{value:x}") if name in IDS else value) for name, value in fields]
+def print_fields(call: Call, fields: Iterable[Field], hex_formats: Mapping[str, str]) -> None:
+    """Print fields. etcdctl 3.6 omits a header's missing revision, and applies `--hex` to IDs."""
+    if call.program == "etcdctl":
+        formats = hex_formats if call.global_flags.get("hex") else {}
+        fields = [
+            (name, Unquoted(format(value, formats[name])) if name in formats else value)
+            for previous, (name, value) in pairwise([EMPTY_LINE, *fields])
+            if (previous[0], name, value) != ("MemberID", "Revision", 0)
+        ]
+    print_lines(format_fields(fields))
 
 
 def unsupported_format_error(output_format: str) -> CommandEnded:

@@ -133,8 +133,9 @@ def grant(call: Call, ttl_s: int) -> Session:
     while True:
         requested_at, attempts = now(), attempts - 1
         try:
+            request, limit_s = LeaseGrantRequest(ttl_s), call.settings.total_timeout
             granted = send_request(
-                call.client, "lease/grant", LeaseGrantRequest(ttl_s), LeaseGrantResponse
+                call.client, "lease/grant", request, LeaseGrantResponse, limit_s=limit_s
             )
             return Session(granted, requested_at)
         except DeadlineExceededError:

@@ -55,13 +55,13 @@ GLOBAL_FLAGS = (
     Flag(
         ("keepalive-time",),
         FlagKind.DURATION,
-        "has no effect, because HTTP/1.1 has no pings",
+        "has no effect",
         "2s",
     ),
     Flag(
         ("keepalive-timeout",),
         FlagKind.DURATION,
-        "has no effect, because HTTP/1.1 has no pings",
+        "has no effect",
         "6s",
     ),
     Flag(("debug",), FlagKind.SWITCH, "show each request as a curl command"),

@@ -164,6 +164,14 @@ class RealFiles:
             os.close(descriptor)
 
 
+class ReadOnlyFiles(RealFiles):
+    """The file system, for reading a backup that may be write-protected."""
+
+    def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
+        """Open an existing file for reading."""
+        return RealFile(path, os.open(path, os.O_RDONLY | os.O_CLOEXEC))
+
+
 def open_privately(path: str, flags: int) -> int:
     """An `opener` for the built-in `open` that creates files accessible only to their owner."""
     return os.open(path, flags, PRIVATE_FILE)

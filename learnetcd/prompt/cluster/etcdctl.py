@@ -243,6 +243,10 @@ class SimulatedHost(Host):
                 self._context.hint_once(etcdctl_lines.NO_TLS)
         return _SimulatedClient(settings, self)
 
+    def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
+        """Run tasks in turn, because the journal has one order."""
+        return [task() for task in tasks]
+
     def preferred_member(self) -> int:
         """The member to try first: the leader, unless the user has chosen the endpoints."""
         leader = world_queries.leader_of_latest_term(self._scheduler.world)

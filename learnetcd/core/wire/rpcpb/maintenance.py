@@ -167,6 +167,8 @@ class SnapshotResponse(Message):
     header: ResponseHeader | None = field(1, ResponseHeader)
     remaining_bytes: int = field(2, UINT64)
     blob: bytes = field(3, BYTES)
+    version: str = field(4, STRING)
+    """The storage version, which etcd reports since 3.6."""
 
 
 # --- the leader ---------------------------------------------------------------------------------

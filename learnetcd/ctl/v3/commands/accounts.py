@@ -26,8 +26,8 @@ from learnetcd.ctl.v3.commands.keys import FIRST_KEY, OPEN_RANGE_END, end_of_pre
 from learnetcd.ctl.v3.failures import bad_arguments_error
 from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.go_fields import format_value
-from learnetcd.ctl.v3.output import format_bytes, print_lines, show, unsupported_format_error
-from learnetcd.text import text_to_bytes
+from learnetcd.ctl.v3.output import print_lines, show, unsupported_format_error
+from learnetcd.text import bytes_to_text, text_to_bytes
 
 ROOT = "root"
 
@@ -209,6 +209,8 @@ def show_role(call: Call, name: str) -> None:
 def format_role(call: Call, name: str, permissions: tuple[Permission, ...]) -> Iterator[str]:
     """Return a role in the simple format."""
     yield f"Role {name}"
+    if name == ROOT and not permissions and call.emulates_etcd_3_6:  # it may access all keys
+        permissions = (Permission(PermissionType.READWRITE, b"", OPEN_RANGE_END),)
     for title, kind in (("Read", PermissionType.READ), ("Write", PermissionType.WRITE)):
         yield f"KV {title}:"
         for permission in permissions:
@@ -218,16 +220,17 @@ def format_role(call: Call, name: str, permissions: tuple[Permission, ...]) -> I
 
 def format_range(call: Call, key: bytes, end: bytes) -> str:
     """Return a range of keys: `a`, `[a, c)` or `[a, b) (prefix a)`."""
-    key_text = format_bytes(call, key)
+    key_text = bytes_to_text(key)
     if not end:
         return key_text
-    prefix = f" (prefix {key_text})" if end_of_prefix(key) == end else ""
-    return f"{format_interval(key_text, format_bytes(call, end), end)}{prefix}"
+    is_prefix = end_of_prefix(key) == end and (key or not call.emulates_etcd_3_6)
+    prefix = f" (prefix {key_text})" if is_prefix else ""
+    return f"{format_interval(key_text, end)}{prefix}"
 
 
-def format_interval(key: str, end_text: str, end: bytes) -> str:
+def format_interval(key: str, end: bytes) -> str:
     """Return the two ends of a range."""
-    return f"[{key}, <open ended>" if end == OPEN_RANGE_END else f"[{key}, {end_text})"
+    return f"[{key}, <open ended>" if end == OPEN_RANGE_END else f"[{key}, {bytes_to_text(end)})"
 
 
 def role_grant_permission(call: Call) -> None:
@@ -253,11 +256,7 @@ def role_revoke_permission(call: Call) -> None:
         )
     name, *keys = call.arguments
     key, end = key_range(call, keys)
-    target = (
-        f"key {keys[0]}"
-        if not end
-        else f"range {format_interval(keys[0], format_bytes(call, end), end)}"
-    )
+    target = f"key {keys[0]}" if not end else f"range {format_interval(keys[0], end)}"
     request = auth.AuthRoleRevokePermissionRequest(name, key, end)
     response = auth.AuthRoleRevokePermissionResponse
     confirmation = f"Permission of {target} is revoked from role {name}"

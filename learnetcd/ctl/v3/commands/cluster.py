@@ -11,8 +11,9 @@ Source: etcd 3.4 etcdctl/ctlv3/command/ep_command.go, printer.go.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TypeVar
 
 from learnetcd.core.wire.rpcpb.cluster import MemberListRequest, MemberListResponse
@@ -81,10 +82,11 @@ class Health:
 
 def health(call: Call) -> None:
     """Check each endpoint."""
-    results = [
-        check_health(endpoint, client, checks_alarms=call.emulates_etcd_3_6)
+    checks = [
+        partial(check_health, endpoint, client, checks_alarms=call.emulates_etcd_3_6)
         for endpoint, client in selected_endpoints(call)
     ]
+    results = [check() for check in checks] if call.settings.explain else host().run_all(checks)
     if call.output_format == "simple":
         for result in results:
             if call.emulates_etcd_3_6 and not result.error:
@@ -172,6 +174,11 @@ def fields_for_version(call: Call, fields: Iterable[tuple[str, Value]]) -> list[
     ]
 
 
+def null_if_empty(call: Call, results: Sequence[object]) -> Sequence[object] | None:
+    """If no endpoint has responded, etcdctl 3.6 prints `null` as JSON, and 3.4 prints `[]`."""
+    return None if call.emulates_etcd_3_6 and not results else results
+
+
 def status(call: Call) -> None:
     """Show the status that each endpoint reports."""
     results: list[tuple[str, StatusResponse]] = []
@@ -191,7 +198,7 @@ def status(call: Call) -> None:
     fields = fields_for_version(
         call, (field for result in results for field in status_fields(*result))
     )
-    show_rows(call, titles, rows, json, fields)
+    show_rows(call, titles, rows, null_if_empty(call, json), fields)
     if len(results) < endpoint_count:
         raise CommandEnded(REJECTED)
 
@@ -263,7 +270,7 @@ def hash_keys(call: Call) -> None:
     fields = fields_for_version(
         call, (field for result in results for field in hash_fields(*result))
     )
-    show_rows(call, titles, rows, json, fields)
+    show_rows(call, titles, rows, null_if_empty(call, json), fields)
     if failed:
         raise error(str(failed))
 

@@ -35,7 +35,8 @@ from learnetcd.ctl.host import host
 from learnetcd.ctl.v3.failures import NO_CONNECTION, bad_arguments_error, error
 from learnetcd.ctl.v3.gateway import send_request, send_streaming
 from learnetcd.ctl.v3.numbers import InvalidNumberError, parse_int64, parse_lease_id
-from learnetcd.ctl.v3.output import as_json, format_bytes, print_lines, show, to_json_value
+from learnetcd.ctl.v3.output import as_json, print_lines, show, to_json_value
+from learnetcd.text import bytes_to_text
 
 
 def grant(call: Call) -> None:
@@ -76,9 +77,7 @@ def time_to_live(call: Call) -> None:
         times = f"granted with TTL({response.grantedTTL}s), remaining({response.TTL}s)"
         line = f"lease {response.ID:016x} {times}"
         if request.keys:
-            line += (
-                f", attached keys([{' '.join(format_bytes(call, key) for key in response.keys)}])"
-            )
+            line += f", attached keys([{' '.join(map(bytes_to_text, response.keys))}])"
     json = {"id": response.ID, "ttl": response.TTL, "granted-ttl": response.grantedTTL}
     keys = to_json_value(response.keys) if response.keys else None
     show(call, response, [line], flatten_header(response.header, **json, keys=keys))
@@ -118,7 +117,8 @@ def keep_alive(call: Call) -> None:
         host().sleep(response.TTL / 3)
     if call.bool_flag("once"):
         raise error("etcdserver: requested lease not found", NO_CONNECTION)
-    print_lines([f"lease {request.ID:016x} expired or revoked."])
+    if call.output_format == "simple":
+        print_lines([f"lease {request.ID:016x} expired or revoked."])
 
 
 # Any: it will be JSON.

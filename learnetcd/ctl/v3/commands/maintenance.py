@@ -53,14 +53,17 @@ def defragment(call: Call) -> None:
         return
     is_done = True
     for endpoint, client in selected_endpoints(call):
-        began = host().now()
+        began, problem = host().now(), None
         try:
             send_request(client, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
-            took = f". took {format_elapsed_time(began)}" if call.emulates_etcd_3_6 else ""
-            print_lines([f"Finished defragmenting etcd member[{endpoint}]{took}"])
         except RequestError as failure:
-            print_error(f"Failed to defragment etcd member[{endpoint}] ({failure})\n")
-            is_done = False
+            problem, is_done = failure, False
+        took = f". took {format_elapsed_time(began)}" if call.emulates_etcd_3_6 else ""
+        if problem:
+            took += "." if took else ""
+            print_error(f"Failed to defragment etcd member[{endpoint}]{took} ({problem})\n")
+        else:
+            print_lines([f"Finished defragmenting etcd member[{endpoint}]{took}"])
     if not is_done:
         raise CommandEnded(REJECTED)
 
@@ -73,16 +76,20 @@ def defragment_offline(call: Call) -> None:
 
 
 def defragment_folder(folder: str) -> None:
-    """Defragment the database of a stopped member."""
-    from learnetcd.etcd.disk.bolt.database import Database  # all here: few commands read files
+    """Defragment the database of a stopped member. Few commands need these imports."""
+    from learnetcd.ctl.files.snapshot_file import open_database
+    from learnetcd.ctl.files.staging import clean_up_on_sigterm
+    from learnetcd.etcd.disk.bolt.database import Database
     from learnetcd.etcd.disk.directory import Directory
     from learnetcd.etcd.disk.real_files import RealFiles
 
-    files, directory = RealFiles(), Directory(folder)
-    if not files.exists(directory.db):
-        raise error(f"open {directory.db}: no such file or directory")
-    with closing(Database(files, directory.db)) as database:
-        database.defragment()
+    path = Directory(folder).db
+    with open_database(path), clean_up_on_sigterm():
+        try:
+            with closing(Database(RealFiles(), path)) as database:
+                database.defragment()
+        except OSError as failure:
+            raise error(f"cannot rewrite {path}: {str(failure.strerror).lower()}") from None
 
 
 # --- alarms -------------------------------------------------------------------------------------

@@ -60,11 +60,15 @@ def show_members(call: Call) -> None:
 
 
 def with_hex_ids(response: MemberListResponse) -> dict[str, object]:
-    """Return the JSON form of a member list, with the IDs that other verbs take as arguments."""
+    """Return the JSON form of a member list, with the IDs that other verbs take as arguments.
+
+    Differs: `member list --hex -w json` marks a learner with `isLearner`; etcdctl omits that.
+    """
     header = response.header or ResponseHeader()
     ids = {"cluster_id": f"{header.cluster_id:x}", "member_id": f"{header.member_id:x}"}
-    members = [as_json(member) | {"ID": f"{member.ID:x}"} for member in response.members]
-    return {"header": as_json(header) | ids, "members": members}
+    always = {"ID": "", "name": "", "peerURLs": None, "clientURLs": None}
+    members = [always | as_json(member) | {"ID": f"{member.ID:x}"} for member in response.members]
+    return {"header": {**ids, "raft_term": header.raft_term}, "members": members}
 
 
 def row(member: Member) -> list[str]:
@@ -93,8 +97,9 @@ def add(call: Call) -> None:
         for member in response.members
         for url in member.peerURLs
     )
+    change = "added as learner to" if new.isLearner and call.emulates_etcd_3_6 else "added to"
     lines = [
-        format_change(new.ID, "added to", response.header),
+        format_change(new.ID, change, response.header),
         "",
         f"ETCD_NAME={go_quote(name)}",
         f"ETCD_INITIAL_CLUSTER={go_quote(cluster)}",

@@ -38,6 +38,7 @@ from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import InvalidUrlError
+from learnetcd.ctl.host import host
 from learnetcd.ctl.v3.commands import keys, watch_command
 from learnetcd.ctl.v3.failures import bad_arguments_error, error
 from learnetcd.ctl.v3.gateway import send_request
@@ -98,7 +99,7 @@ def destination_client(call: Call) -> EndpointClient:
     if call.text("dest-password") and not user:
         raise bad_arguments_error("--dest-password requires --dest-user")
     settings = replace(call.settings, endpoints=(dest_endpoint,), certificates=files, username=user)
-    client = EndpointClient(settings)
+    client = host().connect(settings)
     if user:
         flags = prompt_for_missing_password({"user": user, "password": call.text("dest-password")})
         log_in(replace(call, settings=settings, flags=flags, client=client))

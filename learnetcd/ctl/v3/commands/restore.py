@@ -19,9 +19,6 @@ Source: etcd 3.4 clientv3/snapshot/v3_snapshot.go.
 
 from __future__ import annotations
 
-import os
-from hashlib import sha256
-
 from learnetcd.core.member import namespace
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.mvcc.mvcc import Mvcc
@@ -33,13 +30,22 @@ from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.ctl import restore as of_v2
 from learnetcd.ctl.call import Call
+from learnetcd.ctl.failures import print_error
+from learnetcd.ctl.files.snapshot_file import (
+    check_structure,
+    checksum_error,
+    database_size,
+    has_checksum,
+    open_database,
+    report_corrupt_records,
+)
+from learnetcd.ctl.files.staging import is_empty_directory, staged
 from learnetcd.ctl.v3.failures import bad_arguments_error, error
 from learnetcd.ctl.v3.output import show_rows
 from learnetcd.etcd.disk import backend
+from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.real_files import RealFiles
 
-BLOCK_BYTES = 512
-"""A database's size is a multiple of this, so the file size reveals whether a checksum follows."""
 MAX_BUMPED_REVISION = 1 << 62
 """A revision has 63 bits, and later writes need room too."""
 
@@ -69,20 +75,14 @@ def restore(call: Call) -> None:
     database = read_database(call.arguments[0], verifies_hash=not call.bool_flag("skip-hash-check"))
     if call.number("bump-revision") or call.bool_flag("mark-compacted"):
         database = bump_revision(call, database)
+    elif call.bool_flag("skip-hash-check"):
+        load_store(call.arguments[0], database)  # nothing else has checked the records
     ids = tuple(sorted(member.id for member in members))
     last = len(ids)
     snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
     initial_state = StoredState(snapshot, HardState(1, 0, last))
-    wal = call.text("wal-dir")
-    of_v2.write(files, folder, local_member, members, initial_state, database, wal_dir=wal)
-
-
-def is_empty_directory(path: str) -> bool:
-    """Whether a path is a readable, empty directory, such as a new volume."""
-    try:
-        return not os.listdir(path)
-    except OSError:
-        return False
+    with staged(Directory(folder, call.text("wal-dir"))) as draft:
+        of_v2.write(files, draft, local_member, members, initial_state, database)
 
 
 def bump_revision(call: Call, database: bytes) -> bytes:
@@ -125,24 +125,17 @@ def hash_keys(call: Call) -> None:
 
 def load_store(path: str, database: bytes) -> Mvcc:
     """Load the store from a database."""
-    return backend.read(backend.MemoryDatabase(database, path)) or Mvcc()
+    with report_corrupt_records(path):
+        return backend.read(backend.MemoryDatabase(database, path)) or Mvcc()
 
 
 def read_database(path: str, *, verifies_hash: bool) -> bytes:
-    """Read the database from a snapshot, ending the command if it is corrupt."""
-    try:
-        with open(path, "rb") as file:
-            data = file.read()
-    except OSError as failure:
-        raise error(f"open {path}: {str(failure.strerror).lower()}") from None
-    length = len(data) - len(data) % BLOCK_BYTES
-    database, checksum = data[:length], data[length:]
-    if verifies_hash:
-        found = sha256(database).digest()
-        if len(checksum) != len(found):
-            raise error("snapshot missing hash but --skip-hash-check=false")
-        if checksum != found:
-            raise error(f"expected sha256 {checksum.hex()}, got {found.hex()}")
-    if backend.consistent_index_of(database) is None:
-        raise error(f"{path} is not an etcd database")
-    return database
+    """Read the database from a snapshot. Without `verifies_hash`, a wrong checksum only warns."""
+    with open_database(path) as file:
+        check_structure(file)
+        problem = checksum_error(file)
+        if verifies_hash and (problem or not has_checksum(file)):
+            raise error(problem or "snapshot missing hash but --skip-hash-check=false")
+        if problem:
+            print_error(f"Warning: {problem}\n")
+        return file.read(0, database_size(file))

@@ -4,10 +4,6 @@
     $ learnetcd etcdutl snapshot status saved.db
     8dfaf660, 2, 6, 20 kB                              checksum, revision, records, size
 
-The file contains the member's database, followed by its SHA-256 checksum:
-
-    |  pages of 4 KiB ...................................  |  32 bytes  |
-
 Source: etcd 3.4 etcdctl/ctlv3/command/snapshot_command.go; clientv3/snapshot/v3_snapshot.go.
 
 Differs: `ctl` verifies the checksum when it saves a snapshot; etcdctl does so only on restore.
@@ -17,26 +13,35 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import closing, suppress
+from contextlib import closing, contextmanager, suppress
 from hashlib import sha256
-from typing import BinaryIO
 
 from learnetcd.core.mvcc import buckets
 from learnetcd.core.mvcc.revision import read_revision
 from learnetcd.core.wire.rpcpb.maintenance import SnapshotRequest, SnapshotResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import RequestError
+from learnetcd.ctl.failures import RequestError, print_error
+from learnetcd.ctl.files.snapshot_file import (
+    check_structure,
+    checksum_error,
+    has_checksum,
+    open_database,
+)
+from learnetcd.ctl.files.staging import clean_up_on_sigterm
 from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.ctl.v3.failures import INTERRUPTED, error
 from learnetcd.ctl.v3.gateway import stream_responses
 from learnetcd.ctl.v3.go_fields import Unquoted
 from learnetcd.ctl.v3.output import print_lines, show_rows
-from learnetcd.etcd.disk.bolt.meta import newest_meta
 from learnetcd.etcd.disk.bolt.read_transaction import ReadTransaction
-from learnetcd.etcd.disk.real_files import RealFiles, open_privately
+from learnetcd.etcd.disk.errors import FileLockedError
+from learnetcd.etcd.disk.files import File
+from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.text import printable
+
+STALL_S = 30
+"""Without `--command-timeout`, a transfer may take any time, but may pause for only this long."""
 
 
 def save(call: Call) -> None:
@@ -46,35 +51,68 @@ def save(call: Call) -> None:
         given = " ".join(map(str, call.settings.endpoints))
         problem = "snapshot must be requested to one selected node, not multiple"
         raise error(f"{problem} [{given}]", INTERRUPTED)
-    part = f"{path}.part"
+    if not path or (os.path.exists(path) and not os.path.isfile(path)):
+        raise error(f'"{path}" is not a regular file: name a file such as backup.db', INTERRUPTED)
+    files, part = RealFiles(), f"{path}.part"
     try:
-        with open(part, "wb", opener=open_privately) as file:
-            receive(call.client, file)
-            file.flush()
-            os.fsync(file.fileno())
-        os.rename(part, path)
+        with clean_up_on_sigterm(), open_part(part) as file:
+            version = receive(call, file)
+            file.sync()
+            files.rename(part, path)
+        with suppress(PermissionError):  # a directory for backups may be write-only
+            files.sync_folder(os.path.dirname(path) or ".")
+    except OSError as failure:
+        raise error(
+            f"could not write {path}: {str(failure.strerror).lower()}", INTERRUPTED
+        ) from None
+    except RequestError as failure:
+        raise error(failure, INTERRUPTED) from None
+    print_lines([f"Snapshot saved at {path}"])
+    if version and call.emulates_etcd_3_6:
+        print_lines([f"Server version {printable(version)}"])
+
+
+@contextmanager
+def open_part(part: str) -> Iterator[File]:
+    """Yield the temporary file, empty and locked. A failure removes it."""
+    try:
+        file = RealFiles().open(part, create=True)
     except OSError as failure:
         reason = f"open {part}: {str(failure.strerror).lower()}"
         raise error(f"could not open {part} ({reason})", INTERRUPTED) from None
-    except RequestError as failure:
-        raise error(failure, INTERRUPTED) from None
-    finally:
-        with suppress(OSError):
-            os.remove(part)
-    print_lines([f"Snapshot saved at {path}"])
+    with closing(file):
+        try:
+            file.flock()
+            os.stat(part)  # its previous writer may have just renamed it
+        except (FileLockedError, FileNotFoundError):
+            raise error(f"another `snapshot save` is writing {part}", INTERRUPTED) from None
+        try:
+            file.truncate(0)
+            yield file
+        except BaseException:
+            with suppress(OSError):
+                os.remove(part)
+            raise
 
 
-def receive(client: EndpointClient, file: BinaryIO) -> None:
-    """Write each chunk, the last being the checksum; raise `RequestError` if data is missing."""
-    checksum, last = sha256(), b""
+def receive(call: Call, file: File) -> str:
+    """Write each chunk, the last being the checksum, and return the member's storage version."""
+    limit_s = call.settings.total_timeout if "command-timeout" in call.global_flags else 0
+    checksum, last = sha256(), SnapshotResponse()
     for response in stream_responses(
-        client, "maintenance/snapshot", SnapshotRequest(), SnapshotResponse
+        call.client,
+        "maintenance/snapshot",
+        SnapshotRequest(),
+        SnapshotResponse,
+        limit_s=limit_s,
+        idle_s=0 if limit_s else STALL_S,
     ):
-        checksum.update(last)
-        last = response.blob
-        file.write(last)
-    if last != checksum.digest():
+        checksum.update(last.blob)
+        last = response
+        file.write(file.size(), last.blob)
+    if last.blob != checksum.digest():
         raise RequestError("the snapshot is incomplete, because its checksum is wrong: try again")
+    return last.version
 
 
 # --- status -------------------------------------------------------------------------------------
@@ -85,11 +123,12 @@ HEADER = ("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE")
 def status(call: Call) -> None:
     """Show what is in a snapshot."""
     path = call.arguments[0]
-    files = RealFiles()
-    if not files.exists(path):
+    if not os.path.exists(path):
         raise error(f"stat {path}: no such file or directory")
-    with closing(files.open(path)) as file:
-        reader = ReadTransaction(file, path, newest_meta(file))
+    with open_database(path) as file:
+        reader = check_structure(file)
+        if problem := checksum_error(file):
+            raise error(problem)
         found = {
             "hash": reader.hash(),
             "revision": revision(reader),
@@ -99,6 +138,8 @@ def status(call: Call) -> None:
             "totalSize": reader.size,
         }
         version = storage_version(reader)
+        if not has_checksum(file):
+            print_error(f"Warning: {path} has no checksum, so only its structure was checked.\n")
     row = [f"{found['hash']:x}", *map(str, (found["revision"], found["totalKey"]))]
     row.append(format_size(found["totalSize"]))
     fields = zip(("Hash", "Revision", "Keys", "Size"), found.values(), strict=True)

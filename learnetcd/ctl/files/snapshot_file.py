@@ -1,0 +1,106 @@
+"""Open a snapshot file read-only, and check it before a command relies on it.
+
+A snapshot is a member's database, followed by its SHA-256 checksum. A copy of `member/snap/db` has
+no checksum, so only its structure can be checked.
+
+    |  pages of 4 KiB ...................................  |  32 bytes  |
+
+Source: etcd 3.6 etcdutl/snapshot/v3_snapshot.go.
+
+Differs: `snapshot status` verifies the checksum. etcdutl does so only on restore, so it reports a
+status for a backup that it cannot restore.
+"""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from hashlib import sha256
+from pathlib import Path
+
+from learnetcd.core.mvcc import buckets
+from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk.backend import MemoryDatabase
+from learnetcd.etcd.disk.bolt.free_pages import find_free_pages
+from learnetcd.etcd.disk.bolt.meta import MAGIC, PAGE_BYTES, Readable, newest_meta
+from learnetcd.etcd.disk.bolt.read_transaction import ReadTransaction
+from learnetcd.etcd.disk.errors import CorruptDataError
+from learnetcd.etcd.disk.real_files import ReadOnlyFiles
+
+BLOCK_BYTES = 512
+"""A database's size is a multiple of this, so the file size reveals whether a checksum follows."""
+CHUNK_BYTES = 1 << 20
+ARCHIVES = (b"\x1f\x8b", b"PK", b"\xfd7zXZ", b"BZh", b"\x28\xb5\x2f\xfd", b"\x04\x22\x4d\x18")
+"""How files of gzip, zip, xz, bzip2, zstd and lz4 begin."""
+
+
+@contextmanager
+def open_database(path: str) -> Iterator[Readable]:
+    """Yield a file that begins like a database. Errors in reading it become `UserError`s."""
+    try:
+        if Path(path).is_dir():
+            raise UserError(f"{path} is a directory. A member's database is its member/snap/db.")
+        if Path(path).is_fifo():  # as in `<(gunzip -c backup.db.gz)`
+            with report_corrupt_records(path):
+                yield _check_format(MemoryDatabase(Path(path).read_bytes(), path))
+        else:
+            with closing(ReadOnlyFiles().open(path)) as file, report_corrupt_records(path):
+                yield _check_format(file)
+    except OSError as failure:
+        raise UserError(f"open {path}: {str(failure.strerror).lower()}") from None
+
+
+@contextmanager
+def report_corrupt_records(path: str) -> Iterator[None]:
+    """Report a record that cannot be decoded as an error in the file."""
+    try:
+        yield
+    except (MalformedMessageError, struct.error) as failure:
+        raise CorruptDataError(path, None, f"a record is corrupt: {failure}") from None
+
+
+def _check_format(file: Readable) -> Readable:
+    start = file.read(0, BLOCK_BYTES)
+    if not start:
+        raise UserError(f"{file.path} is empty. If it is a copy or a backup, make it again.")
+    if MAGIC.to_bytes(4, "little") not in (start[16:20], file.read(PAGE_BYTES + 16, 4)):
+        is_archive = start.startswith(ARCHIVES) or start[257:262] == b"ustar"
+        advice = " It looks like an archive, so unpack it first." * is_archive
+        raise UserError(f"{file.path} is not an etcd database.{advice}")
+    return file
+
+
+def check_structure(file: Readable) -> ReadTransaction:
+    """Check that no page is missing or used twice, and return a view of the database."""
+    reader = ReadTransaction(file, file.path, newest_meta(file))
+    find_free_pages(reader)
+    if buckets.META not in dict(reader.root.buckets()):
+        raise UserError(f"{file.path} is a bbolt file, but not an etcd database.")
+    return reader
+
+
+def database_size(file: Readable) -> int:
+    """The size without the checksum."""
+    return file.size() - file.size() % BLOCK_BYTES
+
+
+def has_checksum(file: Readable) -> bool:
+    """Whether anything follows the database."""
+    return database_size(file) < file.size()
+
+
+def checksum_error(file: Readable) -> str:
+    """Describe how the file differs from its checksum; "" if it matches or has none."""
+    if not has_checksum(file):
+        return ""
+    size, found = database_size(file), sha256()
+    expected = file.read(size, BLOCK_BYTES)
+    if len(expected) != found.digest_size:
+        return f"{file.path} is truncated or corrupt: it does not end with a whole checksum"
+    for offset in range(0, size, CHUNK_BYTES):
+        found.update(file.read(offset, min(CHUNK_BYTES, size - offset)))
+    if found.digest() == expected:
+        return ""
+    return f"expected sha256 {expected.hex()}, got {found.hexdigest()}: {file.path} is corrupt"

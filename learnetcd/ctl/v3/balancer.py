@@ -1,0 +1,120 @@
+"""The v3 client of a real cluster, which passes over frozen members.
+
+    GET  10.0.0.1:2379/version       no response: frozen, so try it last
+    GET  10.0.0.2:2379/version       responds
+    POST 10.0.0.2:2379/v3/kv/put     sent once
+
+The kernel of a frozen member still accepts connections and data. A write sent there may be applied
+whenever the member resumes, so it can never be sent to another. etcdctl avoids this by waiting for
+the member's HTTP/2 handshake, and pings the member during a watch. HTTP/1.1 has neither, so this
+client asks for `/version` instead. With a single endpoint there is no choice, and it does not ask.
+
+Source: etcd 3.6 client/v3/retry.go; gRPC's round_robin balancer and its keepalive pings.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from math import inf
+from threading import Event, Thread
+
+from learnetcd.ctl.client import EndpointClient
+from learnetcd.ctl.endpoints import Endpoint
+from learnetcd.ctl.exchange import Request, Response, StreamedResponse, earliest_deadline, exchange
+from learnetcd.ctl.failures import DeadlineExceededError, RequestError
+from learnetcd.ctl.settings import Settings
+
+TRUSTED_S = 0.5
+"""How long after a response a member is assumed to be running."""
+PING_INTERVAL_S, PING_TIMEOUT_S = 2.0, 6.0
+
+WRITES = (
+    *("lease/grant", "lease/revoke", "maintenance/transfer-leadership"),
+    *(f"cluster/member/{verb}" for verb in ("add", "remove", "update", "promote")),
+    *("auth/enable", "auth/disable", "auth/user/changepw", "auth/user/grant", "auth/role/grant"),
+)
+"""Sent at most once, like `gateway.NOT_IDEMPOTENT`. A simulated cluster retries these, because
+recordings contain the retries."""
+
+
+class BalancingClient(EndpointClient):
+    """A client that sends requests to a member that has just shown that it is running."""
+
+    def __init__(self, settings: Settings) -> None:
+        """Use the endpoints in `settings`, without sending a request yet."""
+        super().__init__(settings)
+        self._responded_at: dict[Endpoint, float] = {}
+
+    def send_request(self, request: Request) -> Response:
+        """Send a request. One with its own time limit belongs to a session, which may repeat it."""
+        if request.path.removeprefix("/v3/") in WRITES and not request.limit_s:
+            request = replace(request, is_repeatable=False)
+        return super().send_request(request)
+
+    def _candidates(self, request: Request) -> Iterator[int]:
+        order, total_s = self._endpoint_order(), self.settings.total_timeout
+        if 0 < request.limit_s < total_s:  # a session moves on quickly by itself
+            yield from order
+            return
+        # Even if all members are slow, time remains for the request itself.
+        limit_s = min(self.settings.connect_timeout or inf, total_s / (len(order) + 1))
+        silent: list[int] = []
+        for number in order:
+            is_only_choice = number == order[-1] and not silent
+            if is_only_choice or not self._is_silent(self.endpoints[number], limit_s):
+                yield number
+            else:
+                silent.append(number)
+        yield from silent
+
+    def _is_silent(self, endpoint: Endpoint, limit_s: float) -> bool:
+        """Whether a member neither responds nor fails. The request itself will report a failure."""
+        if time.monotonic() - self._responded_at.get(endpoint, -inf) < TRUSTED_S:
+            return False
+        try:
+            self._version(endpoint, limit_s)
+        except RequestError as error:
+            return isinstance(error, DeadlineExceededError)
+        return False
+
+    def _version(self, endpoint: Endpoint, limit_s: float) -> bytes:
+        request, files = Request("GET", "/version"), self.settings.certificates
+        deadline = earliest_deadline(limit_s, None)
+        return exchange(endpoint, request, 0, deadline, certificates=files).body
+
+    @contextmanager
+    def _open_exchange(
+        self, endpoint: Endpoint, request: Request, deadline: float | None
+    ) -> Iterator[StreamedResponse]:
+        is_done = Event()
+        with super()._open_exchange(endpoint, request, deadline) as response:
+            self._responded_at[endpoint] = time.monotonic()
+            if response.status == 404:
+                body = response.read_all().body
+                if body.startswith(b"404 page not found"):  # the gateway says `Not Found`
+                    self._reject_if_etcd(endpoint)
+                response = replace(response, chunks=iter([body]))
+            if deadline is None and len(self.endpoints) > 1:
+                Thread(target=self._ping, args=(response, is_done), daemon=True).start()
+            try:
+                yield response
+            finally:
+                is_done.set()
+
+    def _ping(self, response: StreamedResponse, is_done: Event) -> None:
+        """Break a watch if its member freezes, so that it resumes at another."""
+        while not is_done.wait(PING_INTERVAL_S):
+            if self._is_silent(response.endpoint, PING_TIMEOUT_S) and not is_done.is_set():
+                with suppress(OSError):
+                    response.abort()
+
+    def _reject_if_etcd(self, endpoint: Endpoint) -> None:
+        if b'"etcdserver"' in self._version(endpoint, self.settings.total_timeout or TRUSTED_S):
+            raise RequestError(
+                f"the etcd at {endpoint} does not serve the JSON gateway at /v3/, which this "
+                "client needs. Start it with --enable-grpc-gateway=true (etcd 3.4 or later), or "
+                "use etcd's own etcdctl."
+            )
