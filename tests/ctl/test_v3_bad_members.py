@@ -78,8 +78,8 @@ def test_every_command_fails_if_its_member_is_frozen_or_down(frozen, tmp_path):
 
 def test_a_frozen_member_is_passed_over_and_receives_no_write(frozen, our_cluster):
     urls = f"{frozen.url},{UNREACHABLE_URL},{our_cluster.clients[0]}"
-    assert etcdctl(urls, "put k v --dial-timeout=1s") == (0, "OK\n", "")
-    assert etcdctl(urls, "get k --dial-timeout=1s") == (0, "k\nv\n", "")
+    assert etcdctl(urls, "put k v") == (0, "OK\n", "")
+    assert etcdctl(urls, "get k") == (0, "k\nv\n", "")
     assert b"POST" not in frozen.received()
 
 
