@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.evidence import false_acknowledgment
@@ -23,23 +23,36 @@ def explain_stall(history: History, healed_at: int) -> Finding | None:
 
 def _findings(history: History, moments: list[Moment]) -> Findings:
     recent, names = moments[-RECENT:], sorted({moment.name for moment in moments})
-    views = [history.view(name) for name in names]
-    leader = next((name for name in names if history.view(name).role == "leader"), "")
-    is_storm = len(recent) == RECENT and all(moment.received for moment in recent)
-    is_stable = leader and len(recent) == RECENT and len({m.before.term for m in recent}) == 1
     for name in names:
         yield from _check_timer(history, [moment for moment in moments if moment.name == name])
-    if is_stable and all(view.leader == leader for view in views):
-        yield from _check_replication(history, moments, leader, is_storm)
-    elif not is_storm:
+    deliveries = list(takewhile(lambda moment: moment.received, reversed(moments)))[::-1]
+    leader = next((name for name in names if history.view(name).role == "leader"), "")
+    is_stable = len(recent) == RECENT and len({moment.before.term for moment in recent}) == 1
+    is_followed = all(
+        (view.role, view.leader) == ("leader" if name == leader else "follower", leader)
+        for name, view in zip(names, map(history.view, names), strict=True)
+    )
+    if len(deliveries) > RECENT:
+        yield _explain_storm(history, deliveries, leader)
+    elif leader and is_stable and is_followed:
+        yield from _check_replication(history, moments, leader)
+    else:
         for moment in recent if leader else moments:
             yield from _check_election(history, moment)
         yield from _check_split_votes(moments, names)
-    if is_storm:
-        pairs = Counter((m.received.kind, s.kind) for m in recent if m.received for s in m.sent)
-        cycle = ", and ".join(f"{a} triggers {b}" for (a, b), _ in pairs.most_common(2))
-        text = f"This is a message storm: {cycle}. A reply that brings no news needs no answer."
-        yield Finding(None, text)
+
+
+def _explain_storm(history: History, deliveries: list[Moment], leader: str) -> Finding:
+    """Name the cycle, unless it is a request that is rejected over and over."""
+    for finding in _check_followers(history, deliveries, leader) if leader else ():
+        if finding.rule == rules.BACK_UP:
+            return finding
+    pairs = Counter((m.received.kind, s.kind) for m in deliveries if m.received for s in m.sent)
+    cycle = ", and ".join(
+        f"{cause} triggers {effect}" for (cause, effect), _ in pairs.most_common(2)
+    )
+    text = f"This is a message storm: {cycle}. A reply that brings no news needs no answer."
+    return Finding(None, text)
 
 
 def _check_timer(history: History, moments: list[Moment]) -> Findings:
@@ -122,13 +135,11 @@ def _check_split_votes(moments: list[Moment], names: list[str]) -> Findings:
         yield Finding(None, text, rules.RANDOM_TIMEOUT)
 
 
-def _check_replication(
-    history: History, moments: list[Moment], leader: str, is_storm: bool
-) -> Findings:
-    view, recent = history.view(leader), moments[-RECENT:]
+def _check_replication(history: History, moments: list[Moment], leader: str) -> Findings:
+    view = history.view(leader)
     for moment in [m for m in moments if m.step.event.kind == "propose"][-1:]:
         command = moment.step.event.command
-        if not is_storm and not any(entry.command == command for entry in view.entries):
+        if not any(entry.command == command for entry in view.entries):
             if moment.name == leader:
                 yield Finding(moment, f"does not append {command}", rules.APPEND_COMMAND)
             elif not any(command in str(s.fields) for m in moments for s in m.sent):
@@ -142,18 +153,23 @@ def _check_replication(
     if not view.entries:
         return
     last = view.entries[-1]
-    for name in sorted({moment.name for moment in recent} - {leader}):
-        arrivals = [m for m in recent if m.name == name and m.received]
-        if arrivals:
-            yield from _check_follower(arrivals, last, is_storm)
+    yield from _check_followers(history, moments[-RECENT:], leader)
     holders = {r.sender for r in replies if (r.acknowledged or 0) >= last.index} | {leader}
     is_due = last.term == view.term and len(holders) >= history.quorum
-    if is_due and view.commit_index < last.index and not is_storm:
+    if is_due and view.commit_index < last.index:
         text = f"{leader} never commits {describe(last)}, which a majority has acknowledged."
         yield Finding(None, text, rules.COMMIT_MAJORITY)
 
 
-def _check_follower(arrivals: list[Moment], last: Entry, is_storm: bool) -> Findings:
+def _check_followers(history: History, moments: list[Moment], leader: str) -> Findings:
+    for last in history.view(leader).entries[-1:]:
+        for name in history.by_member:
+            arrivals = [m for m in moments if m.name == name and m.received]
+            if arrivals and name != leader:
+                yield from _check_follower(arrivals, last)
+
+
+def _check_follower(arrivals: list[Moment], last: Entry) -> Findings:
     """Why a follower lacks or does not commit the leader's last entry."""
     requests: list[Sent] = [moment.received for moment in arrivals if moment.received]
     name, view, request = arrivals[-1].name, arrivals[-1].after, requests[-1]
@@ -176,7 +192,7 @@ def _check_follower(arrivals: list[Moment], last: Entry, is_storm: bool) -> Find
             is_told = any(reply.acknowledged == shared for reply in answers)
             text += f" does not send it entry {shared + 1}."
             yield Finding(None, text, rules.REPLICATE if is_told else "")
-    elif view.commit_index < last.index <= leader.commit_index and not is_storm:
+    elif view.commit_index < last.index <= leader.commit_index:
         for sent in requests:
             reach = (sent.previous_index or 0) + len(sent.entries)
             if min(reach, sent.fields.get("commit_index", 0)) >= last.index:

@@ -86,6 +86,10 @@ ELECTIONS = {
         rules.ELECTIONS,
         {CAMPAIGN: "self.save(HardState(self.term, self.name))"},
     ),
+    "stays a candidate under a leader": (
+        rules.FOLLOW,
+        {'self.role, self.leader = "follower", leader': "self.leader = leader"},
+    ),
     "has a fixed timeout": (
         rules.RANDOM_TIMEOUT,
         {"self.random.randrange(ELECTION_TICKS, 2 * ELECTION_TICKS)": "ELECTION_TICKS"},
