@@ -9,7 +9,7 @@ from random import Random
 
 from learnetcd.raft_lab.cluster import Cluster, Event, Packet
 from learnetcd.raft_lab.member import Member
-from learnetcd.tiny.raft import Entry
+from learnetcd.tiny.raft import ELECTION_TICKS, Entry
 
 MAX_DELIVERIES = 200
 ELECTION_ATTEMPTS = 4
@@ -96,19 +96,44 @@ class Driver:
         for _ in range(ELECTION_ATTEMPTS):
             if has_won():
                 return
-            since = self.cluster.next_id
+            since, term, was_leader = self.cluster.next_id, member.term, member.role == "leader"
             self.time_out(name)
             self.exchange(name, *voters, since=since, until=has_won)
+            if member.role == "leader" and not has_won():
+                self._tell_of_later_term(member)
+            elif member.role != "leader" and not was_leader:
+                for voter in voters:
+                    if member.term == term or member.term > self.members[voter].term:
+                        self._outwait_leader(self.members[voter])
 
-    def replicate(self, leader: str, *followers: str, commands: int = 0) -> None:
+    def _outwait_leader(self, voter: Member) -> None:
+        """Some designs ignore candidates for as long as they believe in a leader."""
+        for _ in range(2 * ELECTION_TICKS):
+            if voter.leader:
+                self.time_out(voter.name)
+
+    def _tell_of_later_term(self, member: Member) -> None:
+        """Some designs ignore an old leader's requests, so it needs another message."""
+        for packet, message in self.cluster.messages.items():
+            if packet.receiver == member.name and message.term > member.term:
+                self.deliver(packet)
+                return
+
+    def replicate(
+        self,
+        leader: str,
+        *followers: str,
+        commands: int = 0,
+        until: Callable[[], bool] = lambda: False,
+    ) -> None:
         """Propose commands, and give them two heartbeats to reach some followers."""
         since = self.cluster.next_id
         self.propose(leader, commands)
         for _ in range(2):
-            self.exchange(leader, *followers, since=since)
+            self.exchange(leader, *followers, since=since, until=until)
             if self.members[leader].role == "leader":
                 self.time_out(leader)
-        self.exchange(leader, *followers, since=since)
+        self.exchange(leader, *followers, since=since, until=until)
 
     def inject_faults(self, count: int, **weights: int) -> None:
         """Take random actions. The keywords name the `_random_` methods, and weigh them."""

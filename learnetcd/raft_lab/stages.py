@@ -79,7 +79,7 @@ def _no_faults(run: Driver) -> None:
 lab_test("elections", "a single member elects itself", sizes=(1,))(_no_faults)
 
 
-@lab_test("elections", "a failed leader is replaced", Goal(absent="m1"))
+@lab_test("elections", "a failed leader is replaced", Goal(absent="m1", quiet_ticks=QUIET_TICKS))
 def _first_leader(run: Driver) -> None:
     run.elect("m1", "m2", "m3")
     run.exchange("m1", "m2", "m3")
@@ -92,6 +92,20 @@ def _two_candidates(run: Driver) -> None:
     run.replicate("m1", "m3")
     run.exchange("m2", "m3")
     run.exchange("m1", "m2")
+
+
+def _candidates_in_step(run: Driver, restarts: bool = False) -> None:
+    run.time_out("m1", "m2")
+    for _ in range(2):  # a design may ask for support before it asks for votes
+        run.deliver_link("m1", "m3")
+        if restarts:
+            run.restart("m3")
+        run.deliver_link("m2", "m3")
+        run.deliver_link("m3", "m1")
+        run.deliver_link("m3", "m2")
+
+
+lab_test("elections", "two candidates advance in step")(_candidates_in_step)
 
 
 @lab_test("elections", "a split vote is resolved", Goal(quiet_ticks=QUIET_TICKS))
@@ -131,6 +145,14 @@ def _late_vote(run: Driver) -> None:
     run.time_out("m1", "m3")
     run.elect("m3", "m2")
     run.deliver_link("m2", "m1")
+
+
+@lab_test("elections", "a vote request arrives one term late")
+def _late_request(run: Driver) -> None:
+    run.time_out("m1", "m1", "m2")
+    run.elect("m2", "m3")
+    run.deliver_link("m1", "m3")
+    run.deliver_link("m3", "m1")
 
 
 @lab_test("elections", "a candidate tries again with other voters", sizes=(5,))
@@ -250,6 +272,71 @@ def _late_rejection(run: Driver) -> None:
     run.exchange("m1", "m3", since=since)
 
 
+@lab_test("replication", "a request from the leader's earlier term arrives")
+def _request_of_earlier_term(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.time_out("m1")
+    old_requests = run.in_flight("m1", "m3")
+    run.elect("m3", "m2")
+    run.propose("m3", 5)
+    run.elect("m1", "m2")
+    for packet in run.in_flight("m1", "m3"):  # m3 learns the term, but gets no entries
+        if run.members["m3"].term < run.members["m1"].term:
+            run.deliver(packet)
+    for packet in old_requests:
+        run.deliver(packet)
+    run.propose("m1")
+    run.deliver_link("m3", "m1")
+    run.replicate("m1", "m3")
+    run.repeat_link("m1", "m3")
+    run.deliver_link("m3", "m1")
+    run.propose("m1")
+
+
+@lab_test("replication", "a rejection reaches a deposed leader")
+def _rejection_after_deposal(run: Driver) -> None:
+    _lagging_follower(run)
+    run.elect("m2", "m1")
+    run.time_out("m3", "m3", "m2")
+    run.deliver_latest("m2", "m3")
+    run.deliver_latest("m3", "m2")
+    run.time_out("m2")
+    run.exchange("m2", "m3")
+
+
+@lab_test("replication", "a follower learns of a commit, but its replies are lost")
+def _lost_replies(run: Driver) -> None:
+    _lagging_follower(run)
+    run.time_out("m1")
+    run.deliver_link("m1", "m3")
+
+
+@lab_test("replication", "a member that knows no leader gets a command")
+def _command_without_leader(run: Driver) -> None:
+    run.propose("m2")
+    _first_leader(run)
+    run.time_out("m2")
+    run.propose("m2")
+    run.deliver_link("m2", "m1")
+    run.propose("m1")
+
+
+@lab_test("replication", "a forwarded command reaches a deposed leader")
+def _late_command(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3")
+    run.propose("m3")
+    run.elect("m2", "m1")
+    run.replicate("m2", "m1", commands=1)
+    run.deliver_link("m3", "m1")
+
+
+@lab_test("replication", "three of four members commit", Goal(absent="m4"), sizes=(4,))
+def _four_members(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", commands=1)
+
+
 lab_test("replication", "any majority recovers from conflicting logs", seeds=EVERY_MAJORITY)(
     _diverge
 )
@@ -321,6 +408,32 @@ def _restart_after_conflict(run: Driver) -> None:
     run.restart("m1")
 
 
+@lab_test("persistence", "a voter restarts between two requests")
+def _restart_between_requests(run: Driver) -> None:
+    _candidates_in_step(run, restarts=True)
+
+
+@lab_test("persistence", "replies reach a leader that has restarted")
+def _replies_after_restart(run: Driver) -> None:
+    _lagging_follower(run)
+    run.elect("m2", "m3")
+    run.replicate("m2", "m1", "m3")
+    run.restart("m2")
+    run.repeat_link("m3", "m2")
+    run.repeat_link("m1", "m2")
+
+
+@lab_test("persistence", "the power fails in the middle of a write")
+def _torn_write(run: Driver) -> None:
+    _first_leader(run)
+    for saved_records in range(3):
+        run.replicate("m1", "m2", commands=2)
+        run.propose("m1", 2)
+        run.time_out("m1")
+        for packet in run.in_flight("m1", "m2"):
+            run.deliver(packet, torn_at=saved_records)
+
+
 @lab_test("persistence", "random restarts", sizes=(3, 3, 3, 5), seeds=64)
 def _random_restarts(run: Driver) -> None:
     run.inject_faults(35, **FAULTS, timeout=1, restart=3)
@@ -364,7 +477,7 @@ def _restart_from_snapshots(run: Driver) -> None:
 @lab_test("snapshots", "a follower restarts after installing a snapshot")
 def _restart_after_install(run: Driver) -> None:
     _follower_needs_snapshot(run)
-    run.replicate("m1", "m3")
+    run.replicate("m1", "m3", until=lambda: run.members["m3"].snapshot.index > 0)
     run.restart("m3")
 
 
@@ -379,6 +492,7 @@ def _snapshot_over_conflict(run: Driver) -> None:
 @lab_test("snapshots", "old snapshots and entries arrive again")
 def _repeated_snapshot(run: Driver) -> None:
     _follower_needs_snapshot(run)
+    run.replicate("m1", "m3")
     run.replicate("m1", "m3", commands=2)
     run.repeat_link("m1", "m3")
     run.compact("m3")
@@ -421,6 +535,58 @@ def _vote_survives_snapshot(run: Driver) -> None:
     run.restart("m1")
     run.repeat_link("m3", "m1")
     run.deliver_link("m1", "m3")
+
+
+@lab_test("snapshots", "a follower takes a snapshot of entries that the leader resends")
+def _snapshot_ahead_of_leader(run: Driver) -> None:
+    _lost_replies(run)
+    run.compact("m3")
+
+
+@lab_test("snapshots", "entries are replaced after a snapshot")
+def _conflict_after_snapshot(run: Driver) -> None:
+    _diverge(run)
+    run.compact("m1")
+    run.replicate("m2", "m1")
+    run.restart("m1")
+
+
+@lab_test("snapshots", "old entries arrive right after a snapshot")
+def _entries_after_install(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.replicate("m1", "m2", commands=3)
+    run.compact("m1")
+    old_requests = [packet for packet in run.cluster.messages if packet[1:3] == ("m1", "m3")]
+    run.replicate("m1", "m3", until=lambda: run.members["m3"].snapshot.index > 0)
+    for packet in old_requests:
+        run.deliver(packet)
+
+
+@lab_test("snapshots", "an old commit index arrives after a snapshot", sizes=(5,))
+def _old_commit_index(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", commands=2)
+    run.replicate("m1", "m2", "m3")
+    run.compact("m2")
+    run.repeat_link("m1", "m2")
+
+
+@lab_test("snapshots", "a snapshot replaces entries of a later term", sizes=(5,))
+def _snapshot_over_later_term(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.propose("m1", 2)
+    run.elect("m5", "m2", "m3")
+    run.propose("m5", 4)
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", "m3", commands=1)
+    for _ in range(3):
+        run.replicate("m1", "m4", until=lambda: run.members["m4"].applied_index > 0)
+    run.compact("m4")
+    for _ in range(3):
+        run.replicate("m1", "m4")
+    run.elect("m4", "m2", "m3")
+    for _ in range(3):
+        run.replicate("m4", "m5")
 
 
 @lab_test("snapshots", "a series of leaders takes snapshots", sizes=(3, 3, 5), seeds=24)
