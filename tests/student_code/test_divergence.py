@@ -6,7 +6,6 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.errors import UserError
-from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.student_code import (
     Entry,
@@ -23,7 +22,7 @@ from learnetcd.student_code.divergence import (
     find_divergence_in_run,
     first_divergence,
     random_decisions,
-    scene_decisions,
+    runs,
 )
 from learnetcd.student_code.parts import FUNCTIONS
 from learnetcd.student_code.values import AppendRequest
@@ -119,19 +118,11 @@ def test_scenes_and_random_runs_call_each_student_function(name):
         calls.append(function)
         return FUNCTIONS[function].reference(*args)
 
-    for scene in SCENES[name]:
+    for title, setup, decisions in runs(SCENES[name], seeds=()):
         calls.clear()
-        loaded_scene = load_scene(scene)
-        assert (
-            find_divergence_in_run(
-                scene,
-                loaded_scene.setup,
-                scene_decisions(loaded_scene),
-                build_overrides([name], call),
-            )
-            is None
-        )
-        assert calls, scene
+        overrides = build_overrides([name], call)
+        assert find_divergence_in_run(title, setup, decisions, overrides) is None
+        assert calls, title
     calls.clear()
     find_divergence_in_run(
         "storm", random_workload.random_setup(3), random_decisions(3), build_overrides([name], call)
