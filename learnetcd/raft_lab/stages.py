@@ -562,6 +562,22 @@ def _entries_after_install(run: Driver) -> None:
         run.deliver(packet)
 
 
+@lab_test("snapshots", "two snapshots arrive in the wrong order")
+def _reordered_snapshots(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.replicate("m1", "m2", commands=1)
+    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    run.deliver_latest("m1", "m3")
+    for _ in range(2):
+        run.replicate("m1", "m2", commands=1)
+        run.compact("m1")
+        run.repeat_link("m3", "m1")
+        run.time_out("m1")
+    for packet in reversed(run.in_flight("m1", "m3")):
+        if packet.kind not in usual_kinds:
+            run.deliver(packet)
+
+
 @lab_test("snapshots", "an old commit index arrives after a snapshot", sizes=(5,))
 def _old_commit_index(run: Driver) -> None:
     run.elect("m1", "m2", "m3")
@@ -578,15 +594,17 @@ def _snapshot_over_later_term(run: Driver) -> None:
     run.elect("m5", "m2", "m3")
     run.propose("m5", 4)
     run.elect("m1", "m2", "m3")
-    run.replicate("m1", "m2", "m3", commands=1)
+    run.propose("m1")
+    for _ in range(4):
+        run.replicate("m1", "m2", "m3")
     for _ in range(3):
-        run.replicate("m1", "m4", until=lambda: run.members["m4"].applied_index > 0)
+        run.replicate("m1", "m2", "m4", until=lambda: run.members["m4"].applied_index > 0)
     run.compact("m4")
     for _ in range(3):
-        run.replicate("m1", "m4")
+        run.replicate("m1", "m2", "m4")
     run.elect("m4", "m2", "m3")
     for _ in range(3):
-        run.replicate("m4", "m5")
+        run.replicate("m4", "m2", "m5")
 
 
 @lab_test("snapshots", "a series of leaders takes snapshots", sizes=(3, 3, 5), seeds=24)
