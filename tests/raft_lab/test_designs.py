@@ -1,10 +1,13 @@
 """No choice of design fails a correct Raft, hides a mistake, or defers it to a later stage."""
 
+import ast
+
 import pytest
 
 from learnetcd.raft_lab.stages import STAGES
 from learnetcd.tiny import codec, raft
 from tests.raft_lab.designs import DESIGNS, SCRIPTED, VARIATIONS, edit, find_failure, load
+from tests.raft_lab.mutation import harmless, mutants
 
 TINY = DESIGNS["tiny"]
 REWRITE = "self.unsaved = [snapshot, HardState(self.term, self.voted_for), *self.log.entries]"
@@ -93,3 +96,17 @@ def test_the_disk_rejects_what_the_real_wal_rejects(tmp_path):
 def test_the_disk_accepts_a_field_whose_declaration_was_changed(tmp_path):
     edits = VOTE_OF_NONE | {"voted_for: str": "voted_for: str | None"}
     assert not find_failure(load(tmp_path, edit(TINY, edits)), SCRIPTED)
+
+
+def test_each_mutant_that_is_listed_as_harmless_exists_and_is_a_change():
+    """`make long` runs the mutants."""
+    sources, original = mutants(TINY), ast.unparse(ast.parse(TINY))
+    assert all(sources[name] != original for name in harmless("tiny"))
+
+
+def test_a_design_that_ignores_candidates_still_meets_the_scripted_situations(tmp_path):
+    for edits in (
+        {"if not poll.is_trial and not self.hard.voted_for:": "if not poll.is_trial:"},
+        {"if raft.log.term_at(index) == raft.term:": "if True:"},
+    ):
+        assert find_failure(load(tmp_path, edit(DESIGNS["pipelined"], edits)), SCRIPTED), edits
