@@ -27,9 +27,10 @@ ELECTIONS = LabStage(
     title="Raft lab 1: elections",
     task="""\
 Write `tick` and `step`, so that the members elect one leader, keep it while the network is
-healthy, and replace it when it fails. Keep `role`, `term` and `leader` up to date. There is no
+healthy, and replace it when it fails. Keep `role`, `term` and `leader` up to date. You need no
 log yet: send 0 for every index and its term, and an `AppendEntries` without entries as the
-heartbeat. A cluster may have one to five members.
+heartbeat. Once your leader appends a no-op, this stage also depends on how your voters compare
+logs (stage 2). A cluster may have one to five members.
 """,
     hints=Hints(
         question="Which checks apply to every message, whatever its body and the member's role?",
@@ -90,8 +91,9 @@ SNAPSHOTS = LabStage(
     task="""\
 Write `compact`, and let the log begin after its snapshot. Send `InstallSnapshot` to a follower
 that needs discarded entries. The follower makes it its `log.snapshot`, from which the caller
-restores the store, and replies with an `AppendEntriesReply`. It keeps its later entries only if
-it has the snapshot's last entry. Save and recover both your own snapshots and the leader's.
+restores the store, and acknowledges the snapshot's index in an `AppendEntriesReply`. It does so
+even for an old or a repeated snapshot, which it does not install. It keeps its later entries only
+if it has the snapshot's last entry. Save and recover both your own snapshots and the leader's.
 """,
     hints=Hints(
         question="Where does your code still assume that the log begins at index 1?",

@@ -183,7 +183,8 @@ class Raft:
 
         Stage 4: an `InstallSnapshot` follows Figure 13. If the log has the snapshot's last entry,
         with the same index and term, keep the entries after it (rule 6). Otherwise, discard the
-        whole log (rule 7). Never go back to an older snapshot.
+        whole log (rule 7). Never go back to an older snapshot, but always reply with success and
+        the snapshot's index, even to an old or a repeated one.
         """
         raise NotImplementedError
 
