@@ -85,6 +85,21 @@ class Driver:
                 return
             self.deliver(packet)
 
+    def campaign(self, name: str, *voters: str) -> None:
+        """Let a member start a new term. Only a design with a pre-vote needs the voters for it."""
+        member, since = self.members[name], self.cluster.next_id
+        term = member.term
+        self.time_out(name)
+        self.exchange(name, *voters, since=since, until=lambda: member.term > term)
+
+    def converse(self, leader: str, follower: str, count: int, since: int) -> None:
+        """Deliver `count` messages between two members, with a heartbeat whenever they pause."""
+        for _ in range(count):
+            packets = self.in_flight(leader, follower) + self.in_flight(follower, leader)
+            if self.members[leader].role == "leader" and all(p.cause < since for p in packets):
+                self.time_out(leader)
+            self.exchange(leader, follower, since=since, limit=1)
+
     def elect(self, name: str, *voters: str) -> None:
         """Let a member campaign among some voters, and stop at the moment that it wins."""
         member = self.members[name]

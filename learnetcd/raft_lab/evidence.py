@@ -36,7 +36,8 @@ def false_acknowledgment(reply: Sent) -> Finding | None:
     if index <= shared:
         return None
     text = f"acknowledges index {index}, but its log matches the leader's only up to {shared}"
-    return Finding(moment, text, rules.ACKNOWLEDGE)
+    rule = rules.ACKNOWLEDGE_SNAPSHOT if request.snapshot else rules.ACKNOWLEDGE
+    return Finding(moment, text, rule)
 
 
 def _check(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:

@@ -17,6 +17,10 @@ NEWER_TERM = (
 )
 OLDER_TERM = "Figure 2, rule 1 of both RPCs: reject a request from an earlier term."
 SEND_TERM = "Figure 2, both RPCs: every request and every reply carries its sender's current term."
+ANSWER = (
+    "§5.1 and §5.5: answer every request of the leader, even an old or a repeated one. The leader "
+    "retries because your first answer may have been lost."
+)
 
 ELECTIONS = (
     f"{_ALL}, Followers and Candidates: whenever the election timeout elapses, increment the term, "
@@ -109,6 +113,10 @@ DISCARD_LOG = (
     "discard the entire log."
 )
 INSTALL = "Figure 13, rules 7 and 8: if the log lacks the snapshot's last entry, install it."
+ACKNOWLEDGE_SNAPSHOT = (
+    "Figure 13, rule 6, and the docstring of `AppendEntriesReply`: a snapshot shows a match only "
+    "up to its own index. Later entries may be left over from another leader."
+)
 SAVE_SNAPSHOT = (
     "Figure 2, State, and the docstring of `compact`: a snapshot starts a new file, so save it, "
     "and then the term, the vote and the remaining entries."

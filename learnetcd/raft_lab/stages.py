@@ -18,6 +18,8 @@ Script = Callable[[Driver], None]
 QUIET_TICKS = 45
 EVERY_MAJORITY = 8
 """The seeds that three members need to try each majority with each batch size."""
+CATCH_UP_MESSAGES = 12
+"""How many messages of a follower's catching up are examined one by one."""
 
 
 @dataclass(frozen=True)
@@ -163,6 +165,37 @@ def _second_campaign(run: Driver) -> None:
     run.exchange("m1", "m3")
     run.time_out("m4")
     run.elect("m4", "m2", "m5")
+
+
+def _rival_asks_again(run: Driver, compacts: bool = False, restarts: bool = False) -> None:
+    """m3 elects m1, and m2 asks for the same vote after each message between the two.
+
+    m3 lags, because once it has an entry of m1's term, its log hides a forgotten vote.
+    """
+    run.elect("m1", "m2")
+    run.replicate("m1", "m2", commands=2 if run.cluster.setup.has_log else 0)
+    if compacts:
+        run.compact("m1")
+    run.campaign("m2", "m3")
+    run.deliver_link("m2", "m1")
+    if run.members["m1"].role == "leader":  # it ignores candidates, but not a rejection
+        run.converse("m1", "m2", 2, since=run.cluster.next_id)
+    run.campaign("m2", "m3")
+    requests, since = run.in_flight("m2", "m3")[-1:], run.cluster.next_id
+    run.campaign("m1", "m3")
+    for _ in range(CATCH_UP_MESSAGES):
+        run.converse("m1", "m3", 1, since)
+        if run.members["m1"].role == "leader":
+            if restarts:
+                run.restart("m3")
+            elif run.cluster.setup.seed // 2 % 2:  # some designs ignore candidates until then
+                run.time_out("m3")
+            for packet in requests:
+                run.deliver(packet)
+            run.deliver_link("m3", "m2")
+
+
+lab_test("elections", "a rival asks a voter that knows the winner", seeds=4)(_rival_asks_again)
 
 
 @lab_test("elections", "random timeouts on a faulty network", sizes=(3, 3, 4, 5), seeds=120)
@@ -311,6 +344,23 @@ def _lost_replies(run: Driver) -> None:
     run.deliver_link("m1", "m3")
 
 
+def _lose_one_message(run: Driver, leader: str, follower: str) -> None:
+    """Stop a follower's catching up at the seed's message. Healing loses what is in flight."""
+    count = 1 + run.cluster.setup.seed // 2 % CATCH_UP_MESSAGES
+    run.converse(leader, follower, count, since=run.cluster.next_id)
+
+
+@lab_test(
+    "replication",
+    "any one message is lost while a log is repaired",
+    Goal(absent="m3"),
+    seeds=2 * CATCH_UP_MESSAGES,
+)
+def _loss_during_repair(run: Driver) -> None:
+    _diverge(run)
+    _lose_one_message(run, "m2", "m1")
+
+
 @lab_test("replication", "a member that knows no leader gets a command")
 def _command_without_leader(run: Driver) -> None:
     run.propose("m2")
@@ -413,6 +463,11 @@ def _restart_between_requests(run: Driver) -> None:
     _candidates_in_step(run, restarts=True)
 
 
+@lab_test("persistence", "a voter restarts after hearing from the winner")
+def _restart_before_rival(run: Driver) -> None:
+    _rival_asks_again(run, restarts=True)
+
+
 @lab_test("persistence", "replies reach a leader that has restarted")
 def _replies_after_restart(run: Driver) -> None:
     _lagging_follower(run)
@@ -461,9 +516,34 @@ def _follower_needs_snapshot(run: Driver) -> None:
     run.compact("m1", "m2")
 
 
+@lab_test(
+    "snapshots",
+    "any one message is lost while a snapshot is sent",
+    Goal(absent="m2"),
+    seeds=2 * CATCH_UP_MESSAGES,
+)
+def _loss_during_snapshot(run: Driver) -> None:
+    _follower_needs_snapshot(run)
+    _lose_one_message(run, "m1", "m3")
+
+
+@lab_test("snapshots", "a rival asks a voter that has the winner's snapshot", seeds=4)
+def _snapshot_before_rival(run: Driver) -> None:
+    _rival_asks_again(run, compacts=True)
+
+
 @lab_test("snapshots", "a member whose log is only a snapshot votes")
 def _compacted_voter(run: Driver) -> None:
     _follower_needs_snapshot(run)
+    run.elect("m3", "m2")
+
+
+@lab_test("snapshots", "a shorter log of the same term asks a snapshot for its vote")
+def _compacted_voter_of_same_term(run: Driver) -> None:
+    _first_leader(run)
+    run.replicate("m1", "m2", "m3", commands=1)
+    run.replicate("m1", "m2", commands=1)
+    run.compact("m2")
     run.elect("m3", "m2")
 
 
@@ -605,6 +685,22 @@ def _snapshot_over_later_term(run: Driver) -> None:
     run.elect("m4", "m2", "m3")
     for _ in range(3):
         run.replicate("m4", "m2", "m5")
+
+
+@lab_test("snapshots", "a snapshot matches, but the entries after it do not", sizes=(5,))
+def _snapshot_before_conflict(run: Driver) -> None:
+    run.elect("m1", "m2", "m3")
+    run.replicate("m1", "m2", commands=1)
+    run.replicate("m1", "m3", "m4")
+    run.compact("m3")
+    run.elect("m2", "m4", "m5")
+    run.propose("m2", 2)
+    run.elect("m4", "m3", "m5")
+    run.replicate("m4", "m3", commands=1)
+    run.elect("m3", "m4", "m5")
+    run.replicate("m3", "m4", commands=1)
+    for _ in range(2):
+        run.replicate("m3", "m2")
 
 
 @lab_test("snapshots", "a series of leaders takes snapshots", sizes=(3, 3, 5), seeds=24)

@@ -13,6 +13,7 @@ from learnetcd.tiny.raft import ELECTION_TICKS, Entry
 RECENT = 300
 """How many moments at the end of a run show the state in which it is stuck."""
 SPLIT_VOTES = 10
+EITHER_SIDE = "Either the rejection must suggest an earlier index, or the leader must pick one."
 Findings = Iterator[Finding]
 
 
@@ -45,7 +46,7 @@ def _findings(history: History, moments: list[Moment]) -> Findings:
 def _explain_storm(history: History, deliveries: list[Moment], leader: str) -> Finding:
     """Name the cycle, unless it is a request that is rejected over and over."""
     for finding in _check_followers(history, deliveries, leader) if leader else ():
-        if finding.rule == rules.BACK_UP:
+        if finding.rule == rules.BACK_UP or finding.text.endswith(EITHER_SIDE):
             return finding
     pairs = Counter((m.received.kind, s.kind) for m in deliveries if m.received for s in m.sent)
     cycle = ", and ".join(
@@ -165,8 +166,14 @@ def _check_followers(history: History, moments: list[Moment], leader: str) -> Fi
     for last in history.view(leader).entries[-1:]:
         for name in history.by_member:
             arrivals = [m for m in moments if m.name == name and m.received]
-            if arrivals and name != leader:
-                yield from _check_follower(arrivals, last)
+            if not arrivals or name == leader:
+                continue
+            if not any(m.sent for m in moments if m.name == name):
+                for request in (m.received for m in arrivals):
+                    if request and (request.entries or request.snapshot):
+                        text = f"{leader} keeps sending {request.kind}, but {name} never answers."
+                        yield Finding(None, text, rules.ANSWER)
+            yield from _check_follower(arrivals, last)
 
 
 def _check_follower(arrivals: list[Moment], last: Entry) -> Findings:
@@ -187,7 +194,11 @@ def _check_follower(arrivals: list[Moment], last: Entry) -> Findings:
             text += f" keeps sending it requests with previous index {starts[-1]}. "
             fields = ", ".join(f"{key}={value}" for key, value in answers[-1].fields.items())
             text += f"{name} answers {answers[-1].kind}({fields})."
-            yield Finding(None, text, rules.BACK_UP)
+            numbers = [value for value in answers[-1].fields.values() if type(value) is int]
+            if max(numbers, default=-1) >= (starts[-1] or 0):  # the leader may be obeying it
+                yield Finding(None, f"{text} {EITHER_SIDE}")
+            else:
+                yield Finding(None, text, rules.BACK_UP)
         elif not any(entry.index == shared + 1 for sent in requests for entry in sent.entries):
             is_told = any(reply.acknowledged == shared for reply in answers)
             text += f" does not send it entry {shared + 1}."

@@ -82,6 +82,14 @@ ELECTIONS = {
         {'= "follower", leader\n': '= "follower", leader\n        self.voted_for = ""\n'}
         | NO_NO_OP,
     ),
+    "forgets its vote on a heartbeat, and appends a no-op": (
+        rules.VOTE_ONCE,
+        {'= "follower", leader\n': '= "follower", leader\n        self.voted_for = ""\n'},
+    ),
+    "forgets its vote on storing entries": (
+        rules.VOTE_ONCE,
+        {"self.save(entry)": 'self.save(entry); self.voted_for = ""'},
+    ),
     "campaigns without a new term": (
         rules.ELECTIONS,
         {CAMPAIGN: "self.save(HardState(self.term, self.name))"},
@@ -217,6 +225,13 @@ REPLICATION = {
         rules.APPEND_REQUEST,
         {"term, entries = self.log.term_at(index),": "term, entries = self.log.last.term,"},
     ),
+    "does not answer entries that it already has": (
+        rules.ANSWER,
+        {
+            STORE: "            if request.entries and request.entries[-1] in self.log.entries:\n"
+            f"                return\n{STORE}"
+        },
+    ),
     "does not forward commands": (rules.FORWARD, {"elif self.leader:": "elif False:"}),
 }
 PERSISTENCE = {
@@ -236,6 +251,10 @@ PERSISTENCE = {
     ),
     "does not save the leader's entries": (rules.PERSIST, {"self.save(Entry(": "self.load(Entry("}),
     "does not save a follower's entries": (rules.PERSIST, {"self.save(entry)": "self.load(entry)"}),
+    "erases its saved vote on a heartbeat": (
+        rules.VOTE_ONCE,
+        {'"follower", leader': '"follower", leader; self.unsaved += [HardState(self.term, "")]'},
+    ),
     "recovers replaced entries": (
         rules.RECOVER,
         {RECOVER: f"{RECOVER}\n        self.log.entries = [r for r in saved if type(r) is Entry]"},
@@ -270,6 +289,10 @@ SNAPSHOTS = {
         rules.UP_TO_DATE,
         {"= self.log.last\n": '= self.log.last if self.log.entries else Entry(0, 0, "")\n'},
     ),
+    "forgets its vote on a snapshot": (
+        rules.VOTE_ONCE,
+        {"self.handle_snapshot(snapshot)": 'self.handle_snapshot(snapshot); self.voted_for = ""'},
+    ),
     "saves a snapshot without the term": (
         rules.SAVE_SNAPSHOT,
         {REWRITE: "[snapshot, *self.log.entries]"},
@@ -300,12 +323,20 @@ MISTAKES = {
 }
 
 BACK_UP = "self.next[sender] = max(self.match[sender] + 1, self.next[sender] - 1)"
+ANSWER_SNAPSHOT = "self.send(sender, AppendEntriesReply(True, request.snapshot.index))"
+LAST_TERM = "ours = self.log.term_at(self.log.end())"
 LITERAL = {
     "clears its vote on a heartbeat": Mistake(
         "elections", rules.VOTE_ONCE, {"sender, self.log\n": 'sender, self.log; self.vote = ""\n'}
     ),
     "answers every rejection with the same request": Mistake(
         "replication", rules.BACK_UP, {BACK_UP: "self.replicate(sender)"}
+    ),
+    "does not answer a repeated snapshot": Mistake(
+        "snapshots", rules.ANSWER, {ANSWER_SNAPSHOT: f"    {ANSWER_SNAPSHOT}"}
+    ),
+    "takes a compacted log's last term for 0 when it votes": Mistake(
+        "snapshots", rules.UP_TO_DATE, {LAST_TERM: f"{LAST_TERM} if self.log.at else 0"}
     ),
     "clears its log on any snapshot": Mistake(
         "snapshots",
@@ -315,6 +346,11 @@ LITERAL = {
 }
 PIPELINED = {
     "votes twice": Mistake("elections", rules.VOTE_ONCE, {" and not self.hard.voted_for:": ":"}),
+    "clears its vote on a heartbeat": Mistake(
+        "elections",
+        rules.VOTE_ONCE,
+        {"Follower(self, sender)": 'Follower(self, sender); self.hard = HardState(self.term, "")'},
+    ),
     "votes for any log": Mistake(
         "replication",
         rules.UP_TO_DATE,

@@ -4,13 +4,13 @@ import os
 
 import pytest
 
-from learnetcd.raft_lab import film, report, runner
+from learnetcd.raft_lab import film, report, rules, runner
 from learnetcd.raft_lab.cluster import Cluster
 from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.evidence import false_acknowledgment, first_forbidden_event
 from learnetcd.raft_lab.history import History
 from learnetcd.raft_lab.stages import FAULTS, STAGES
-from tests.raft_lab.designs import DESIGNS, VARIATIONS, edit, load
+from tests.raft_lab.designs import DESIGNS, HINT, VARIATIONS, edit, load
 from tests.raft_lab.mistakes import AS_IN_ETCD, MISTAKES, NO_NO_OP, OTHER_DESIGNS
 
 SEEDS = int(os.environ.get("LEARNETCD_ADVICE_SEEDS", "3"))
@@ -72,6 +72,21 @@ def test_no_rule_is_cited_if_either_of_two_members_may_be_wrong(tmp_path):
     assert "The first mistake" in text
     assert "Reread" not in text
     assert not recorded.rule
+
+
+def test_the_leader_is_not_blamed_for_obeying_a_useless_rejection(tmp_path):
+    recorded, text = explain(tmp_path, {HINT: "self.log.last.index"}, "replication")
+    assert "Either the rejection must suggest an earlier index" in text
+    assert not recorded.rule
+
+
+def test_a_reply_to_a_snapshot_that_acknowledges_too_much_gets_the_snapshots_rule(tmp_path):
+    edits = {
+        "self.commit_index))\n\n    def compact": "self.log.last.index))\n\n    def compact",
+        HINT: "self.commit_index",
+    }
+    recorded, text = explain(tmp_path, edits, "snapshots")
+    assert recorded.rule == rules.ACKNOWLEDGE_SNAPSHOT, text
 
 
 def test_the_advice_points_to_the_step_and_the_caption_says_what_was_kept(tmp_path):
