@@ -21,6 +21,6 @@ def test_a_session_plays_the_run_that_was_tested(name):
     assert session.digest() == runner.world.digest()
     for command in scene.commands:
         runner.execute(command, scene.grain)
-        session.act(command.text)
+        session.act(command.text, command.client)
     assert session.digest() == runner.world.digest()
     assert runner.decisions == play(scene).decisions
