@@ -275,6 +275,19 @@ def _figure_8(run: Driver) -> None:
     run.replicate("m1", "m2")
 
 
+@lab_test("replication", "a follower has conflicting entries of two terms")
+def _two_conflicting_terms(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.propose("m1", 8)
+    run.elect("m2", "m3")
+    run.propose("m2")
+    run.elect("m1", "m3")
+    run.propose("m1")
+    run.elect("m2", "m3")
+    run.replicate("m2", "m3", commands=1)
+    run.elect("m3", "m2")
+
+
 @lab_test("replication", "a leader is elected for a second time", sizes=(5,))
 def _second_leadership(run: Driver) -> None:
     run.elect("m1", "m2", "m3")
@@ -527,6 +540,21 @@ def _loss_during_snapshot(run: Driver) -> None:
     _lose_one_message(run, "m1", "m3")
 
 
+@lab_test("snapshots", "snapshots are lost, but the other requests arrive")
+def _lost_snapshots(run: Driver) -> None:
+    _lagging_follower(run)
+    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    run.compact("m1")
+    for _ in range(3):
+        since = run.cluster.next_id
+        run.propose("m1")
+        run.time_out("m1", "m1")
+        for packet in run.in_flight("m1", "m3"):
+            if packet.cause >= since and packet.kind in usual_kinds:
+                run.deliver(packet)
+        run.deliver_link("m3", "m1")
+
+
 @lab_test("snapshots", "a rival asks a voter that has the winner's snapshot", seeds=4)
 def _snapshot_before_rival(run: Driver) -> None:
     _rival_asks_again(run, compacts=True)
@@ -665,6 +693,23 @@ def _old_commit_index(run: Driver) -> None:
     run.replicate("m1", "m2", "m3")
     run.compact("m2")
     run.repeat_link("m1", "m2")
+
+
+@lab_test("snapshots", "an old commit index arrives, and then an old snapshot")
+def _old_commit_index_and_snapshot(run: Driver) -> None:
+    run.elect("m1", "m2")
+    run.propose("m1", 3)
+    run.time_out("m1")
+    old_requests = run.in_flight("m1", "m3")
+    run.exchange("m1", "m2", until=lambda: run.members["m1"].applied_index > 0)
+    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    run.compact("m1")
+    for _ in range(3):
+        run.replicate("m1", "m3")
+    run.compact("m3")
+    snapshots = [packet for packet in run.cluster.messages if packet.kind not in usual_kinds]
+    for packet in old_requests + snapshots:
+        run.deliver(packet)
 
 
 @lab_test("snapshots", "a snapshot replaces entries of a later term", sizes=(5,))

@@ -98,10 +98,11 @@ def test_the_disk_accepts_a_field_whose_declaration_was_changed(tmp_path):
     assert not find_failure(load(tmp_path, edit(TINY, edits)), SCRIPTED)
 
 
-def test_each_mutant_that_is_listed_as_harmless_exists_and_is_a_change():
+@pytest.mark.parametrize("design", DESIGNS)
+def test_each_mutant_that_is_listed_as_harmless_exists_and_is_a_change(design):
     """`make long` runs the mutants."""
-    sources, original = mutants(TINY), ast.unparse(ast.parse(TINY))
-    assert all(sources[name] != original for name in harmless("tiny"))
+    sources, original = mutants(DESIGNS[design]), ast.unparse(ast.parse(DESIGNS[design]))
+    assert all(sources[name] != original for name in harmless(design))
 
 
 def test_a_design_that_ignores_candidates_still_meets_the_scripted_situations(tmp_path):
@@ -110,3 +111,17 @@ def test_a_design_that_ignores_candidates_still_meets_the_scripted_situations(tm
         {"if raft.log.term_at(index) == raft.term:": "if True:"},
     ):
         assert find_failure(load(tmp_path, edit(DESIGNS["pipelined"], edits)), SCRIPTED), edits
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "stage", "title"),
+    [
+        ("max(self.commit_index, min(", "(min(", "snapshots", "Durability"),
+        ("self.sent[peer] = log.snapshot.index", "pass", "snapshots", "Log Matching"),
+        ("push.index and i.term", "push.index or i.term", "replication", "Progress"),
+    ],
+    ids=["lowers its commit index", "sends entries after a gap", "hints beyond the conflict"],
+)
+def test_a_slip_in_the_pipelined_design_fails_in_its_own_stage(tmp_path, old, new, stage, title):
+    failure = failure_in(stage, tmp_path, edit(DESIGNS["pipelined"], {old: new}))
+    assert failure.error.title == title
