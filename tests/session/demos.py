@@ -7,6 +7,7 @@ P is a client who asks, from another terminal if the members are real; G is one 
 
 import re
 from abc import ABC, abstractmethod
+from dataclasses import replace
 
 from learnetcd.session.real.live import LiveSession
 from learnetcd.session.real.real_scene import real_scene
@@ -167,9 +168,9 @@ class LiveDemo(Demo):
     def __init__(self, scene: str, folder, start_client, profile: str = "paper") -> None:
         """`start_client(url, key, value, read)` starts a client such as `Curl`. None reads."""
         choose_ports(folder, 3)
-        session = LiveSession(
-            folder=folder, profile=profile, scene=real_scene(scene), wall_ms=WALL_MS
-        )
+        written = real_scene(scene)
+        on_v2 = replace(written, setup=replace(written.setup, api="v2"))  # as the clients are
+        session = LiveSession(folder=folder, profile=profile, scene=on_v2, wall_ms=WALL_MS)
         super().__init__(session)
         self.start_client = start_client
         self.clients = {}

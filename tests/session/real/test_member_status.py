@@ -29,7 +29,7 @@ def view_via_json(session: Session, member: int) -> MemberView:
 
 @pytest.mark.parametrize("profile", ["paper", "etcd-3.5"])
 def test_a_member_view_survives_the_json_round_trip_at_each_step(profile: str):
-    session = Session.open(members=3, profile=profile, seed=5)
+    session = Session.open(members=3, profile=profile, seed=5, api="v3")
     session.run_until("leader")
     session.put(1, "x", "1", ttl=30)
     session.watch(2, "x", stream=True)
