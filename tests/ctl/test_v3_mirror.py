@@ -2,12 +2,13 @@
 
 import http.client
 import subprocess
+import threading
 import time
 
 import pytest
 
 from learnetcd.ctl.v3.commands import check
-from tests.ctl.running import CTL, environment, interrupt, run
+from tests.ctl.running import CTL, UNREACHABLE_URL, environment, interrupt, run
 from tests.processes import TIMEOUT_S
 
 
@@ -62,6 +63,14 @@ def test_mirror_rejects_conflicting_destination_prefix_flags(url):
     result = ctl(url, "make-mirror", "--dest-prefix=x", "--no-dest-prefix", url)
     assert result.code == 128
     assert "choose one" in result.err
+
+
+def test_a_mirror_that_fails_stops_reporting_its_progress():
+    assert ctl(UNREACHABLE_URL, "make-mirror", UNREACHABLE_URL).code != 0
+    reporters = [thread for thread in threading.enumerate() if "report_progress" in thread.name]
+    for thread in reporters:
+        thread.join(TIMEOUT_S)
+    assert not any(thread.is_alive() for thread in reporters)
 
 
 @pytest.fixture

@@ -17,11 +17,10 @@ etcdctl exits with an error.
 
 from __future__ import annotations
 
-import time
+import threading
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
-from threading import Thread
 
 from learnetcd.core.wire.rpcpb.kv import (
     DeleteRangeRequest,
@@ -69,9 +68,18 @@ def make_mirror(call: Call) -> None:
         raise bad_arguments_error(f"--max-txn-ops must be positive, not {batch_size}")
     dest_prefix = b"" if is_at_the_root else dest_prefix or prefix
     mirror = Mirror(destination_client(call), prefix, dest_prefix, batch_size=batch_size)
-    Thread(target=mirror.report_progress, daemon=True).start()
+    has_ended = threading.Event()
+    threading.Thread(target=mirror.report_progress, args=(has_ended,), daemon=True).start()
+    try:
+        copy_and_follow(call, mirror)
+    finally:
+        has_ended.set()
+
+
+def copy_and_follow(call: Call, mirror: Mirror) -> None:
+    """Copy the keys, unless `--rev` is given, and then each change."""
     everything = RangeRequest(
-        prefix or keys.FIRST_KEY, keys.end_of_prefix(prefix), limit=READ_BATCH_SIZE
+        mirror.prefix or keys.FIRST_KEY, keys.end_of_prefix(mirror.prefix), limit=READ_BATCH_SIZE
     )
     revision = call.number("rev") - 1
     if revision <= 0:
@@ -148,8 +156,7 @@ class Mirror:
             return RequestOp(request_delete_range=DeleteRangeRequest(key))
         return RequestOp(request_put=PutRequest(key, kv.value))
 
-    def report_progress(self) -> None:
+    def report_progress(self, has_ended: threading.Event) -> None:
         """Periodically print the number of changes applied."""
-        while True:
-            time.sleep(REPORT_S)
+        while not has_ended.wait(REPORT_S):
             print_lines([str(self.changes)])
