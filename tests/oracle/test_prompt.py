@@ -63,8 +63,9 @@ VARYING = {
     r"(shop|main)/[0-9a-f]+": r"\1/ID",
     r"(Member|cluster) +[0-9a-f]+\b": r"\1 ID",
     r"(?m)^\w+, started, \w+": "ID, started, NAME",
+    r"added as learner to": "added to",
 }
-"""IDs, addresses and times, and the duration that etcdctl 3.6 adds to `defrag`."""
+"""IDs, addresses and times, and what etcdctl 3.6 adds to `defrag` and `member add --learner`."""
 
 
 def normalize(text):
