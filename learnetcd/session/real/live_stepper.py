@@ -240,7 +240,7 @@ class LiveStepper(Stepper):
             )
         if wanted != decision and trial.now > self.cursor.world.now:
             self.cursor.record(PassTime(trial.now), verb)  # a lost message took its time, too
-        applied = as_decisions(decision, actual_inputs)
+        applied = as_decisions(decision, actual_inputs, has_inputs=bool(expected_inputs))
         trial.observer = None
         for recorded in applied:
             self.cursor.record(recorded, verb, trial if applied == [wanted] else None)

@@ -14,7 +14,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from learnetcd.core.member.inputs import Input, MessageReceived, PeerUnreachable, WallClockRead
+from learnetcd.core.member.inputs import (
+    DatabaseMeasured,
+    Input,
+    MessageReceived,
+    PeerUnreachable,
+    WallClockRead,
+)
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import StoredState
 from learnetcd.core.tracing import member_name
@@ -157,9 +163,14 @@ class Lockstep:
                 )
 
 
-def as_decisions(decision: Decision, inputs: MemberInputs) -> list[Decision]:
-    """Convert the members' inputs to decisions, or return `decision` if there were none."""
-    if isinstance(decision, Deliver | Crash | Restart | Drop):
+def as_decisions(decision: Decision, inputs: MemberInputs, *, has_inputs: bool) -> list[Decision]:
+    """Convert the members' inputs to decisions, or return `decision` if there were none.
+
+    `has_inputs` is false for a decision that reaches no member, such as a partition. A database
+    reports its size at any time, and that report must not take the place of such a decision.
+    """
+    is_coincidence = not has_inputs and all(isinstance(one, DatabaseMeasured) for _, one in inputs)
+    if is_coincidence or isinstance(decision, Deliver | Crash | Restart | Drop):
         return [decision, *follow_up_decisions(inputs)]
     return follow_up_decisions(inputs) or [decision]
 
