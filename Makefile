@@ -40,7 +40,7 @@ help:
 	@echo "make determinism  check that recordings replay byte for byte (PYTHON=python3.13 to choose)"
 	@echo "make fast-test    check that the compiled core behaves like the plain source"
 	@echo "make wheel        build the wheel, and try it in a fresh environment"
-	@echo "make long         run the long searches for bugs, for about an hour"
+	@echo "make long         run the long searches for bugs, for about 90 minutes"
 	@echo
 	@echo "make format       format the code"
 	@echo "make hooks        run the quick checks before each commit"
