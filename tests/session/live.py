@@ -33,7 +33,12 @@ def private_proxy_settings(folder, members):
     """A proxy on a port that no other worker chooses, with no timer that expires during a test."""
     with patch.object(held_folder, "DEFAULT_PROXY_PORT", free_ports(1)[0]):
         settings = held_folder.proxy_settings(folder, members)
-    return replace(settings, proxy_failure_wait_ms=600_000, proxy_refresh_interval_ms=600_000)
+    return replace(
+        settings,
+        proxy_dial_timeout_ms=600_000,
+        proxy_failure_wait_ms=600_000,
+        proxy_refresh_interval_ms=600_000,
+    )
 
 
 @contextmanager
