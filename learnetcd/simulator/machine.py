@@ -36,9 +36,9 @@ NORMAL_RATE = 1000
 DISK, APPLYING = 500, 600
 """The random number streams, one for each kind of delay."""
 
-SYNC, FINISH_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER = range(6)
-"""The order of tasks that are due at the same time. Timers come last, so a heartbeat that arrives
-in the same millisecond as the election timeout still counts.
+SYNC, FINISH_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER, LOAD = range(7)
+"""The order of tasks that are due at the same time. Timers follow messages, so a heartbeat that
+arrives in the same millisecond as the election timeout still counts.
 """
 
 GATES = {

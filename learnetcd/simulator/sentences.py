@@ -50,6 +50,7 @@ from learnetcd.simulator.decisions import (
     Release,
     Restart,
     Resume,
+    SetLoad,
     SetProfile,
     SetRule,
     SetTimer,
@@ -153,6 +154,10 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return f"{member_name(member)}'s wall clock reads {time_text(wall_ms * 10**6)}."
         case Cancel(member=member, request_id=number):
             return f"The client of request c{number} disconnects from {member_name(member)}."
+        case SetLoad(per_second=0):
+            return "The clients stop writing."
+        case SetLoad(per_second=per_second):
+            return f"Clients now send {count(per_second, 'write')} a second."
         case FailDisk(member=member, fault=fault):
             return describe_fault(member, fault)
         case SlowDisk(member=member, low=low, high=high):

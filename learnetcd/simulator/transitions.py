@@ -33,6 +33,7 @@ from learnetcd.core.member.inputs import (
 )
 from learnetcd.core.member.request import MemberResponse, Outcome, Request
 from learnetcd.core.tracing import member_name
+from learnetcd.simulator import load
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
@@ -44,6 +45,7 @@ from learnetcd.simulator.decisions import (
     KeepSnapshot,
     MeasureDatabase,
     Report,
+    SetLoad,
     SetWallClock,
     Submit,
     Sync,
@@ -72,6 +74,8 @@ def decide(world: World, decision: Decision) -> None:
             _submit(world, member, request_id, request, client)
         case Cancel(member, request_id):
             _cancel(world, world.active_machine(member), request_id)
+        case SetLoad(per_second, key):
+            _set_load(world, per_second, key)
         case KeepSnapshot(member):
             _finish_snapshot(world, world.active_machine(member))
         case SetWallClock(member, wall_ms):
@@ -171,7 +175,10 @@ def _submit(world: World, member: int, request_id: int, request: Request, client
         )
     alive = world.alive(member)
     machine = world.active_machine(member) if alive else world.machine(member)
-    world.begin_step(world.now)
+    is_load = client == load.CLIENT and world.load.interval_ms > 0
+    world.begin_step(world.load.due if is_load else world.now)
+    if is_load:
+        world.load = world.load.advanced(world.now)
     world.clients.add(
         ClientRecord(request_id, member, request, world.now, world.step, client=client)
     )
@@ -183,6 +190,12 @@ def _submit(world: World, member: int, request_id: int, request: Request, client
         world.clients.record_response(
             request_id, MemberResponse(Outcome.REFUSED), world.now, world.step
         )
+
+
+def _set_load(world: World, per_second: int, key: str) -> None:
+    world.begin_step(world.now)
+    interval_ms = max(1, 1000 // per_second) if per_second else 0
+    world.load = load.Load(interval_ms, key, world.now, world.load.number)
 
 
 def _cancel(world: World, machine: Machine, request_id: int) -> None:

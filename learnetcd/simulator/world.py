@@ -54,7 +54,8 @@ from learnetcd.simulator.disks.disk import Disk, DiskWriteError, ValueDisk
 from learnetcd.simulator.disks.disk_faults import SOUND, MemberStopped, WriteFailedError
 from learnetcd.simulator.disks.file_disk import FileDisk
 from learnetcd.simulator.invariants import InvariantChecker
-from learnetcd.simulator.machine import ARRIVAL, GATE_OF, REPORT, DueKey, Machine, is_before
+from learnetcd.simulator.load import Load, next_write
+from learnetcd.simulator.machine import ARRIVAL, GATE_OF, LOAD, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.simulator.transitions import decide
@@ -89,6 +90,7 @@ class World:
         "cause",
         "clients",
         "judge",
+        "load",
         "network",
         "now",
         "observer",
@@ -111,6 +113,7 @@ class World:
         """The step that caused the last decision; 0 if it came from outside."""
         self.network = Network(setup)
         self.clients = Clients()
+        self.load = Load()
         self.judge = None if setup.others_outside else judge
         self.observer: Observer | None = None
         """Called after every input. Forks do not inherit it."""
@@ -225,6 +228,9 @@ class World:
             key = (report.at, REPORT, number)
             if not self.paused(report.member) and (first is None or is_before(key, first[0])):
                 first = (key, Report(report.member, report.peer))
+        if self.load.interval_ms and (first is None or self.load.due < first[0][0]):
+            write = next_write(self)
+            return first if write is None else ((self.load.due, LOAD, 0), write)
         return first
 
     def arrival(self, packet: Packet) -> Decision:
@@ -244,6 +250,8 @@ class World:
             if not self.paused(report.member):
                 due = Due(report.at, Report(report.member, report.peer), report.sent_in)
                 candidates.append(((report.at, REPORT, number), due))
+        if self.load.interval_ms and (write := next_write(self)) is not None:
+            candidates.append(((self.load.due, LOAD, 0), Due(self.load.due, write, 0)))
         oldest: dict[Link, int] = {}
         for packet in sorted(self.network.packets.values(), key=lambda p: (p.number, p.copy)):
             if packet.held or self.is_delivery_suspended(packet.receiver):
@@ -425,7 +433,7 @@ class World:
         copy = World.__new__(World)
         copy.setup, copy.now, copy.step, copy.cause = self.setup, self.now, self.step, self.cause
         copy.network = self.network.fork()
-        copy.clients = self.clients.fork()
+        copy.clients, copy.load = self.clients.fork(), self.load
         copy.judge = None if self.judge is None else self.judge.fork()
         copy.observer = None
         copy._tracer = self._tracer if tracer is None else tracer
@@ -437,7 +445,7 @@ class World:
 
     def digest(self) -> str:
         """Hash this state. Equal states have equal digests on any computer."""
-        return digest(self.now, self.step, self._machines, self.network, self.clients)
+        return digest(self.now, self.step, self._machines, self.network, self.clients, self.load)
 
     def checkpoint_digest(self, *, whole: bool = True) -> str:
         """Hash the visible state. Unless `whole` is set, the cost does not grow with the run."""

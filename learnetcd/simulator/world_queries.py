@@ -23,6 +23,7 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
+from learnetcd.simulator import load
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
     Decision,
@@ -314,4 +315,5 @@ def is_automatic(world: World, decision: Decision) -> bool:
     """
     if isinstance(decision, Drop | Duplicate):
         return any(due.decision == decision for due in world.choices())
-    return isinstance(decision, (Deliver, FireTimer, Report, *LOCAL_WORK))
+    is_load = world.load.interval_ms > 0 and load.is_write(decision)
+    return is_load or isinstance(decision, (Deliver, FireTimer, Report, *LOCAL_WORK))

@@ -57,7 +57,7 @@ Read `member` for the function itself, `clients` for request handling, and `prop
 for how requests enter and leave the log.
 
 Modules, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `execution`,
-`cluster`, `version`, `watches`, `clients`, `proposals`, `persistence`, `snapshots`, `expiry`; for
-the v3 API `v3`, `leases` and the package `api_v3`; then `apply`, `member`, `bootstrap`,
-`standalone`, `identity`.
+`cluster`, `version`, `watches`, `clients`, `proposals`, `persistence`, `disk_wait`, `snapshots`,
+`expiry`; for the v3 API `v3`, `leases` and the package `api_v3`; then `apply`, `member`,
+`bootstrap`, `standalone`, `identity`.
 """

@@ -38,6 +38,7 @@ from typing import assert_never
 from learnetcd.core.member import (
     apply,
     clients,
+    disk_wait,
     expiry,
     namespace,
     persistence,
@@ -187,7 +188,8 @@ class Member:
         raft = self.raft
         self.now_ms = input.at
         self.v3.watchers.budget = self.config.step_work
-        raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
+        if not disk_wait.is_waiting(self):
+            raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():
                 if not clients.submit(self, input.request_id, input.request, effects):
@@ -198,6 +200,7 @@ class Member:
                 raft.step(input.message)
             case WalSynced():
                 persistence.handle_synced(self, input.batch, effects)
+                disk_wait.resume_ticks(self)
             case ApplyDue():
                 apply.apply_through(self, input.through, effects, input.prepared)
             case TimerFired():
@@ -252,7 +255,8 @@ class Member:
 
     def _process_ready(self, effects: list[Effect]) -> None:
         """Turn the core's work into effects, until it has no more."""
-        while (work := self.raft.poll()) is not None:
+        disk_wait.defer_messages(self)
+        while not disk_wait.is_waiting(self) and (work := self.raft.poll()) is not None:
             # Thesis §10.2.1: these need not wait for the disk, so send them in parallel with the
             # write.
             for message in work.send:
@@ -271,7 +275,7 @@ class Member:
         if v3_backlog.is_pending(self):
             return self.now_ms
         first = clients.deadline(self)
-        if (tick := self.raft.deadline()) is not None:
+        if not disk_wait.is_waiting(self) and (tick := self.raft.deadline()) is not None:
             timer = self.started_at + tick * self.config.tick_ms
             first = timer if first is None or timer < first else first
         if self.expiry_at is not None and (first is None or self.expiry_at < first):

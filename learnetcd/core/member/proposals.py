@@ -103,7 +103,8 @@ def hold_reason(member: Member) -> str:
         return ""
     if member.raft.leader == NO_MEMBER:  # a leader may exist that this member has not heard from
         return "it does not know of a leader"
-    return rejection_reason(member.raft) or ("its disk is busy" if member.unsaved else "")
+    is_batching = member.unsaved and not member.config.wait_for_disk  # or else the core batches
+    return rejection_reason(member.raft) or ("its disk is busy" if is_batching else "")
 
 
 def propose_held(member: Member) -> None:

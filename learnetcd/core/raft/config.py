@@ -125,6 +125,9 @@ class Config:
     entries to be applied. Otherwise, a slow entry can make a lease expire despite its renewals."""
     fair_catch_up: bool = False
     """v3 watchers that are behind take turns. Otherwise, the one furthest behind goes first."""
+    wait_for_disk: bool = False
+    """During an fsync, a member sends nothing, applies nothing and counts no ticks, as in etcd.
+    Otherwise it keeps working, and withholds only the messages that depend on the fsync."""
 
     def __post_init__(self) -> None:
         """Reject inconsistent settings."""

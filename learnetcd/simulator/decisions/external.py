@@ -41,6 +41,15 @@ class Cancel(Decision):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class SetLoad(Decision):
+    """Clients start writing at a steady rate, or stop (see `load`)."""
+
+    form = "load {per_second} {key}"
+    per_second: int
+    key: Phrase
+
+
+@fast_dataclass(frozen=True, slots=True)
 class Campaign(Decision):
     """A member starts an election immediately."""
 
@@ -169,6 +178,7 @@ class TypeLine(Decision):
 EXTERNAL: tuple[type[Decision], ...] = (
     Submit,
     Cancel,
+    SetLoad,
     Campaign,
     SetTimer,
     Transfer,

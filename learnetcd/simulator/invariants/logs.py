@@ -131,7 +131,7 @@ class LeaderAppendOnly(Invariant):
             self.checked += 1
             if after.last_index < before.last_index:
                 return f"it cut its log from {before.last_index} to {after.last_index} as leader"
-        if known is not None and step.entries and step.entries[0].index <= before.last_index:
+        if known is not None and step.entries and step.entries[0].index <= before.saving_index:
             return f"it overwrote its own entry {step.entries[0].index} while it was leader"
         matches = {member: progress.match_index for member, progress in role.progress.items()}
         if matches == known:

@@ -80,6 +80,7 @@ class RaftSummary:
     commit_index: int
     applied_index: int
     last_index: int
+    saving_index: int
     durable_index: int
     configuration: Configuration
 
@@ -94,12 +95,13 @@ def summarize_raft(raft: Raft) -> RaftSummary:
         log.commit_index,
         log.applied_index,
         log.last_index,
+        log.saving_index,
         log.durable_index,
         raft.configuration,
     )
 
 
-INITIAL_SUMMARY = RaftSummary(0, NO_MEMBER, Follower, 0, 0, 0, 0, Configuration(()))
+INITIAL_SUMMARY = RaftSummary(0, NO_MEMBER, Follower, 0, 0, 0, 0, 0, Configuration(()))
 """The picture before the first step."""
 
 

@@ -14,7 +14,7 @@ from learnetcd.core.mvcc.access import make_caller
 from learnetcd.core.mvcc.account_rules import ANONYMOUS
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import Cancel, Decision, Submit
+from learnetcd.simulator.decisions import Cancel, Decision, SetLoad, Submit
 from learnetcd.simulator.language import account_commands, limits, v3_commands
 from learnetcd.simulator.language.form import (
     MEMBER,
@@ -106,6 +106,10 @@ def _parse_cancel(match: re.Match[str]) -> Plan:
     return plan
 
 
+def _parse_load(match: re.Match[str]) -> Plan:
+    return lambda world: [SetLoad(limits.LOAD.parse(match["number"]), match["key"] or "load")]
+
+
 def _path(match: re.Match[str]) -> str:
     return "/" + match["key"].lstrip("/")
 
@@ -152,6 +156,9 @@ V2_FORMS = (
 OTHER_FORMS = (
     CommandForm("cancel c3", "disconnect the client of a request or watch", rf"cancel c{NUMBER}",
          _parse_cancel),
+    CommandForm("load 4 orders/",
+         "keep sending 4 v3 writes a second: to one key, or to new keys under a prefix with a /",
+         rf"load {NUMBER}(?: {KEY})?", _parse_load),
     CommandForm("change S1 +S4 learner -S2",
          "request a membership change: add (+) or remove (-) members",
          rf"change {MEMBER} (?P<changes>leave|[+-]S[1-7]( learner)?( [+-]S[1-7]( learner)?)*"

@@ -1,0 +1,77 @@
+"""A steady load: clients that keep writing while time passes.
+
+    load 4 counter       four times a second: put counter=1, counter=2 ...
+    load 4 orders/       each write has its own key: orders/1, orders/2 ...
+
+Each write is an ordinary `Submit` that becomes due like a timer, so it is part of the run. The
+clients do not wait for each other, and never retry.
+
+Left out: how a real client picks an endpoint. These use the leader, so that a write's latency
+depends only on replication.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.decisions import Decision, Submit
+
+if TYPE_CHECKING:
+    from learnetcd.simulator.world import World
+
+CLIENT = "clients"
+"""The sender of the load's writes."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Load:
+    """The load's settings, and its next write."""
+
+    interval_ms: int = 0
+    """The time between two writes; 0 if there is no load."""
+    key: str = ""
+    due: int = 0
+    number: int = 1
+
+    def advanced(self, now: int) -> Load:
+        """The load after a write was sent at `now`."""
+        return replace(self, due=now + self.interval_ms, number=self.number + 1)
+
+
+def next_write(world: World) -> Submit | None:
+    """The load's next write. There is none without a load, or while every member is paused."""
+    load = world.load
+    members = [member for member in world.member_ids if not world.paused(member)]
+    if not load.interval_ms or not members:
+        return None
+    key = f"{load.key}{load.number}" if load.key.endswith("/") else load.key
+    request = V3Request(PutRequest(key.encode(), str(load.number).encode()))
+    member = max(members, key=lambda member: _preference(world, member))
+    return Submit(member, world.clients.last_id + 1, request, CLIENT)
+
+
+def _preference(world: World, member: int) -> tuple[bool, bool, int]:
+    """Prefer the latest leader, and then a running voter, which holds the write until one leads."""
+    if not world.alive(member):
+        return False, False, -1
+    raft = world.member(member).raft
+    leads = raft.leader == member
+    return leads, raft.configuration.is_voter(member), raft.term if leads else 0
+
+
+def is_write(decision: Decision) -> bool:
+    """Whether a decision is one of the load's writes."""
+    return isinstance(decision, Submit) and decision.client == CLIENT
+
+
+def writes(world: World, since_ms: int = 0) -> list[ClientRecord]:
+    """The load's writes that were sent at `since_ms` or later, oldest first."""
+    count = 64
+    while len(records := world.clients.latest(count)) == count and records[0].asked_at >= since_ms:
+        count *= 2
+    return [record for record in records if record.client == CLIENT and record.asked_at >= since_ms]
