@@ -62,6 +62,7 @@ PURE = {
     "verification",
     "session",
     "student_code",
+    "code_view",
     "figures",
     *("stage", "prompt", "controller", "playground", "data_files"),
 }

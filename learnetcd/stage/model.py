@@ -14,6 +14,7 @@ from __future__ import annotations
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any, Literal
 
+from learnetcd.code_view import CodeView
 from learnetcd.stage.board import Board
 
 NOT_STARTED = "not started"
@@ -245,6 +246,8 @@ class Beat:
     """The picture after the beat, unless it is Raft's. The frames then only feed a small badge."""
     board_before: Board | None = None
     """The picture after the previous beat."""
+    code: CodeView | None = None
+    """The code that ran, if it was recorded in advance. Views then show it beside the picture."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,213 @@
+"""The tracer: records which statements each call ran, and their values.
+
+It sees the current thread only. A coroutine is one call, however often it is suspended.
+"""
+
+from __future__ import annotations
+
+import ast
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import lru_cache
+from inspect import CO_OPTIMIZED, isfunction, ismethod
+from pathlib import Path
+from types import FrameType
+from typing import Any
+
+from learnetcd.code_view.values import Note, Reader, short
+from learnetcd.core.tracing import Rule, Verdict
+
+Function = ast.FunctionDef | ast.AsyncFunctionDef
+TraceFunction = Callable[[FrameType, str, Any], Any]
+
+
+class Source:
+    """The text of a file, with its functions and statements by line number."""
+
+    def __init__(self, text: str) -> None:
+        self.lines = text.split("\n")
+        self.functions: dict[int, Function] = {}
+        self.statements: dict[int, ast.AST] = {}
+        self._index(ast.parse(text))
+
+    def _index(self, node: ast.AST) -> None:
+        for child in ast.iter_child_nodes(node):
+            if isinstance(child, Function):
+                self.functions[min(part.lineno for part in [child, *child.decorator_list])] = child
+            if isinstance(child, ast.stmt | ast.match_case | ast.ExceptHandler):
+                self._index(child)
+                self.statements.update(dict.fromkeys(own_lines(child), child))
+
+
+parse_source = lru_cache(maxsize=32)(Source)
+
+
+def own_lines(statement: ast.AST) -> range:
+    """The line numbers of a statement, without those of the blocks that it contains."""
+    start: Any = statement.pattern if isinstance(statement, ast.match_case) else statement
+    if not hasattr(statement, "body") and not isinstance(statement, ast.Match):
+        return range(start.lineno, start.end_lineno + 1)
+    head = [getattr(statement, name, None) for name in ("test", "iter", "guard", "returns")]
+    ends = [part.end_lineno for part in head if part]
+    return range(start.lineno, max([start.lineno, *ends]) + 1)
+
+
+@dataclass(eq=False)
+class Call:
+    """One call of a function."""
+
+    function: str
+    path: str
+    callers: tuple[str, ...]
+    """The recorded files' functions that led to it, outermost first: `raft.py: step`."""
+    arguments: dict[str, object]
+    """The objects themselves, including `self`. They may have changed since."""
+    source: Source
+    definition: Function
+    argument_texts: dict[str, str]
+    ran: dict[ast.AST, Note | None] = field(default_factory=dict)
+    """The statements in the order of their last runs, each with its value in that run."""
+    verdicts: dict[ast.AST, Verdict[Any]] = field(default_factory=dict)
+    """The full edition's rules, by the statement that evaluated them."""
+    raised_at: ast.AST | None = None
+
+    @property
+    def lines(self) -> list[int]:
+        """The numbers of the lines that ran."""
+        return sorted(number for statement in self.ran for number in own_lines(statement))
+
+    def has_run(self, text: str) -> bool:
+        """Whether a line that contains this text ran."""
+        return any(text in self.source.lines[number - 1] for number in self.lines)
+
+
+@contextmanager
+def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> Iterator[list[Call]]:
+    """Trace the calls in some files or folders, and list them in the order of their starts.
+
+    For code that was compiled from a string, pass `{file name: text}`. With `only`, record just the
+    functions of that name. An earlier tracer is restored afterward; if it is written in Python, as
+    a guard against endless loops is, it also keeps running.
+    """
+    outer = sys.gettrace()
+    recorder = _Recorder(files, only, outer if isfunction(outer) or ismethod(outer) else None)
+    sys.settrace(recorder.on_call)
+    try:
+        yield recorder.calls
+    finally:
+        sys.settrace(outer)
+        recorder.is_open = False
+
+
+class _Recorder:
+    def __init__(self, files: Iterable[str | Path], only: str, outer: TraceFunction | None) -> None:
+        self.texts = dict(files) if isinstance(files, Mapping) else {}
+        self.names = {str(file) for file in files}
+        self.folders = tuple(f"{name}/" for name in self.names)
+        self.only, self.outer = only, outer
+        self.calls: list[Call] = []
+        self.is_open = True
+
+    def on_call(self, frame: FrameType, event: str, argument: object) -> TraceFunction | None:
+        resumed = self._tracer_of(frame)
+        outer = self.outer(frame, event, argument) if self.outer else None
+        if resumed:
+            return resumed
+        call, caller = self._start_call(frame), self._tracer_of(frame.f_back)
+        if call or (caller and caller.call):
+            return _FrameTracer(self, call, caller, outer)
+        return outer
+
+    def _tracer_of(self, frame: FrameType | None) -> _FrameTracer | None:
+        tracer = frame.f_trace if frame else None
+        return tracer if isinstance(tracer, _FrameTracer) and tracer.recorder is self else None
+
+    def _is_recorded(self, frame: FrameType) -> bool:
+        code = frame.f_code
+        if not code.co_flags & CO_OPTIMIZED or code.co_name.startswith("<"):
+            return False  # a module, a class body, a lambda or a comprehension
+        return code.co_filename in self.names or code.co_filename.startswith(self.folders)
+
+    def _start_call(self, frame: FrameType) -> Call | None:
+        code, path = frame.f_code, frame.f_code.co_filename
+        if self.only not in ("", code.co_name) or not self._is_recorded(frame):
+            return None
+        if path not in self.texts:
+            self.texts[path] = Path(path).read_text(encoding="utf-8")
+        source = parse_source(self.texts[path])
+        definition = source.functions.get(code.co_firstlineno)
+        if definition is None:  # the file has changed since it was imported
+            return None
+        callers: list[str] = []
+        parent = frame
+        while parent.f_back:
+            parent = parent.f_back
+            if self._is_recorded(parent):
+                file = parent.f_code.co_filename.rpartition("/")[2]
+                callers.insert(0, f"{file}: {parent.f_code.co_name}")
+        names, variables = code.co_varnames[: code.co_argcount], frame.f_locals
+        arguments = {name: variables[name] for name in names if name in variables}
+        texts = {name: short(value) for name, value in arguments.items() if name != "self"}
+        call = Call(code.co_name, path, tuple(callers), arguments, source, definition, texts)
+        self.calls.append(call)
+        return call
+
+
+@dataclass(eq=False)
+class _FrameTracer:
+    """Follows one frame: a recorded call, or a function whose result such a call uses."""
+
+    recorder: _Recorder
+    call: Call | None
+    caller: _FrameTracer | None
+    outer: TraceFunction | None
+    statement: ast.AST | None = None
+    results: dict[str, list[object]] = field(default_factory=dict)
+
+    def __call__(self, frame: FrameType, event: str, argument: Any) -> TraceFunction | None:  # noqa: ANN401 (as settrace passes it)
+        if not self.recorder.is_open:
+            return None
+        if self.outer:
+            self.outer(frame, event, argument)
+        if self.call:
+            self._follow(self.call, frame, event, argument)
+        if event == "return" and self.caller:
+            self.caller.take_result(frame, argument)
+        return self
+
+    def _follow(self, call: Call, frame: FrameType, event: str, argument: Any) -> None:  # noqa: ANN401
+        current = self.statement
+        if event == "line":
+            following = call.source.statements.get(frame.f_lineno)
+            if following is current or following is None:
+                return
+            if current:
+                is_entered = following in getattr(current, "body", ())
+                is_return = isinstance(current, ast.Return)  # on its way through `finally`
+                note = Reader(frame, self.results).note(current, is_entered)
+                call.ran[current] = None if is_return else note
+            call.ran.pop(following, None)
+            call.ran[following] = None
+            self.statement, self.results = following, {}
+        elif current and event == "exception" and argument[0] is not StopIteration:
+            call.ran[current] = Note(f"raises {argument[0].__name__}")
+            call.raised_at, self.statement = current, None
+        elif current and event == "return" and not _can_suspend(current):
+            outcome = argument if isinstance(current, ast.Return) else False
+            call.ran[current] = Reader(frame, self.results).note(current, outcome)
+
+    def take_result(self, callee: FrameType, result: object) -> None:
+        """Remember what a function returned to the current statement."""
+        self.results.setdefault(callee.f_code.co_name, []).append(result)
+        is_rule = callee.f_code.co_qualname in ("Rule.allows", "Rule.verdict")
+        if is_rule and self.call and self.statement:
+            rule = callee.f_locals["self"]
+            if isinstance(rule, Rule):
+                self.call.verdicts[self.statement] = rule.verdict(callee.f_locals["facts"])
+
+
+def _can_suspend(statement: ast.AST) -> bool:
+    head = getattr(statement, "test", statement)
+    return any(isinstance(node, ast.Await | ast.Yield | ast.YieldFrom) for node in ast.walk(head))

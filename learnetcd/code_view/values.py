@@ -1,0 +1,206 @@
+"""The values in a statement that has just run, as short text.
+
+    index > self.commit_index and self.log.term_at(index) == self.term      2 == 3 is False
+
+No code of the traced program runs here, so looking cannot change the run. A call or a property has
+the value that the tracer saw it return. Whatever cannot be read that way is left out.
+"""
+
+from __future__ import annotations
+
+import ast
+import operator
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, fields, is_dataclass
+from enum import Enum
+from inspect import getattr_static
+from itertools import islice
+from types import FrameType, MemberDescriptorType
+from typing import Any
+
+MAX_WIDTH = 56
+MAX_ITEMS = 5
+SCALARS = (bool, int, float, str, bytes, type(None))
+CONTAINERS: dict[type, str] = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", dict: "{}"}
+BUILTINS: dict[str, Callable[..., object]] = {"min": min, "max": max}
+OPERATORS: dict[type[ast.AST], tuple[str, Callable[[Any, Any], object]]] = {
+    ast.Eq: ("==", operator.eq),
+    ast.NotEq: ("!=", operator.ne),
+    ast.Lt: ("<", operator.lt),
+    ast.LtE: ("<=", operator.le),
+    ast.Gt: (">", operator.gt),
+    ast.GtE: (">=", operator.ge),
+    ast.Is: ("is", operator.is_),
+    ast.IsNot: ("is not", operator.is_not),
+    ast.In: ("in", lambda item, items: item in items),
+    ast.NotIn: ("not in", lambda item, items: item not in items),
+    ast.Add: ("+", operator.add),
+    ast.Sub: ("-", operator.sub),
+    ast.Mult: ("*", operator.mul),
+    ast.Div: ("/", operator.truediv),
+    ast.FloorDiv: ("//", operator.floordiv),
+}
+UNREADABLE = (LookupError, AttributeError, TypeError, ValueError, ArithmeticError)
+
+
+@dataclass(frozen=True)
+class Note:
+    """What to show beside a statement."""
+
+    text: str
+    depends_on: str = ""
+    """The variable that decided a condition, if it was a single one."""
+    is_comparison: bool = False
+
+
+@dataclass(frozen=True)
+class Reader:
+    """Reads expressions in a frame."""
+
+    frame: FrameType
+    results: Mapping[str, list[object]]
+    """What the statement's calls and properties returned, by their names."""
+
+    def note(self, statement: ast.AST, outcome: object) -> Note | None:
+        """The note for a statement. `outcome` is the value of its condition or its `return`."""
+        try:
+            match statement:
+                case ast.If(test=test) | ast.While(test=test):
+                    return self._condition(test, bool(outcome))
+                case ast.Return(value=ast.expr() as source):
+                    value = outcome
+                case (
+                    ast.Assign(targets=[target, *_], value=source)
+                    | ast.AnnAssign(target=target, value=ast.expr() as source)
+                    | ast.AugAssign(target=target, value=source)
+                ):
+                    value = self.read(target)
+                case _:
+                    return None
+        except UNREADABLE:
+            return None
+        if all(isinstance(part, ast.Constant) for part in getattr(source, "elts", [source])):
+            return None  # the line already says it
+        return self._condition(source, value) if isinstance(value, bool) else Note(short(value))
+
+    def _condition(self, test: ast.expr, outcome: bool) -> Note:
+        """The part of a condition that decided it, with its values filled in."""
+        try:
+            match test:
+                case ast.BoolOp(op=op, values=parts) if isinstance(op, ast.Or) == outcome:
+                    first = next(part for part in parts if bool(self._plain(part)) == outcome)
+                    return self._condition(first, outcome)
+                case ast.BoolOp(op=op, values=parts):
+                    if all(isinstance(part, ast.Compare) for part in parts):
+                        word = " and " if isinstance(op, ast.And) else " or "
+                        text = word.join(map(self._filled_in, parts))
+                        return Note(f"{text} is {outcome}", is_comparison=True)
+                    return Note(str(outcome), self._condition(parts[-1], outcome).depends_on)
+                case ast.UnaryOp(op=ast.Not(), operand=operand):
+                    return Note(str(outcome), self._condition(operand, not outcome).depends_on)
+                case ast.Compare(ops=[op, *_]) if not isinstance(op, ast.Is | ast.IsNot):
+                    if self.read(test) == outcome:  # otherwise, the statement changed an operand
+                        return Note(f"{self._filled_in(test)} is {outcome}", is_comparison=True)
+                case ast.Name(id=name):
+                    return Note(str(outcome), name)
+        except (*UNREADABLE, StopIteration):
+            pass
+        return Note(str(outcome))
+
+    def _filled_in(self, test: ast.expr) -> str:
+        assert isinstance(test, ast.Compare)
+        words = [short(self._plain(test.left))]
+        for op, operand in zip(test.ops, test.comparators, strict=True):
+            words += [OPERATORS[type(op)][0], short(self._plain(operand))]
+        return " ".join(words)
+
+    def read(self, node: ast.expr) -> Any:  # noqa: ANN401 (any value of the traced program)
+        """The value of an expression. Raise one of `UNREADABLE` if that would take running code."""
+        match node:
+            case ast.Constant(value=value):
+                return value
+            case ast.Name(id=name) | ast.NamedExpr(target=ast.Name(id=name)):
+                variables = self.frame.f_locals
+                return variables[name] if name in variables else self.frame.f_globals[name]
+            case ast.Tuple(elts=items) | ast.List(elts=items):
+                return tuple(map(self.read, items))
+            case ast.Attribute(value=owner, attr=name):
+                found = getattr_static(self.read(owner), name)
+                if isinstance(found, MemberDescriptorType):  # a slot
+                    return found.__get__(self.read(owner))
+                return self._result(name) if isinstance(found, property) else found
+            case ast.Subscript(value=owner, slice=key):
+                items = self.read(owner)
+                if type(items) in CONTAINERS:
+                    return items[self._plain(key)]
+            case ast.Call(func=ast.Name(id="len"), args=[argument]):
+                if type(items := self.read(argument)) in (*CONTAINERS, str, bytes):
+                    return len(items)
+            case ast.Call(func=ast.Name(id=name), args=arguments, keywords=[]) if name in BUILTINS:
+                return BUILTINS[name](*map(self._plain, arguments))
+            case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):
+                return self._result(name)
+            case ast.UnaryOp(op=ast.Not() | ast.USub() as op, operand=operand):
+                value = self._plain(operand)
+                return not value if isinstance(op, ast.Not) else -value
+            case ast.BinOp(left=left, op=op, right=right):
+                return OPERATORS[type(op)][1](self._plain(left), self._plain(right))
+            case ast.BoolOp(op=op, values=parts):
+                return (any if isinstance(op, ast.Or) else all)(map(self._plain, parts))
+            case ast.Compare(left=left, ops=ops, comparators=others):
+                steps = zip(ops, [left, *others], others, strict=False)
+                return all(
+                    OPERATORS[type(op)][1](self._plain(a), self._plain(b)) for op, a, b in steps
+                )
+        raise LookupError(node)
+
+    def _result(self, name: str) -> object:
+        first, *others = self.results[name]
+        if any(other is not first for other in others):
+            raise LookupError(name)  # called twice, and we cannot tell which call this is
+        return first
+
+    def _plain(self, node: ast.expr) -> Any:  # noqa: ANN401
+        if not _is_plain(value := self.read(node)):
+            raise TypeError(node)
+        return value
+
+
+def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
+    """Whether operators on a value are Python's own."""
+    if type(value) in CONTAINERS:
+        items = [*value, *value.values()] if isinstance(value, dict) else value
+        return depth > 0 and all(_is_plain(item, depth - 1) for item in items)
+    return type(value) in SCALARS or isinstance(value, Enum)
+
+
+def short(value: object) -> str:
+    """A value in a few characters, or "" if it has no short form."""
+    for depth in (3, 2, 1):
+        if len(text := _format(value, depth)) <= MAX_WIDTH:
+            return "" if text == "…" else text
+    return text[: MAX_WIDTH - 1] + "…"
+
+
+def _format(value: Any, depth: int) -> str:  # noqa: ANN401
+    kind = type(value)
+    if kind in (str, bytes) and len(value) > 12 * (depth + 1):
+        return repr(value[: 12 * (depth + 1)]) + "…"
+    if kind in SCALARS:
+        return repr(value)
+    if isinstance(value, Enum):
+        return value.name
+    if is_dataclass(kind):
+        names = [field.name for field in fields(kind)] if depth else []
+        parts = [f"{name}={_format(getattr(value, name, ...), depth - 1)}" for name in names]
+        shown = [part for part in parts if not part.endswith("=…")]
+        return f"{kind.__name__}({', '.join(shown)})" if shown else kind.__name__
+    if kind not in CONTAINERS or (value and not depth):
+        return "…"
+    items = sorted(value, key=short) if kind in (set, frozenset) and depth else value
+    parts = [
+        _format(item, depth - 1) + (f": {_format(value[item], depth - 1)}" if kind is dict else "")
+        for item in islice(items, MAX_ITEMS)
+    ]
+    opening, closing = tuple(CONTAINERS[kind])
+    return opening + ", ".join(parts + ["…"] * (len(value) > MAX_ITEMS)) + closing

@@ -1,0 +1,138 @@
+"""A call as a pane shows it: its lines, which of them ran, and the one that decided."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from learnetcd.code_view.tracer import Call, own_lines
+
+MAX_VALUES = 5
+MAX_CALLERS = 2
+MAX_ARGUMENTS_WIDTH = 72
+
+
+@dataclass(frozen=True, slots=True)
+class CodeLine:
+    """One line of a function. Its texts may be the user's, so views must escape them."""
+
+    number: int
+    text: str
+    ran: bool = False
+    value: str = ""
+    """`(1, 1) >= (2, 2) is False`; empty for most lines."""
+    is_decisive: bool = False
+    clauses: tuple[tuple[bool, str], ...] = ()
+    """If the line evaluated a rule: whether each clause held, and why."""
+
+
+@dataclass(frozen=True, slots=True)
+class CodeView:
+    """One call of a function on one member."""
+
+    member: str
+    path: str
+    callers: tuple[str, ...]
+    """The nearest callers, outermost first: `raft.py: step`."""
+    function: str
+    lines: tuple[CodeLine, ...]
+    summary: str = ""
+    """The first paragraph of the docstring, which `lines` omits."""
+
+
+def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
+    """The call that did the most itself, preferably one that ran a line with the text `about`."""
+
+    def rank(call: Call) -> tuple[bool, bool, float]:
+        work = [node for node in call.ran if not isinstance(node, ast.Match | ast.match_case)]
+        changes = [node for node in work if isinstance(node, ast.Assign | ast.AugAssign)]
+        only_dispatches = len(work) < len(call.ran) or call.has_run("isinstance(")
+        weight = (len(work) + len(changes)) / (4 if only_dispatches else 1)
+        return call.has_run(about), call.function != "__init__", weight
+
+    return max(calls, key=rank, default=None)
+
+
+def view_of(call: Call, member: str, decisive: str = "") -> CodeView:
+    """The view of a call. `decisive` is text in the line to emphasize, if the caller knows it."""
+    definition, texts = call.definition, call.source.lines
+    deciding = _deciding_statements(call, decisive)
+    values = _chosen_values(call, deciding)
+    ran = {number for node in call.ran if _was_taken(node, call) for number in own_lines(node)}
+    ran.update(own_lines(definition))
+    emphasized = own_lines(deciding[-1]) if deciding else range(0)
+    clauses = {
+        own_lines(node)[-1]: tuple(
+            (holds, f"{clause.name}: {reason}")
+            for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True)
+        )
+        for node, verdict in call.verdicts.items()
+    }
+    docstring = ast.get_docstring(definition) or ""
+    omitted = own_lines(definition.body[0]) if docstring else range(0)
+    lines = []
+    for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
+        text = texts[number - 1].removeprefix(texts[definition.lineno - 1][: definition.col_offset])
+        if number not in omitted:
+            has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
+            value, is_decisive = values.get(number, ""), number in emphasized
+            reasons = clauses.get(number, ())
+            lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive, reasons))
+    _, package, inside = call.path.rpartition("learnetcd/")
+    path = package + inside if package else call.path.rpartition("/")[2]
+    summary = " ".join(docstring.partition("\n\n")[0].split())
+    return CodeView(member, path, call.callers[-MAX_CALLERS:], call.function, tuple(lines), summary)
+
+
+def _was_taken(statement: ast.AST, call: Call) -> bool:
+    """A `case` that did not match was only passed."""
+    return not isinstance(statement, ast.match_case) or statement.body[0] in call.ran
+
+
+def _deciding_statements(call: Call, text: str) -> list[ast.AST]:
+    """The condition that settled the call, then the assignments that its outcome came from."""
+    ran = list(call.ran)
+    for node in reversed(ran):
+        if text and any(text in call.source.lines[number - 1] for number in own_lines(node)):
+            return [node]
+    if call.raised_at or call.verdicts:
+        return [call.raised_at or list(call.verdicts)[-1]]
+    notes = {node: note for node, note in call.ran.items() if note}
+    conditions = [node for node, note in notes.items() if note.text.endswith(("True", "False"))]
+    branches: list[ast.AST] = [node for node in conditions if isinstance(node, ast.If)]
+    telling = [node for node in branches if notes[node].is_comparison or notes[node].depends_on]
+    chain = (telling or conditions)[-1:]
+    for node in reversed(ran[: ran.index(chain[0])] if chain else []):
+        targets = [getattr(target, "id", None) for target in getattr(node, "targets", ())]
+        if node in conditions and notes[chain[-1]].depends_on in targets:
+            chain.append(node)
+    return chain
+
+
+def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
+    """By line: the arguments, and the values that have the most to do with the decision."""
+    used = {name for node in deciding for name in _names(getattr(node, "test", node))}
+
+    def rank(node: ast.AST) -> tuple[bool, bool, bool]:
+        note, targets = call.ran[node], getattr(node, "targets", [])
+        is_used = any(used & _names(target) for target in targets)
+        return node in deciding[-1:], is_used, bool(note and note.is_comparison)
+
+    texts = {node: note.text for node, note in call.ran.items() if note and note.text}
+    for node, text in list(texts.items()):
+        is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
+        if (is_evident and node not in deciding[-1:]) or node in call.verdicts:
+            del texts[node]  # the marked lines or the clauses already show it
+    chosen = sorted(texts, key=rank)[-MAX_VALUES:]
+    values = {own_lines(node)[-1]: texts[node] for node in chosen}
+    arguments = [f"{name} = {text}" for name, text in call.argument_texts.items() if text]
+    while len(", ".join(arguments)) > MAX_ARGUMENTS_WIDTH:
+        arguments.remove(max(arguments, key=len))
+    return {own_lines(call.definition)[-1]: ", ".join(arguments), **values}
+
+
+def _names(node: ast.AST) -> set[str]:
+    """The variables and attributes that an expression or a simple statement mentions."""
+    parts = [part for part in ast.walk(node) if isinstance(part, ast.Name | ast.Attribute)]
+    return {ast.unparse(part) for part in parts} - {"self", "raft", "member"}
