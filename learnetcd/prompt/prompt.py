@@ -20,6 +20,9 @@ from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Decision, TypeLine
 from learnetcd.simulator.language.scene_commands import YOU
 
+READING_MS = 1_500
+"""In an incident, the time that passes after each command, while its user reads the output."""
+
 
 class Echo(NamedTuple):
     """A line about a scene command. The run has only its decisions, so the shell can't print it."""
@@ -140,11 +143,15 @@ def _plan_line(history: History, line: str) -> Iterator[Decision]:
     """Yield the decisions that a line causes. Each is executed before the next is computed."""
     timeline = history.timeline
     yield TypeLine(json.dumps(line))
+    until_ms = 0
     while True:
         shell, world = shell_at(history, timeline.step), timeline.world
-        if not shell.is_running_line:
-            return
         wake_at = shell.wake_at()
+        if not shell.is_running_line:
+            until_ms = until_ms or world.now + READING_MS
+            if not history.is_incident or shell.is_reading or world.now >= until_ms:
+                return
+            wake_at = until_ms if wake_at is None else min(wake_at, until_ms)
         decision = shell.scheduler.wanted_decision() or (
             world.next_decision() if wake_at is None else calls.next_decision(world, wake_at)
         )

@@ -118,7 +118,11 @@ def start_history(setup: Setup, origin: Origin) -> History:
     for command in origin.commands:
         for decision in command.plan(timeline.world, origin.step_size):
             timeline.decide(decision)
-    return History(timeline, origin)
+    if origin.scene and origin.scene.incident:
+        timeline.decide(origin.scene.incident.note)
+    history = History(timeline, origin)
+    history.setup_steps = timeline.length if history.is_incident else 0
+    return history
 
 
 class History:
@@ -150,10 +154,17 @@ class History:
         """Queue a recording, whose steps are replayed on demand or by `continue_replay`."""
         history = History(Timeline(recording.setup, InvariantChecker()), Origin(recording.title))
         history.recording, history.class_votes = recording, recording.class_votes
+        if found := library.find_incident(recording.decisions, recording.setup.seed):
+            history.origin, history.setup_steps = Origin.of(found[0]), found[1]
         history.narrator.queue_recording(recording)
         history.mark_free_run(1, history.timeline.length)
         history.continue_replay(0)
         return history
+
+    @property
+    def is_incident(self) -> bool:
+        """Whether the user is on call, starting at `setup_steps`."""
+        return bool(self.origin.scene and self.origin.scene.incident)
 
     @property
     def user_api(self) -> str:

@@ -150,7 +150,7 @@ class Session:
         if members is not None and not 1 <= members <= 7:
             raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
         scene = current_scene_name(scene or "")
-        opened = library.load_scene(scene) if scene else None
+        opened = library.load_scene(scene, 1 if seed is None else seed) if scene else None
         setup = opened.setup if opened else Setup()
         if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
             setup = replace(setup.with_hold_proposals(), api=setup.api if api else V2)

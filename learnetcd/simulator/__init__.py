@@ -16,6 +16,7 @@ events, replay it, try a different outcome, and inspect it without disturbing it
 | `invariants` | what must hold after every step |
 | `histories` | client histories and the linearizability checker |
 | `kubernetes` | a small apiserver and its controllers |
+| `incidents` | what the goals of an incident ask of a cluster |
 | `language` | typed commands, conditions and scene files |
 
 Modules, in reading order: `request_syntax`, `setup`, `network`, `machine`, `clients`, `load`,

@@ -43,6 +43,7 @@ from learnetcd.stage.outline import Outline
 from learnetcd.stage.pictures.catalog import PICTURES, RAFT
 from learnetcd.stage.pictures.store import STORE
 from learnetcd.stage.spans import next_decisions, recorded_span
+from learnetcd.stage.incident import incident_view
 
 MAX_PARTS = 30
 """How many of Raft's beats one press of Next can play in another picture."""
@@ -145,6 +146,8 @@ class Stage:
             history = session.history
             if history.check_goal:
                 return (history.check_goal(),)
+            if incident := incident_view(session):
+                return incident.goals
             timeline, goals = history.timeline, history.storyboard.goals
             if not goals:
                 return ()
@@ -245,7 +248,7 @@ class Stage:
                 if session.is_live
                 else min(self._opening or history.setup_steps, history.timeline.length)
             )
-            if history.origin.commands:
+            if history.origin.commands and not history.is_incident:
                 opening = start_history(history.timeline.setup, history.origin).timeline.length
             self._outline = Outline(history, opening)
         self._outline.update()

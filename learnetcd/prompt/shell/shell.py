@@ -7,7 +7,6 @@ named terminal, such a job keeps that terminal until it ends or is frozen.
 
 from __future__ import annotations
 
-import json
 from dataclasses import replace
 
 from learnetcd.prompt import terminals
@@ -85,7 +84,7 @@ class Shell:
         self.step = self.transcript.step = world.step
         self.scheduler.world = world
         if isinstance(decision, TypeLine):
-            self._accept(_unquote(decision.quoted))
+            self._accept(decision.line)
         self.scheduler.observe(decision)
         was_busy = self.is_busy
         self._update_foreground(world)
@@ -270,10 +269,3 @@ class Shell:
             self.transcript.add("hint", keeps if job.terminal else hints.job_hint(job))
 
 
-def _unquote(quoted: str) -> str:
-    """The text of a typed line. A recording that was edited by hand may omit the quotes."""
-    try:
-        line = json.loads(quoted)
-    except ValueError:
-        return quoted
-    return line if isinstance(line, str) else quoted

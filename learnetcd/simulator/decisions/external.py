@@ -10,6 +10,7 @@ from learnetcd.core.member.request import Request
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions.decision import Decision
 from learnetcd.simulator.request_syntax import format_request
+import json
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -173,6 +174,15 @@ class TypeLine(Decision):
     form = "type {quoted}"
     quoted: Sentence
     """The line as a JSON string."""
+
+    @property
+    def line(self) -> str:
+        """The text of the line. A recording that was edited by hand may omit the quotes."""
+        try:
+            line = json.loads(self.quoted)
+        except ValueError:
+            return self.quoted
+        return line if isinstance(line, str) else self.quoted
 
 
 EXTERNAL: tuple[type[Decision], ...] = (

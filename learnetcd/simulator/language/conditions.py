@@ -35,6 +35,9 @@ from learnetcd.simulator.language.corrections import (
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.language.old_wording import request_spellings, result_spellings
 from learnetcd.simulator.world import World
+from learnetcd.simulator.incidents import health
+from learnetcd.simulator import load
+from functools import partial
 
 Predicate = Callable[[World], bool]
 """A predicate on a single state."""
@@ -125,6 +128,13 @@ def _parse_notified_condition(match: re.Match[str]) -> Predicate:
     return lambda world: queries.notification_count(world, client) >= times
 
 
+def _parse_latency_condition(match: re.Match[str]) -> Predicate:
+    limit_ms = limits.milliseconds(match["amount"], match["unit"], limits.CLOCK)
+    return lambda world: health.are_writes_faster_than(
+        world, limit_ms, 0 if match["every"] else world.now - limit_ms - health.RECENT_MS
+    )
+
+
 def _constant_condition_parser(test: Predicate) -> Callable[[re.Match[str]], Predicate]:
     return lambda match: test
 
@@ -208,10 +218,31 @@ REQUEST_FORMS = (
          r"(?:request|(?P<times>\d+) requests) (?P<words>.+)", _parse_request_condition),
 )  # fmt: skip
 
-GROUPS = {"The cluster": CLUSTER_FORMS, "Members": MEMBER_FORMS, "Requests": REQUEST_FORMS}
+HEALTH_FORMS = (
+    ConditionForm("writes take under 100 ms",
+         "the load's recent writes have succeeded this fast (all of them: every write took under)",
+         r"(?:writes take|(?P<every>every) write took) under (?P<amount>\d+) ?(?P<unit>s|ms)",
+         _parse_latency_condition),
+    ConditionForm("no write is lost",
+         "the store has the load's acknowledged puts (a client's: no write by Ann is lost)",
+         r"no write (?:by (?P<client>.+) )?is lost",
+         lambda match: partial(health.is_no_write_lost, client=match["client"] or load.CLIENT)),
+    ConditionForm("no revision is reused",
+         "the revision of each acknowledged put still has that put, or has been compacted",
+         "no revision is reused", _constant_condition_parser(health.is_no_revision_reused)),
+    ConditionForm("can survive a failure", "a quorum would remain if any one member failed",
+         "can survive a failure", _constant_condition_parser(health.can_survive_a_failure)),
+)  # fmt: skip
+
+GROUPS = {
+    "The cluster": CLUSTER_FORMS,
+    "Members": MEMBER_FORMS,
+    "Requests": REQUEST_FORMS,
+    "Health": HEALTH_FORMS,
+}
 """The conditions by heading, for listings."""
 
-FORMS = (*CLUSTER_FORMS, *MEMBER_FORMS, *REQUEST_FORMS)
+FORMS = (*CLUSTER_FORMS, *MEMBER_FORMS, *REQUEST_FORMS, *HEALTH_FORMS)
 """All conditions."""
 
 GRAMMAR = Grammar(

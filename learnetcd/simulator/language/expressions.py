@@ -11,6 +11,7 @@
 | `S1`, `S2`, ... | a member, with the fields below; `S1["x"]` is the value of the key x at it |
 | `leader` | the leader of the latest term, or None |
 | `members` | all members; `members.term` is a list with the term of each |
+| `voters` | likewise, the voters that the leader knows of; none without a leader |
 | `can_commit` | whether a leader reaches a majority |
 | `can_elect` | whether some member can win an election |
 | `now_ms`, `step` | the cluster's clock, and the number of the step |
@@ -18,8 +19,11 @@
 | `violated` | the names of the violated invariants |
 
 A member has the fields `role`, `term`, `vote` and `leader` (a member or None), `alive`, `paused`,
-`last_index`, `durable_index`, `commit_index`, `applied_index`, `snapshot_index` and `revision` (of
-its v3 store). The functions are `abs`, `count`, `len`, `max`, `min` and `sum`.
+`last_index`, `durable_index`, `commit_index`, `applied_index`, `snapshot_index`, `revision` and
+`compact_revision` (of its v3 store), `database_bytes`, `quota_bytes`, `election_timeout_ms`,
+`fsync_ms` and `starts` (how often it has been started).
+
+The functions are `abs`, `count`, `len`, `max`, `min` and `sum`.
 
 `parse` reads the expression with `ast` and rejects everything except names, fields, numbers,
 strings, arithmetic, comparisons, `and`, `or`, `not` and these functions. An expression therefore
@@ -51,7 +55,7 @@ MAX_LENGTH = 200
 EXAMPLE = "Try S1.term > 3 and not leader."
 
 PYTHON_SYNTAX = re.compile(
-    r"\b(S\w+|members|leader)(\.\w|\[)"  # a field or a key
+    r"\b(S\w+|members|voters|leader)(\.\w|\[)"  # a field or a key
     r"|\b(?!(not|and|or)\b)\w+\("  # a call
     r"|^\w+_\w+$"  # a name such as can_commit
     r"|\s[+*/%]\s|==|!=|[<>≤≥≠]"
@@ -121,9 +125,21 @@ def _log_index_getter(name: str) -> Callable[[MemberProxy], Any]:
     return get_index
 
 
-def _revision(proxy: MemberProxy) -> int:
-    """The revision of the v3 store; 0 for a member that is down."""
-    return proxy.world.member(proxy.id).v3.store.revision if proxy.world.alive(proxy.id) else 0
+def _v3_getter(path: str) -> Callable[[MemberProxy], Any]:
+    """A number of the v3 store; 0 for a member that is down."""
+    get = operator.attrgetter(path)
+    return lambda proxy: get(proxy.world.member(proxy.id).v3) if proxy.world.alive(proxy.id) else 0
+
+
+def _election_timeout_ms(proxy: MemberProxy) -> int:
+    config = proxy.world.config(proxy.id)
+    return config.election_ticks * config.tick_ms
+
+
+def _voters(world: World) -> MemberListProxy:
+    leader = world_queries.leader_of_latest_term(world)
+    voters = world.member(leader).raft.configuration.voters if leader else ()
+    return MemberListProxy(tuple(MemberProxy(world, m) for m in world.member_ids if m in voters))
 
 
 FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
@@ -138,7 +154,13 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
     "commit_index": _log_index_getter("commit_index"),
     "applied_index": _log_index_getter("applied_index"),
     "snapshot_index": _log_index_getter("snapshot_index"),
-    "revision": _revision,
+    "revision": _v3_getter("store.revision"),
+    "compact_revision": _v3_getter("store.keys.compact_revision"),
+    "database_bytes": _v3_getter("database_bytes"),
+    "quota_bytes": lambda proxy: proxy.world.config(proxy.id).quota_bytes,
+    "election_timeout_ms": _election_timeout_ms,
+    "fsync_ms": lambda proxy: proxy.world.machine(proxy.id).disk_ms[1],
+    "starts": lambda proxy: proxy.world.machine(proxy.id).incarnation,
 }
 """The fields of a member."""
 
@@ -151,6 +173,7 @@ NAMES: Mapping[str, Callable[[World], Any]] = {
     "members": lambda world: MemberListProxy(
         tuple(MemberProxy(world, m) for m in world.member_ids)
     ),
+    "voters": _voters,
     "can_commit": world_queries.can_commit,
     "can_elect": world_queries.can_elect,
     "now_ms": lambda world: world.now,

@@ -14,17 +14,25 @@ from difflib import get_close_matches
 from functools import cache
 from importlib.resources import files
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.search import keywords_of, search
 from learnetcd.simulator.language.scene_file import TOPICS, Scene, parse, parse_header
 from learnetcd.simulator.language.scene_index import TERMS
 from learnetcd.text import read_text, user_path
+from collections.abc import Sequence
+from learnetcd.simulator.decisions import Decision, Note
+from learnetcd.simulator.language.scene_file import ALERT
 
 FOLDER = files("learnetcd.simulator") / "scenes"
 
 SUFFIX = ".txt"
+
+INCIDENTS = (
+    "on-call-slow-disk",
+)
+"""The built-in incidents, easiest first. They have no run to watch, so `scenes` omits them."""
 
 TYPO_SIMILARITY = 0.7
 """Among so many names, a lower limit finds one for almost any word."""
@@ -44,9 +52,9 @@ class SceneInfo:
 
 @cache
 def scene_names() -> tuple[str, ...]:
-    """The names of all scenes of the library, sorted."""
-    names = [entry.name for entry in FOLDER.iterdir()]
-    return tuple(sorted(name.removesuffix(SUFFIX) for name in names if name.endswith(SUFFIX)))
+    """The names of all scenes of the library except the incidents, sorted."""
+    names = [entry.name for entry in FOLDER.iterdir() if entry.name.endswith(SUFFIX)]
+    return tuple(sorted({name.removesuffix(SUFFIX) for name in names} - {*INCIDENTS}))
 
 
 def scene_text(name: str) -> str:
@@ -54,14 +62,16 @@ def scene_text(name: str) -> str:
     return (FOLDER / f"{current_scene_name(name)}{SUFFIX}").read_text(encoding="utf-8")
 
 
-def load_scene(name: str) -> Scene:
+def load_scene(name: str, seed: int = 1) -> Scene:
     """Find a scene by name, or by the path of a file; `UserError` if there is none."""
     name = current_scene_name(name)
-    if name in scene_names():
-        return replace(parse(name, scene_text(name)), strict=True)
+    if name in (*scene_names(), *INCIDENTS):
+        return replace(parse(name, scene_text(name), seed), strict=True)
     path = user_path(name)
     if path.suffix or "/" in name or path.is_file():
-        return parse(path.stem, read_text(path, "scene"))
+        return parse(path.stem, read_text(path, "scene"), seed)
+    if name.startswith("on-call"):
+        raise unknown_name_error("incident", name, INCIDENTS)
     matches = [scene.name for scene in search(name, scenes(), lambda scene: scene.claim)]
     hint = f"Related scenes: {', '.join(matches[:8])}." if len(matches) > 1 else ""
     matches = matches or get_close_matches(name, scene_names(), n=1, cutoff=TYPO_SIMILARITY)
@@ -69,6 +79,17 @@ def load_scene(name: str) -> Scene:
     sentences = [f"There is no scene {name!r}.", hint]
     sentences.append("To search all scenes and lessons, run `learnetcd lesson search WORD`.")
     raise UserError(" ".join(sentence for sentence in sentences if sentence))
+
+
+def find_incident(decisions: Sequence[Decision], seed: int) -> tuple[Scene, int] | None:
+    """The built-in incident that a recorded run plays, and the step of its alert."""
+    for step, decision in enumerate(decisions, 1):
+        if isinstance(decision, Note) and decision.sentence.startswith(ALERT):
+            for name in INCIDENTS:
+                scene = load_scene(name, seed)
+                if scene.incident and scene.incident.note == decision:
+                    return scene, step
+    return None
 
 
 @cache

@@ -30,7 +30,9 @@ one of these symbols:
 
 A scene serves as a page of a lesson, a script for the user interfaces, and a test.
 
-Left out: loops and variables, which would make mistakes in a scene hard to spot.
+A scene with an `alert` is an incident, whose body is a repair as it is typed at the prompt.
+
+Left out: loops, which would make mistakes in a scene hard to spot.
 """
 
 from __future__ import annotations
@@ -50,6 +52,8 @@ from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_
 from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
+from learnetcd.simulator.incidents import variants
+from learnetcd.simulator.decisions import Note
 
 TOPICS = (
     "elections",
@@ -72,6 +76,8 @@ PICTURES = ("raft", "store", "kubernetes", "history", "disk", "member", "databas
 """What the stage can show. The last two show one member, as in `disk S2`."""
 
 CAPTION = '"'
+
+ALERT = "Alert: "
 
 LINE_SYMBOLS = {
     "#": "a note",
@@ -99,6 +105,26 @@ class SceneLine:
     def is_expected(self) -> bool:
         """Whether it is an expected result."""
         return self.symbol in tuple(">|?=!")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Incident:
+    """What an incident adds to a scene, whose claim is the cause."""
+
+    alert_title: str
+    alert_text: str
+    hints: tuple[str, ...]
+    prevention: str
+    helps: tuple[Goal, ...]
+    harms: tuple[Goal, ...]
+    """What the review says of a command after which the condition becomes true."""
+    repair: tuple[str, ...]
+    """The lines of the reference repair, as they are typed at the prompt."""
+
+    @property
+    def note(self) -> Note:
+        """The last step of the opening, by which a share code's incident is recognized."""
+        return Note(f"{ALERT}{self.alert_title}")
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -133,6 +159,7 @@ class Scene:
     """What the stage shows instead of `title`."""
     goals: tuple[Goal, ...] = ()
     """What the stage invites the reader to try."""
+    incident: Incident | None = None
 
     @property
     def commands(self) -> tuple[SceneCommand, ...]:
@@ -184,9 +211,10 @@ def _omit_repeated_choices(errors: Iterable[tuple[int, str]]) -> Iterator[tuple[
         listed.add(known)
 
 
-def parse(name: str, text: str) -> Scene:
-    """Parse a scene, raising a `InvalidSceneError` that lists every invalid line."""
-    lines = _split_clean_lines(text)
+def parse(name: str, text: str, seed: int = 1) -> Scene:
+    """Parse a seed's variant of a scene. An `InvalidSceneError` lists every invalid line."""
+    source = _split_clean_lines(text)
+    lines = _choose_variant(name, source, seed)
     begin, end = _header_range(lines)
     errors, header, body = _ErrorCollector(), _Header(), list[SceneLine]()
     for number, line in enumerate(lines[begin:end], begin + 1):
@@ -195,7 +223,8 @@ def parse(name: str, text: str) -> Scene:
     setup, start = header.parse_setup(errors), header.parse_start(errors)
     with errors.at(max(1, end)):
         header.check()
-    for number, line in enumerate(lines[end:], end + 1):
+    incident = header.incident(lines[end:])
+    for number, line in enumerate([] if incident else lines[end:], end + 1):
         with errors.at(number):
             body += parse_body_line(number, line.strip())
     if not errors.errors:
@@ -211,19 +240,31 @@ def parse(name: str, text: str) -> Scene:
         grain=header.step_size,
         start=start,
         body=tuple(body),
-        source=tuple(lines),
+        source=tuple(source),
         watch=header.values.get("watch", ""),
         title=header.values.get("title", ""),
         picture=header.values.get("picture", ""),
         question=header.values.get("question", ""),
         stage_title=header.stage_title(),
-        goals=tuple(header.goals),
+        goals=tuple(header.conditions["goal"]),
+        incident=incident,
     )
+
+
+def _choose_variant(name: str, lines: list[str], seed: int) -> list[str]:
+    for number, line in enumerate(lines, 1):
+        if line.startswith("vary:"):
+            try:
+                values = variants.choose(line.removeprefix("vary:"), seed)
+            except UserError as error:
+                raise InvalidSceneError(name, number, str(error)) from None
+            return [variants.fill_in(text, values) for text in lines]
+    return lines
 
 
 def parse_header(text: str) -> Mapping[str, str]:
     """The claim, the topic and the like, without `setup`, `start` and the body."""
-    lines = _split_clean_lines(text)
+    lines = _choose_variant("", _split_clean_lines(text), 1)
     begin, end = _header_range(lines)
     header = _Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
@@ -288,15 +329,19 @@ class _Header:
         "picture",
         "question",
         "stage-title",
+        "vary",
+        "alert",
+        "prevention",
     )
-    REPEATABLE_KEYS = ("setup", "start", "goal")
+    REPEATABLE_KEYS = ("setup", "start", "goal", "hint", "helps", "harms")
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
         self.setup: list[tuple[int, str]] = []
         self.start: list[tuple[int, str]] = []
         """With the numbers of their lines."""
-        self.goals: list[Goal] = []
+        self.conditions: dict[str, list[Goal]] = {"goal": [], "helps": [], "harms": []}
+        self.hints: list[str] = []
         self.step_size = StepSize.MESSAGE
 
     def read(self, number: int, line: str) -> None:
@@ -320,8 +365,10 @@ class _Header:
             self.setup += [(number, item) for item in _split(without_comment(value), ";")]
         elif key == "start":
             self.start += [(number, item) for item in _split(without_comment(value), ";")]
-        elif key == "goal":
-            self.goals.append(parse_goal(value))
+        elif key in self.conditions:
+            self.conditions[key].append(parse_goal(value))
+        elif key == "hint":
+            self.hints.append(value)
         elif key in self.values:
             raise UserError(f"{key!r} appears twice. Its first value is {self.values[key]!r}.")
         else:
@@ -356,6 +403,24 @@ class _Header:
     def check(self) -> None:
         if "claim" not in self.values:
             raise UserError("The header needs a line 'claim: ...' that says what the scene shows.")
+        if "alert" in self.values and not self.conditions["goal"]:
+            raise UserError("An incident needs a line such as 'goal: Restore quorum ? can commit'.")
+
+    def incident(self, body: Iterable[str]) -> Incident | None:
+        """The scene's incident, if it has an alert."""
+        if "alert" not in self.values:
+            return None
+        title, _, text = (part.strip() for part in self.values["alert"].partition("|"))
+        typed = (line.strip().removeprefix("$ ") for line in body if not _is_blank(line))
+        return Incident(
+            alert_title=title,
+            alert_text=text,
+            hints=tuple(self.hints),
+            prevention=self.values.get("prevention", ""),
+            helps=tuple(self.conditions["helps"] or self.conditions["goal"]),
+            harms=tuple(self.conditions["harms"]),
+            repair=tuple(line for line in typed if not line.startswith("#")),
+        )
 
     def parse_setup(self, errors: _ErrorCollector) -> Setup:
         """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""

@@ -92,9 +92,8 @@ class Storyboard:
 def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
     """Play a scene in a setup, to find the steps of its captions and the IDs of its requests."""
     commands = (*scene.start, *scene.commands)
-    if not any(command.client for command in commands) and all(
-        line.symbol != CAPTION for line in scene.body
-    ):
+    has_names = any(command.client for command in commands) and not scene.incident
+    if not has_names and all(line.symbol != CAPTION for line in scene.body):
         return Storyboard(scene.picture, scene.question, goals=scene.goals)
     # The `start` commands become body lines, so that they can name clients too.
     opening = [

@@ -325,7 +325,7 @@ class Chapter:
         """The text of such a scene."""
         if name in self.scene_names():
             return self.text(f"scenes/{name}{library.SUFFIX}")
-        if current_scene_name(name) in library.scene_names():
+        if current_scene_name(name) in (*library.scene_names(), *library.INCIDENTS):
             return library.scene_text(name)
         raise unknown_name_error("scene", name, (*self.scene_names(), *library.scene_names()))
 
