@@ -37,13 +37,13 @@ from learnetcd.stage.frames import (
     message_id,
 )
 from learnetcd.stage.goals import GoalTracker
+from learnetcd.stage.incident import incident_view
 from learnetcd.stage.live_board import with_progress
 from learnetcd.stage.model import Beat, Frame, Layer, PictureSwitch, StageView, Stop
 from learnetcd.stage.outline import Outline
 from learnetcd.stage.pictures.catalog import PICTURES, RAFT
 from learnetcd.stage.pictures.store import STORE
 from learnetcd.stage.spans import next_decisions, recorded_span
-from learnetcd.stage.incident import incident_view
 
 MAX_PARTS = 30
 """How many of Raft's beats one press of Next can play in another picture."""

@@ -267,5 +267,3 @@ class Shell:
             stop = key_for(job, INTERRUPT)
             keeps = f"The command keeps {job.terminal}'s terminal until it ends. {stop} stops it."
             self.transcript.add("hint", keeps if job.terminal else hints.job_hint(job))
-
-

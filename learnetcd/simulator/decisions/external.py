@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import field
 from typing import TypeAlias
 from urllib.parse import quote
@@ -10,7 +11,6 @@ from learnetcd.core.member.request import Request
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions.decision import Decision
 from learnetcd.simulator.request_syntax import format_request
-import json
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -19,11 +19,14 @@ import re
 from collections.abc import Callable
 from contextlib import suppress
 from fnmatch import fnmatchcase
+from functools import partial
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator import load
 from learnetcd.simulator import world_queries as queries
+from learnetcd.simulator.incidents import health
 from learnetcd.simulator.invariants import name_of
 from learnetcd.simulator.language import expressions, kubernetes_commands, limits
 from learnetcd.simulator.language.corrections import (
@@ -35,9 +38,6 @@ from learnetcd.simulator.language.corrections import (
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.language.old_wording import request_spellings, result_spellings
 from learnetcd.simulator.world import World
-from learnetcd.simulator.incidents import health
-from learnetcd.simulator import load
-from functools import partial
 
 Predicate = Callable[[World], bool]
 """A predicate on a single state."""

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from functools import cache
@@ -18,20 +19,16 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.search import keywords_of, search
-from learnetcd.simulator.language.scene_file import TOPICS, Scene, parse, parse_header
+from learnetcd.simulator.decisions import Decision, Note
+from learnetcd.simulator.language.scene_file import ALERT, TOPICS, Scene, parse, parse_header
 from learnetcd.simulator.language.scene_index import TERMS
 from learnetcd.text import read_text, user_path
-from collections.abc import Sequence
-from learnetcd.simulator.decisions import Decision, Note
-from learnetcd.simulator.language.scene_file import ALERT
 
 FOLDER = files("learnetcd.simulator") / "scenes"
 
 SUFFIX = ".txt"
 
-INCIDENTS = (
-    "on-call-slow-disk",
-)
+INCIDENTS = ("on-call-slow-disk",)
 """The built-in incidents, easiest first. They have no run to watch, so `scenes` omits them."""
 
 TYPO_SIMILARITY = 0.7

@@ -45,6 +45,8 @@ from operator import itemgetter
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import HEADER_KEYS
+from learnetcd.simulator.decisions import Note
+from learnetcd.simulator.incidents import variants
 from learnetcd.simulator.language import conditions, scene_commands, setup_lines
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
 from learnetcd.simulator.language.scene_commands import SceneCommand
@@ -52,8 +54,6 @@ from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_
 from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
-from learnetcd.simulator.incidents import variants
-from learnetcd.simulator.decisions import Note
 
 TOPICS = (
     "elections",
