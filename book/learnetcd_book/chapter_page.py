@@ -32,7 +32,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Wrong,
 )
-from learnetcd_lessons.content import lesson, worked
+from learnetcd_lessons.content import editor, lesson, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations
@@ -40,6 +40,9 @@ from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, outputs
+
+RAFT_EDITOR = '<details class="work raft-editor"><summary>Edit the code</summary></details>'
+"""Where `theme/work.js` opens a chapter's editor."""
 
 
 def chapter_page(chapter: Chapter) -> str:
@@ -76,6 +79,9 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             raise AssertionError("a cell is more than text")
         case lesson.TerminalPart():
             return terminal_block(chapter, part)
+        case lesson.EditorPart():
+            opening = raw_html(f'{RAFT_EDITOR}<div class="in-terminal">')
+            return f"{opening}\n\n{editor.edits_list()}\n\n{raw_html('</div>')}"
         case lesson.FormPart(name):
             return configurations.examples_table(name)
         case lesson.Source(symbol):

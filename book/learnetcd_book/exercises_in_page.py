@@ -5,6 +5,7 @@
     {"exercise": "3.3", "draft": "...", "base": "..."}    keep it; `base` is what the page last saw
     {"exercise": "3.1", "question": 2, "letter": "B"}    an answer for a sheet of questions
     {"exercise": "3.3", "wants": "hint"}    or "check", or "reset": restore the initial file
+    {"raft": "open"}                        a chapter's editor (`grading/edited_raft.py`)
     {"solved": ["3.4", "6.2"]}              which of these exercises are done
     {"folder": ""}                          the folder as a zip file, in base64
     {"folder": "UEsDB..."}                  put the files of such a zip file here
@@ -35,7 +36,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_by_id,
     exercise_or_none,
 )
-from learnetcd_lessons.grading import folder, folder_merge, member_file
+from learnetcd_lessons.grading import edited_raft, folder, folder_merge, member_file
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.progress import Progress
@@ -72,6 +73,9 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             return {"text": exercise_text(id_), "said": message}
         case {"exercise": str(id_)}:
             return {"text": exercise_text(id_), "done": progress().for_exercise(id_).done}
+        case {"raft": str()}:
+            progress()  # which decides the name of the chapter's folder
+            return edited_raft.handle_request(LESSONS_FOLDER, request)
         case {"solved": list(ids)}:
             return {"solved": [id_ for id_ in ids if progress().for_exercise(id_).done]}
         case {"folder": ""}:

@@ -2,7 +2,8 @@
 
 A CPU timer notices a call that never returns. That takes a second, which is too slow for the many
 replays of shrinking, so those count the executed lines instead. A call that waits uses no CPU, so a
-thread interrupts it, and does so sooner at a line that is already known to wait.
+thread interrupts it, and does so sooner at a line that is already known to wait. A browser
+has neither timers nor threads, so code that may run there counts the iterations of its loops.
 """
 
 import ast
@@ -37,6 +38,8 @@ CLOCK_CALL = re.compile(r"(\w+\.)*(time|monotonic|perf_counter|process_time)(_ns
 OUTPUT_CALL = re.compile(r"print|.*\.(debug|info|warning|write)")
 MAX_LINES = 5_000
 """The lines that one call may execute while they are counted."""
+MAX_ITERATIONS = 100_000
+"""The loop iterations that one call may execute, if they are limited."""
 NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
 
 Result = TypeVar("Result")
@@ -59,7 +62,7 @@ class Program:
         self.path = Path(str(module.__file__))
         self.source = read_text(self.path, "Python file")
         self.counts_lines = False
-        self._calls = self._calls_at_alarm = self._lines = 0
+        self._calls = self._calls_at_alarm = self._lines = self._iterations = 0
         self._is_running = False
         self._waiting: list[tuple[int, int]] = []
         """The call and the line at the latest alarms, while they stay the same."""
@@ -67,14 +70,17 @@ class Program:
         self._cpu_s = 0.0
 
     @staticmethod
-    def load(path: Path) -> "Program":
+    def load(path: Path, *, limits_loops: bool = False) -> "Program":
         """Import a file; raise `UserError` if that fails."""
         module = ModuleType(f"lab_raft_{next(_module_numbers)}")
         module.__file__ = str(path)
         sys.modules[module.__name__] = module  # `dataclass` looks it up
         program = Program(module)
         try:
-            code = compile(program.source, str(path), "exec")
+            tree = ast.parse(program.source, str(path))
+            if limits_loops:
+                program._limit_loops(tree)
+            code = compile(tree, str(path), "exec")
             with program.watchdog():
                 program.call(exec, code, vars(module))
         except SyntaxError as error:
@@ -91,7 +97,7 @@ class Program:
         was_collecting = gc.isenabled()
         gc.disable()  # the timer would take a long collection for an endless loop
         self._calls += 1
-        self._is_running = True
+        self._is_running, self._iterations = True, 0
         if self.counts_lines:
             self._lines, tracer = 0, sys.gettrace()
             sys.settrace(self._count_line)
@@ -189,6 +195,20 @@ class Program:
         if self._lines > MAX_LINES:
             raise Interrupt
         return self._count_line
+
+    def _limit_loops(self, tree: ast.Module) -> None:
+        """Begin the body of each loop with a call of `_count_iteration`."""
+        self.module.__iterate__ = self._count_iteration
+        for loop in ast.walk(tree):
+            if isinstance(loop, ast.While | ast.For):
+                call = ast.Expr(ast.Call(ast.Name("__iterate__", ast.Load()), [], []))
+                header = loop.test if isinstance(loop, ast.While) else loop.target
+                loop.body.insert(0, ast.fix_missing_locations(ast.copy_location(call, header)))
+
+    def _count_iteration(self) -> None:
+        self._iterations += 1
+        if self._iterations > MAX_ITERATIONS:
+            raise Interrupt
 
     def _own_frames(self, error: BaseException) -> list[tuple[int, str]]:
         """The line and the function of each of the student's frames, outermost first."""

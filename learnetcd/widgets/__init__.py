@@ -16,7 +16,8 @@ shown instead.
 
 Modules, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `styles`,
 `stage_script`, `stage_page`, `transcript`, `prompt_bridge`, `stage_bridge`, `browser_bridge`,
-`playground_bridge`, `results`, `tables`, `cluster_methods`, `cluster`, `live`, `prediction`.
+`playground_bridge`, `results`, `tables`, `cluster_methods`, `cluster`, `live`, `prediction`,
+`raft_editor`.
 """
 
 from typing import TYPE_CHECKING

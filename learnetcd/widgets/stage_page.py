@@ -57,7 +57,12 @@ def render_stage_page(
 
 def render_beats_page(title: str, beats: list[Beat]) -> str:
     """Build the page for a run that has no session, such as a run of the tiny edition."""
-    script = {
+    return _render_page(build_film_script(title, beats), light=False)
+
+
+def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
+    """What the browser's stage needs to play beats that have no session."""
+    return {
         "title": title,
         "layers": ["timers", "votes", "logs", "disks"],
         "stops": [{"step": beat.last, "label": beat.label} for beat in beats],
@@ -67,7 +72,6 @@ def render_beats_page(title: str, beats: list[Beat]) -> str:
         "beats": to_json(beats),
         "is_live": False,
     }
-    return _render_page(script, light=False)
 
 
 def _render_page(script: dict[str, Any], *, light: bool) -> str:

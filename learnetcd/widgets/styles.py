@@ -29,4 +29,5 @@ def style_sheet() -> str:
         for name in COLOURS
     )
     stage_sheets = map(source_of, ("stage/stage.css", "stage/goals.css", "stage/prompt.css"))
-    return "\n".join([*themes, color_rules, SHEET.read_text("utf-8"), *stage_sheets])
+    editor_sheet = source_of("stage/raft_editor.css")
+    return "\n".join([*themes, color_rules, SHEET.read_text("utf-8"), *stage_sheets, editor_sheet])

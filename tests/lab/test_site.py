@@ -14,7 +14,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from learnetcd.bench import site as bench
 from learnetcd.playground.sliders import open_cluster
 from learnetcd_book import code_editor, frames, notebook_lab, python_runtime
-from learnetcd_book.chapter_page import work_area_block
+from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
@@ -54,6 +54,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "index.html": "".join([frames.collapsible_stepper("first-leader"), *work]),
         "scene.html": frames.stage_element("first-leader"),
         "start.html": frames.stage_element("first-leader", "Crash the leader"),
+        "editor.html": RAFT_EDITOR,
         "run.html": SHARED_RUN_STEPPER,
         "playground.html": playground_element(),
         "transcript.html": '<div class="transcript" data-name="reads"><pre>As printed</pre></div>',
@@ -95,6 +96,26 @@ def test_time_to_the_first_picture_of_a_page_is_measured(folder: Path, browser: 
     measurement = next(bench.measure_page(browser, folder, "scene.html"))
     assert measurement.value.endswith(" s")
     assert "files" in measurement.details
+
+
+def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: str, page: Page):
+    page.goto(f"{site}/editor.html")
+    page.get_by_text("Edit the code").click()
+    outcome, editor = page.locator(".outcome"), page.locator(".editor")
+    page.get_by_role("button", name="Vote twice in a term").click()
+    page.get_by_role("button", name="Run the tests").click()
+    expect(outcome).to_contain_text("Election Safety is violated", timeout=PYTHON_MS)
+    page.locator(".le-stage").press("End")
+    expect(page.locator(".member.leader")).to_have_count(2)
+
+    endless = editor.evaluate(GET_TEXT).replace("can_vote = True", "while True: pass")
+    editor.evaluate(SET_TEXT, endless)
+    page.get_by_role("button", name="Run the tests").click()
+    expect(outcome).to_contain_text("this loop never ends", timeout=PYTHON_MS)
+    page.reload()
+    page.get_by_text("Edit the code").click()
+    assert editor.evaluate(GET_TEXT) == endless
+    assert PAGE_ERRORS == []
 
 
 def test_a_page_that_is_opened_as_a_file_steps_the_recorded_run(folder: Path, page: Page):

@@ -20,7 +20,7 @@ from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right
-from learnetcd_lessons.content import lesson, worked
+from learnetcd_lessons.content import editor, lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.folder import open_scene_command
@@ -78,6 +78,8 @@ class ChapterPrinter:
                 return listing(code, "python") + self.cell_output(part)
             case lesson.TerminalPart(_, text):
                 return listing(text, "console", part.label)
+            case lesson.EditorPart():
+                return blocks(editor.edits_list())
             case lesson.FormPart(name):
                 return blocks(configurations.examples_table(name))
             case lesson.Source(symbol):

@@ -45,36 +45,29 @@ async function saveAnswer(exercise, question, letter) {
 let aceLoaded;
 
 // The editor: Ace if the site has it (`code_editor.py`), and otherwise a text area.
-async function makeEditor(label, isPython, onEdit) {
+async function makeEditor(label, isPython, onEdit, size = { minLines: 8, maxLines: 40 }) {
   aceLoaded ??= new Promise((resolve) => {
     document.head.append(element("script", { src: new URL("editor/ace.js", here), onload: resolve, onerror: resolve }));
   });
   await aceLoaded;
-  if (!window.ace) {
-    const area = element("textarea", { spellcheck: false, wrap: "off", rows: 20, ariaLabel: label });
-    area.addEventListener("keydown", (event) => {
-      if (event.key !== "Enter") return;
-      const line = area.value.slice(0, area.selectionStart).split("\n").at(-1);
-      const blanks = line.match(/^ */)[0] + (line.trimEnd().endsWith(":") ? "    " : "");
-      event.preventDefault();
-      area.setRangeText(`\n${blanks}`, area.selectionStart, area.selectionEnd, "end");
-      onEdit();
-    });
-    area.addEventListener("input", onEdit);
-    return { element: area, get: () => area.value, set: (text) => (area.value = text) };
-  }
+  if (!window.ace) return makeTextArea(label, onEdit);
   ace.config.set("basePath", new URL("editor", here).href);
   const { theme } = document.body.dataset;
   const isDark = theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
   const editor = ace.edit(element("div", { className: "editor" }), {
     mode: isPython ? "ace/mode/python" : "ace/mode/text",
     theme: isDark ? "ace/theme/github_dark" : "ace/theme/textmate",
-    fontSize: 14, minLines: 8, maxLines: 40, showPrintMargin: false, useWorker: false, wrap: true,
+    fontSize: 14, ...size, showPrintMargin: false, useWorker: false, wrap: true,
     enableKeyboardAccessibility: true, // Escape leaves the editor, so Tab can indent
     textInputAriaLabel: label,
   });
   editor.on("change", onEdit);
-  return { element: editor.container, get: () => editor.getValue(), set: (text) => editor.setValue(text, -1) };
+  const showLine = (number) => {
+    editor.resize(true);
+    editor.selection.setRange(new ace.Range(number - 1, 0, number - 1, Infinity));
+    editor.scrollToLine(number - 1, true, false);
+  };
+  return { element: editor.container, get: () => editor.getValue(), set: (text) => editor.setValue(text, -1), showLine };
 }
 
 async function writeHere(details) {
@@ -162,6 +155,15 @@ document.body.classList.add("has-python");
 
 for (const details of document.querySelectorAll("details[data-writes]")) {
   details.addEventListener("toggle", () => writeHere(details), { once: true });
+}
+
+for (const details of document.querySelectorAll("details.raft-editor")) {
+  const host = {
+    ask: (request) => ask(request, request.raft === "run" ? LONGEST_MS : Infinity),
+    makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, {}),
+    onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(details) : unsaved.delete(details)),
+  };
+  details.addEventListener("toggle", () => openRaftEditor(details, host), { once: true });
 }
 
 // Only the first answer to a quiz counts. A `toggle` event does not bubble, so it is captured.

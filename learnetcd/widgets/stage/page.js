@@ -1,6 +1,8 @@
-// What a page of the book needs: the widget, and the predictions.
+// What a page of the book needs: the widget, the predictions and the editors.
 
 import { Predictions } from "./prediction.js";
+import { openRaftEditor } from "./raft_editor.js";
+import { makeTextArea } from "./text_area.js";
 import widget from "./widget.js";
 
-export default { widget, Predictions };
+export default { widget, Predictions, makeTextArea, openRaftEditor };

@@ -387,11 +387,30 @@ interface Moment {
 }
 
 /** The part of anywidget's model that the widget uses. */
+interface Editor {
+  element: HTMLElement;
+  get(): string;
+  set(text: string): void;
+  /** Select a line, and scroll to it. */
+  showLine(number: number): void;
+}
+type Edit = Record<"title" | "old" | "new", string>;
+/** The fields of all replies of `learnetcd_lessons/grading/edited_raft.py`. */
+type EditorReply = Record<"text" | "original" | "outcome" | "message", string> & {
+  edits: Edit[];
+  script?: Script;
+};
+interface EditorHost {
+  ask(request: object): Promise<EditorReply>;
+  makeEditor(label: string, onEdit: () => void): Promise<Editor>;
+  onUnsaved?(isUnsaved: boolean): void;
+}
+
 interface Model {
   // biome-ignore lint/suspicious/noExplicitAny: the value depends on the name
   get(name: string): any;
-  on(event: string, listener: () => void): void;
-  off(event: string, listener: () => void): void;
+  on(event: string, listener: (message: never) => void): void;
+  off(event: string, listener: (message: never) => void): void;
   send(message: object): void;
   /** What to show when a response is late, if Python is not a notebook's kernel. */
   busyNotice?: string;

@@ -12,6 +12,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{worked} elections            the way to a lab stage's worked version, behind a warning
     ```{terminal} alone v3           commands and their output, with the cluster and the API used
     ```{form} hosts                  a form for the configurations of three hosts
+    ```{editor} raft                 the tiny edition's Raft, to edit and run again
 
 Within a paragraph, {term}`quorum` marks a glossary term (use {term}`terms <term>` for an inflected
 form), and {claim}`A4` invisibly marks the place that an entry of the appendix refers to. Code is
@@ -114,6 +115,13 @@ class FormPart:
 
 
 @dataclass(frozen=True, slots=True)
+class EditorPart:
+    """An editor for the tiny edition's Raft, shown as its suggested edits in static formats."""
+
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
 class StatementPart:
     """A statement that the reader can now defend, and its run. These end a chapter, unfenced."""
 
@@ -151,6 +159,7 @@ Part = (
     | WorkedPart
     | TerminalPart
     | FormPart
+    | EditorPart
     | StatementPart
 )
 
@@ -169,6 +178,7 @@ KINDS: dict[str, Callable[[str], Part]] = {
     "exercise": ExercisePart,
     "worked": WorkedPart,
     "form": FormPart,
+    "editor": EditorPart,
 }
 
 

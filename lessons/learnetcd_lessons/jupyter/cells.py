@@ -46,10 +46,10 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import lesson, worked
+from learnetcd_lessons.content import editor, lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.transcripts import transcripts
-from learnetcd_lessons.grading import answer_sheet, explanations, folder, member_file
+from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations, folder, member_file
 from learnetcd_lessons.grading.grader import grade, grade_exercise
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.progress import Progress
@@ -213,6 +213,14 @@ class Lesson:
             return CellOutput(lesson.format_for_terminal(configurations.examples_table(name)))
         form: object = host_form.form(configurations.FORMS[name])
         return form
+
+    def editor(self) -> object:
+        """The tiny edition's Raft, to edit and run again; without the extra `lab`, some edits."""
+        try:
+            from learnetcd.widgets.raft_editor import RaftEditor
+        except ImportError:
+            return CellOutput(lesson.format_for_terminal(editor.edits_list()))
+        return RaftEditor(partial(edited_raft.handle_request, self.lessons_dir))
 
     # -- answering --------------------------------------------------------------------------------
 

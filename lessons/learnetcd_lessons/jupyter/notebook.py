@@ -36,7 +36,7 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
 )
-from learnetcd_lessons.content import lesson, worked
+from learnetcd_lessons.content import editor, lesson, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, folder
@@ -53,6 +53,7 @@ CAPTIONS = {
     "quiz": "Run this cell to answer the question.",
     "predict": "Run this cell to make your prediction.",
     "form": "Run this cell to edit the configurations.",
+    "editor": "Run this cell to edit the code.",
     "source": "Run this cell after solving the exercise.",
 }
 """The first line of such a cell, which is all that JupyterLab shows of it."""
@@ -139,6 +140,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.TerminalPart(_, text):
             label = f"*{part.label}*\n\n" if part.label else ""
             yield markdown_cell(f"{label}```console\n{text}\n```")
+        case lesson.EditorPart():
+            yield code_cell("lesson.editor()", {"text/markdown": split_lines(editor.edits_list())})
         case lesson.FormPart(name):
             yield code_cell(
                 f'lesson.form("{name}")', table_output(configurations.examples_table(name))

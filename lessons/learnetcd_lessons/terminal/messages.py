@@ -26,7 +26,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import claims, lesson, worked
+from learnetcd_lessons.content import claims, editor, lesson, worked
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
@@ -300,6 +300,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return f"{indent(code)}\n\n{format_cell_output(outputs(chapter).get(part))}".rstrip()
         case lesson.TerminalPart(_, text):
             return indent(f"[{part.label}]\n{text}" if part.label else text)
+        case lesson.EditorPart():
+            return wrap_prose(lesson.format_for_terminal(editor.edits_list(), WIDTH))
         case lesson.FormPart(name):
             return wrap_prose(
                 lesson.format_for_terminal(configurations.examples_table(name), WIDTH)
