@@ -1,12 +1,15 @@
 """A failure as a film: each event of the shrunk run becomes one beat on the stage."""
 
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
+from itertools import product, takewhile
 from typing import Any
 
-from learnetcd import stage
+from learnetcd import code_view, stage
 from learnetcd.raft_lab.advice import find_cause
 from learnetcd.raft_lab.cluster import Cluster, Packet, Step
-from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.guard import ENDLESS_LOOP, Program
 from learnetcd.raft_lab.history import Finding, History
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.runner import Failure, replay
@@ -17,6 +20,7 @@ from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, depar
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
 MAX_RECORDS = 3
+INPUTS = ("__init__", "tick", "step", "propose", "compact")
 
 
 @dataclass(frozen=True)
@@ -42,6 +46,9 @@ class Shot:
     why: str = ""
     label: str = ""
     step: Step | None = None
+    calls: Sequence[code_view.Call] = ()
+    """The student's functions that handled the step."""
+    code: code_view.CodeView | None = None
 
 
 def verdict(failure: Failure) -> str:
@@ -52,16 +59,26 @@ def verdict(failure: Failure) -> str:
     return f"The interface is misused: {error.detail}" if error.title == INTERFACE else error.detail
 
 
-def record(program: Program, failure: Failure) -> Film:
-    """Replay a failure in front of a camera."""
+def record(program: Program, failure: Failure, suspects: Sequence[str] = ()) -> Film:
+    """Replay a failure in front of a camera. `suspects` are lines of code to point out."""
     camera = Camera(Cluster(program, failure.setup), failure)
+    program.around_call = camera.trace
     with program.watchdog():
         replay(camera.cluster, failure.events, failure.goal, camera.on_healing)
+    program.around_call = nullcontext
     fault_beats = camera.healed_at or len(camera.shots) - 1
     cause = find_cause(camera.history, failure, camera.fault_moments)
     advice = camera.advise(cause) if cause else ""
-    camera.add_verdict(advice)
+    camera.add_verdict(advice, camera.blame(suspects))
     return Film(failure.test.name, camera.beats(), fault_beats, advice, cause.rule if cause else "")
+
+
+def calls_of_last_input(calls: list[code_view.Call]) -> list[code_view.Call]:
+    """Leave out the idle ticks before a timeout, and the calls with which the tests read a log."""
+    for start, call in reversed(list(enumerate(calls))):
+        if not call.callers and call.function in INPUTS:
+            return [call, *takewhile(lambda inner: inner.callers, calls[start + 1 :])]
+    return []
 
 
 def name_entries(entries: list[Entry]) -> str:
@@ -93,7 +110,20 @@ class Camera:
         opening = f"The test “{failure.test.name}” runs your code."
         why = "Only the events that the failure needs are left. All other messages are lost."
         self.shots = [Shot("start", opening, self._frame(), why)]
+        self.calls: list[code_view.Call] = []
         cluster.on_step = self.on_step
+
+    @property
+    def is_full(self) -> bool:
+        """Whether the film is long enough."""
+        return 0 < self.healed_at < len(self.shots) - HEALTHY_BEATS
+
+    @contextmanager
+    def trace(self) -> Iterator[None]:
+        """Record the lines that one call into the student's code runs."""
+        files = {str(self.cluster.program.path): self.cluster.program.source}
+        with nullcontext([]) if self.is_full else code_view.record(files) as self.calls:
+            yield
 
     def on_healing(self) -> None:
         """Mark the end of the faults."""
@@ -108,8 +138,7 @@ class Camera:
     def on_step(self, step: Step) -> None:
         """Add a shot, unless nothing happened or the film is long enough."""
         self.history.add(step)
-        is_over = self.healed_at and len(self.shots) > self.healed_at + HEALTHY_BEATS
-        if is_over or (step.is_idle and step.event.kind == "tick"):
+        if self.is_full or (step.is_idle and step.event.kind == "tick"):
             return
         member, packet = self.cluster.members[step.event.member], step.event.packet
         has_won = member.role == "leader" != step.before.role
@@ -122,7 +151,9 @@ class Camera:
             self.forgotten_votes[voter] = len(self.cluster.properties.votes[voter])
             caption += f" Its vote for {vote} is not on its disk."
         kind = "timeout" if step.event.kind == "tick" else step.event.kind
-        self.shots.append(Shot(kind, caption, self._frame(), self._why(step), label, step))
+        calls = calls_of_last_input(self.calls)
+        why, code = self._why(step), self._code(member, step, calls)
+        self.shots.append(Shot(kind, caption, self._frame(), why, label, step, calls, code))
         if packet:
             self.arrived.add(packet)
 
@@ -141,13 +172,25 @@ class Camera:
             text = f"The first mistake happens {place}: {text}"
         return f"{text}\nReread {cause.rule}" if cause.rule else text
 
-    def add_verdict(self, advice: str) -> None:
+    def blame(self, suspects: Sequence[str]) -> code_view.CodeView | None:
+        """The code of the mistake, or else of the last step, preferably at a suspected line."""
+        mistakes = [number for number, shot in enumerate(self.shots) if shot.label == "mistake"]
+        numbers = mistakes or range(len(self.shots))[::-1]
+        for number, line in product(numbers, suspects if self.failure.error.is_violation else ()):
+            shot = self.shots[number]
+            if shot.code and (calls := [call for call in shot.calls if call.has_run(line)]):
+                code = code_view.view_of(calls[-1], shot.code.member, line)
+                self.shots[number] = replace(shot, code=code)
+                return code
+        return self.shots[numbers[0]].code
+
+    def add_verdict(self, advice: str, code: code_view.CodeView | None) -> None:
         """End with the violation, on the cluster as it is by then."""
         error = self.failure.error
         frame = replace(self._frame(), violation=error.title + " is violated" * error.is_violation)
         caption, _, details = verdict(self.failure).partition("\n")
         why = "\n".join(filter(None, [details, advice]))
-        self.shots.append(Shot("violation", caption, frame, why, "fails"))
+        self.shots.append(Shot("violation", caption, frame, why, "fails", code=code))
 
     def beats(self) -> list[stage.Beat]:
         """Connect the shots. A message rests on its link until its last delivery."""
@@ -169,7 +212,8 @@ class Camera:
             self.animation.add(
                 shot.kind, shot.caption, frame, *flights, why=shot.why, label=shot.label, focus=name
             )
-        return self.animation.beats
+        beats = zip(self.animation.beats, self.shots, strict=True)
+        return [replace(beat, code=shot.code) for beat, shot in beats]
 
     def _cause(self, step: Step) -> str:
         event = step.event
@@ -230,6 +274,25 @@ class Camera:
         if kept and (dropped or is_new_snapshot):
             changes.append(f"keeps {name_entries(kept)}")
         return changes
+
+    def _code(
+        self, member: Member, step: Step, calls: list[code_view.Call]
+    ) -> code_view.CodeView | None:
+        """The function that failed, or else the one that had the step's main effect."""
+        drawn = self.shots[-1].frame.members[self.cluster.names.index(member.name)]
+        has_committed = member.commit_index > drawn.commit_index
+        clue = ""
+        if step.has_failed:
+            calls = [call for call in self.calls if call.raised_at][-1:] or calls
+            clue = "while " * (self.failure.error.title == ENDLESS_LOOP)
+        elif step.event.kind == "restart":
+            clue = "saved"
+        elif has_committed and member.role == step.before.role == "leader":
+            clue = "commit_index = "
+        elif member.role == "follower" != step.before.role and not step.sent:
+            clue = '"follower"'
+        call = code_view.most_relevant(calls, clue)
+        return code_view.view_of(call, member.name, clue * step.has_failed) if call else None
 
     def _why(self, step: Step) -> str:
         """The call into the student's code, and the records and messages that it queued."""

@@ -15,7 +15,7 @@ import threading
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from itertools import count
 from pathlib import Path
 from types import FrameType, ModuleType
@@ -62,6 +62,7 @@ class Program:
         self.path = Path(str(module.__file__))
         self.source = read_text(self.path, "Python file")
         self.counts_lines = False
+        self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext
         self._calls = self._calls_at_alarm = self._lines = self._iterations = 0
         self._is_running = False
         self._waiting: list[tuple[int, int]] = []
@@ -102,7 +103,8 @@ class Program:
             self._lines, tracer = 0, sys.gettrace()
             sys.settrace(self._count_line)
         try:
-            return function(*arguments)
+            with self.around_call():
+                return function(*arguments)
         except PropertyError:
             raise
         except Interrupt as error:

@@ -4,6 +4,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from learnetcd.raft_lab import film, runner
+from learnetcd.raft_lab.guard import Program
 from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.grading import edited_raft
 from tests.paths import ROOT
@@ -58,3 +60,30 @@ def test_the_text_is_kept(tmp_path):
     edited_raft.handle_request(tmp_path, {"raft": "save", "text": "def ("})
     opened = edited_raft.handle_request(tmp_path, {"raft": "open"})
     assert (opened["text"], opened["original"]) == ("def (", ORIGINAL)
+
+
+def decisive_lines(beat):
+    return "\n".join(line["text"] for line in beat["code"]["lines"] if line["is_decisive"])
+
+
+@pytest.mark.parametrize("edit", EDITS)
+def test_the_film_ends_on_the_edited_line(edit):
+    *_, last = run(ORIGINAL.replace(edit.old, edit.new))["script"]["beats"]
+    assert last["code"]["function"] == edit.function
+    assert edit.new in decisive_lines(last)
+
+
+@pytest.mark.parametrize("line", ["granted = can_vot", "while True: pass"])
+def test_the_film_ends_on_the_line_that_fails(line):
+    assert line in decisive_lines(run(ORIGINAL.replace(VOTE, line))["script"]["beats"][-1])
+
+
+def test_the_labs_film_shows_the_students_function_at_the_mistake(tmp_path):
+    edit, path = EDITS[3], tmp_path / "raft.py"
+    source = ORIGINAL.replace(edit.old, edit.new).replace("advance_commit", "my_commit")
+    path.write_text(source, "utf-8")
+    program = Program.load(path)
+    beats = film.record(program, runner.first_failure(program, edited_raft.ROUNDS[0])).beats
+    assert all(beat.code for beat in beats[1:])
+    [code] = [beat.code for beat in beats if beat.label == "mistake"]
+    assert (code.member, code.path, code.function) == ("m1", "raft.py", "my_commit")

@@ -29,6 +29,7 @@ from learnetcd_lessons.grading import folder
 
 CHAPTER = 18
 FILE = "edited_raft.py"
+ORIGINAL = find_module_file("learnetcd.tiny.raft").read_text("utf-8")
 TESTS = [test for tests in STAGES.values() for test in tests]
 ROUNDS = [[replace(test, seeds=min(test.seeds, 2)) for test in TESTS], *STAGES.values()]
 """Each takes a few seconds. The first, with two seeds of every test, catches most edits."""
@@ -47,9 +48,8 @@ def handle_request(lessons_dir: Path | None, request: dict[str, Any]) -> dict[st
     if request["raft"] == "save":
         folder.write(path, request["text"])
         return {"is_saved": True}
-    original = find_module_file("learnetcd.tiny.raft").read_text("utf-8")
-    text = path.read_text("utf-8", "replace") if path.is_file() else original
-    return {"text": text, "original": original, "edits": [edit._asdict() for edit in EDITS]}
+    text = path.read_text("utf-8", "replace") if path.is_file() else ORIGINAL
+    return {"text": text, "original": ORIGINAL, "edits": [edit._asdict() for edit in EDITS]}
 
 
 def run(text: str, number: int) -> dict[str, object]:
@@ -62,7 +62,9 @@ def run(text: str, number: int) -> dict[str, object]:
         except UserError as error:
             return {"outcome": "broken", "message": f"The code does not load. {error}"}
         if failure := first_failure(program, ROUNDS[number]):
-            film = record(program, failure)
+            ours = {line.strip() for line in ORIGINAL.split("\n")}
+            edited = [line.strip() for line in text.split("\n") if line.strip() not in ours]
+            film = record(program, failure, suspects=edited)
             script = build_film_script("The shortest failing run that the tests found", film.beats)
             mistake = film.advice.partition("\n")[0]  # the last beat also quotes the rule
             message = f"{verdict(failure)}\n{mistake}".strip()
