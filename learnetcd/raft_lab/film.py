@@ -121,9 +121,11 @@ class Camera:
     @contextmanager
     def trace(self) -> Iterator[None]:
         """Record the lines that one call into the student's code runs."""
-        files = {str(self.cluster.program.path): self.cluster.program.source}
-        with nullcontext([]) if self.is_full else code_view.record(files) as self.calls:
+        program = self.cluster.program
+        with code_view.record({str(program.path): program.source}) as self.calls:
             yield
+        if self.is_full:
+            program.around_call = nullcontext
 
     def on_healing(self) -> None:
         """Mark the end of the faults."""
