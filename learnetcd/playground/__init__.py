@@ -6,5 +6,5 @@
     result = run_load_test(world)                # result.median_ms: 211
     explain(world, result)                       # "Each commit waits for an fsync ..."
 
-Modules, in reading order: `sliders`, `load_test`, `explanation`.
+Modules, in reading order: `sliders`, `load_test`, `explanation`, `graph`.
 """

@@ -417,3 +417,11 @@ interface Model {
   // biome-ignore lint/suspicious/noExplicitAny: a model of Jupyter, which has no types here
   widget_manager?: { get_model(id: string): Promise<any> };
 }
+
+/** The JSON form of `learnetcd/playground/graph.py`. */
+interface ClientGraph {
+  span_ms: number;
+  now_ms: number;
+  writes: { sent_ms: number; latency_ms: number; outcome: "done" | "pending" | "failed" }[];
+  marks: { at_ms: number; text: string }[];
+}
