@@ -15,9 +15,20 @@ from learnetcd.prompt.cluster import endpoints, etcdctl_lines, faults
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
 
-SHELL_COMMANDS = ("etcdctl", "sleep", "jobs", "kill", "clear", "help", *faults.VERBS)
+SHELL_COMMANDS = (
+    "etcdctl",
+    "sleep",
+    "jobs",
+    "kill",
+    "clear",
+    "help",
+    *faults.VERBS,
+    "logs",
+    "curl",
+)
 LEASE_ARGUMENT = re.compile(r"(--lease[= ]|lease (revoke|timetolive|keep-alive) (-\S+ )*)(\w*)$")
-MEMBER_ARGUMENT = re.compile(rf"(^(?:{'|'.join(faults.MEMBER_VERBS)}) |--endpoints[= ])(\w*)$")
+MEMBER_COMMANDS = "|".join((*faults.MEMBER_VERBS, "logs", "journalctl -u"))
+MEMBER_ARGUMENT = re.compile(rf"(^(?:{MEMBER_COMMANDS}) |--endpoints[= ])(\w*)$")
 FORMAT_ARGUMENT = re.compile(r"(-w[= ]|--write-out[= ])(\w*)$")
 
 
@@ -30,6 +41,10 @@ def complete(text: str, world: World) -> tuple[str, ...]:
         words = [f"{lease.ID:016x}" for lease in store.leases.all()] if store else []
     elif found := MEMBER_ARGUMENT.search(command):
         start, words = found[2], [*map(member_name, world.member_ids)]
+    elif command.startswith("curl "):
+        start = command.rpartition(" ")[2].removeprefix("http://")
+        hosts = (endpoints.client_url(one).removeprefix("http://") for one in world.member_ids)
+        words = [f"{host}/{path}" for host in hosts for path in ("health", "metrics", "version")]
     elif found := FORMAT_ARGUMENT.search(command):
         start, words = found[2], list(FORMATS)
     else:

@@ -6,6 +6,7 @@ after a rewind or on another branch, a new one observes the run from its start.
 
 from __future__ import annotations
 
+from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.shell import Shell
 from learnetcd.session.run_tree import History
 from learnetcd.simulator.decisions import Decision, TypeLine
@@ -14,9 +15,10 @@ from learnetcd.simulator.decisions import Decision, TypeLine
 class Follower:
     """The `Jobs` of a history in which the prompt has been used."""
 
-    def __init__(self) -> None:
+    def __init__(self, history: History) -> None:
         """Start with a shell that has observed nothing."""
         self.shell = Shell()
+        self.shell.scheduler.monitor = Monitor(history.timeline.decisions_between)
 
     def wanted_decision(self, history: History) -> Decision | None:
         """What a job does at the current step, such as renewing its lease."""
@@ -34,7 +36,7 @@ def shell_through(history: History, step: int) -> Shell:
     """Return a shell that has observed the current branch at least up to a step."""
     follower = history.jobs
     if not isinstance(follower, Follower) or not _is_on_current_branch(history, follower.shell):
-        follower = history.jobs = Follower()
+        follower = history.jobs = Follower(history)
     timeline, shell = history.timeline, follower.shell
     shell.branch = timeline.branch
     world, decisions = None, timeline.decisions_between(shell.step, step)

@@ -25,9 +25,9 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+from learnetcd.core.tracing.log_lines import format_line
 from learnetcd.errors import UserError
 from learnetcd.server.options.settings import Settings
-from learnetcd.text import printable
 
 LOGGER = logging.getLogger("learnetcd")
 LOGGER.propagate = False
@@ -137,16 +137,8 @@ class LineFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         """`2026-11-22 18:52:08.438 I | started (name: infra0)`, in local time like etcd."""
         when = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(record.created))
-        fields = fields_of(record).items()
-        parts = [f"{name.replace('_', ' ')}: {format_value(value)}" for name, value in fields]
-        message = f"{record.getMessage()} ({', '.join(parts)})" if parts else record.getMessage()
-        # Always one line, even if a client's text has several.
-        return f"{when}.{int(record.msecs):03} {record.levelname[0]} | {printable(message)}"
-
-
-def format_value(value: object) -> str:
-    """Format a field's value as text."""
-    return ", ".join(map(str, value)) if isinstance(value, tuple | list) else str(value)
+        when += f".{int(record.msecs):03}"
+        return format_line(when, record.levelname[0], record.getMessage(), fields_of(record))
 
 
 class JsonFormatter(logging.Formatter):

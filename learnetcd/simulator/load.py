@@ -38,6 +38,11 @@ class Load:
     due: int = 0
     number: int = 1
 
+    @property
+    def has_started(self) -> bool:
+        """Whether the load has ever sent a write."""
+        return self.number > 1
+
     def advanced(self, now: int) -> Load:
         """The load after a write was sent at `now`."""
         return replace(self, due=now + self.interval_ms, number=self.number + 1)

@@ -26,6 +26,7 @@ from learnetcd.core.raft.entry import Snapshot
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.core.tracing import Tracer
 from learnetcd.simulator.decisions import ApplyCommitted, Decision, FireTimer, KeepSnapshot, Sync
+from learnetcd.simulator.disks.database_file import DatabaseFile
 from learnetcd.simulator.disks.disk import Disk
 from learnetcd.simulator.disks.disk_faults import FULL, LYING, SOUND, TORN, WriteFailedError
 from learnetcd.simulator.setup import Setup
@@ -88,6 +89,7 @@ class Machine:
         "apply",
         "apply_ms",
         "config",
+        "database",
         "disk",
         "disk_fault",
         "disk_ms",
@@ -111,6 +113,7 @@ class Machine:
         self.config = setup.config(member_id)
         self.disk = disk
         disk.set_rules(self.config.rules)
+        self.database = DatabaseFile()
         self.disk_fault = SOUND
         self._true_disk: Disk | None = None
         """The disk's true contents, while it is falsely acknowledging syncs."""
@@ -208,6 +211,12 @@ class Machine:
             )
         else:
             self.apply = Task(self.apply.due, self.apply.cause_step, through)
+
+    def measure_database(self) -> None:
+        """Let the database file grow with the store, and tell the member its size."""
+        if self.member is not None:
+            self.database = self.database.measured(self.member)
+            self.member.v3.database_bytes = self.database.size
 
     def request_snapshot(self, snapshot: Snapshot, now: int, step: int) -> None:
         """Save a snapshot that the member took itself."""

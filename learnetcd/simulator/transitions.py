@@ -50,6 +50,7 @@ from learnetcd.simulator.decisions import (
     Submit,
     Sync,
 )
+from learnetcd.simulator.disks.database_file import DatabaseFile
 from learnetcd.simulator.disks.disk import DiskWriteError
 from learnetcd.simulator.interventions import apply_intervention
 from learnetcd.simulator.network import packet_name
@@ -119,6 +120,8 @@ def _apply(world: World, machine: Machine, through: int) -> None:
     if not 0 < through < task.number:
         machine.apply = None
     world.feed(machine, ApplyDue(machine.clock(world.now), through or task.number))
+    if world.load.has_started:  # in other runs, only `MeasureDatabase` changes the size
+        machine.measure_database()
 
 
 def _fire_timer(world: World, machine: Machine) -> None:
@@ -151,6 +154,7 @@ def _set_wall_clock(world: World, machine: Machine, wall_ms: int) -> None:
 
 def _measure_database(world: World, machine: Machine, size: int) -> None:
     world.begin_step(world.now)
+    machine.database = DatabaseFile(size)
     world.feed(machine, DatabaseMeasured(machine.clock(world.now), size))
 
 

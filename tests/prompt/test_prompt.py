@@ -80,7 +80,7 @@ def test_the_controller_shows_the_output_as_its_notice(session):
         ("get x --user=ann", "cannot run on a simulated", "`learnetcd cluster`"),
         ("get x --sort-by -- --cacert=f", "cannot run on a simulated", "`learnetcd cluster`"),
         ("get x --sort-by -- --snapshot=f", "works on files", "`learnetcd cluster`"),
-        ("curl localhost", "command not found", "needs a real machine"),
+        ("openssl x509", "command not found", "needs a real machine"),
     ],
 )
 def test_a_mistake_gets_an_error_and_a_hint(prompt, line, error, hint):
@@ -299,7 +299,7 @@ def test_completion_offers_verbs_flags_keys_and_leases(prompt):
         ("etcdctl txn <<EOF", True),
         ("etcdctl snapshot save backup.db", False),
         ("etcdctl put x $(date)", False),
-        ("curl -s http://127.0.0.1:2379/health", False),
+        ("curl -s http://127.0.0.1:2379/health", True),
     ],
 )
 def test_can_run_accepts_only_lines_whose_commands_exist(line, expected):

@@ -128,6 +128,9 @@ class Config:
     wait_for_disk: bool = False
     """During an fsync, a member sends nothing, applies nothing and counts no ticks, as in etcd.
     Otherwise it keeps working, and withholds only the messages that depend on the fsync."""
+    alarm_on_apply: bool = False
+    """A member whose database is full raises NOSPACE when it applies any write, as in etcd.
+    Otherwise, it does so only for the writes of its own clients."""
 
     def __post_init__(self) -> None:
         """Reject inconsistent settings."""

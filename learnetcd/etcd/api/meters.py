@@ -24,6 +24,7 @@ from math import sqrt
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.raft.messages import Heartbeat
 from learnetcd.core.wire.rpcpb.errors import Code, Status
 from learnetcd.core.wire.rpcpb.kv import (
     DeleteRangeResponse,
@@ -251,6 +252,16 @@ class Meters:
     failed_reads: int = 0
     late_heartbeats: int = 0
     slow_applies: int = 0
+    last_heartbeats: dict[int, tuple[int, int]] = field(default_factory=dict)
+    """The term and the time of the latest heartbeat to each peer."""
+
+    def record_heartbeat(self, heartbeat: Heartbeat, now_ms: int, interval_ms: int) -> int:
+        """Count a heartbeat if it is late, and return by how much (etcd 3.4 etcdserver/raft.go)."""
+        term, last = self.last_heartbeats.get(heartbeat.receiver, (0, now_ms))
+        self.last_heartbeats[heartbeat.receiver] = heartbeat.term, now_ms
+        late_ms = max(0, now_ms - last - 2 * interval_ms) if term == heartbeat.term else 0
+        self.late_heartbeats += late_ms > 0
+        return late_ms
 
     def record_response(self, method: str, status: int, seconds: float) -> None:
         """Record the status and latency of a key request."""

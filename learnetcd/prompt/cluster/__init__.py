@@ -1,5 +1,5 @@
 """The prompt's commands that reach the simulated cluster: `etcdctl`, `kubectl` and faults.
 
 Modules, in reading order: `etcdctl`, `etcdctl_lines`, `connection`, `membership`, `endpoints`,
-`kubectl`, `api_calls`, `kubectl_output`, `faults`.
+`kubectl`, `api_calls`, `kubectl_output`, `faults`, `monitor`, `diagnosis`.
 """

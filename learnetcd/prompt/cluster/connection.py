@@ -35,6 +35,7 @@ from learnetcd.prompt.cluster import endpoints, etcdctl_lines, membership
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import AppendNoOp, Decision, Submit
+from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.gateway import GatewayCall, stream_line
 from learnetcd.simulator.language import maintenance_commands
 from learnetcd.simulator.setup import V3
@@ -236,14 +237,9 @@ class Connection:
 
 def _status(member: Member) -> StatusResponse:
     """A member's status, with the sizes and the quota that the pictures show."""
-    status, in_use = state.status(member), maintenance_commands.estimate_bytes_in_use(member)
-    size = status.dbSize or in_use  # not every run tracks the files
-    return replace(
-        status,
-        dbSize=size,
-        dbSizeInUse=status.dbSizeInUse or min(size, in_use),
-        dbSizeQuota=member.config.quota_bytes,
-    )
+    size, in_use = database_sizes(member)
+    quota = member.config.quota_bytes
+    return replace(state.status(member), dbSize=size, dbSizeInUse=in_use, dbSizeQuota=quota)
 
 
 def _is_linearizable_read(message: RangeRequest | TxnRequest) -> bool:

@@ -36,6 +36,7 @@ ALL_ENDPOINTS = (
     "Here, `endpoint status` reports on every member. A real etcdctl asks only one by default. "
     "To get one result, type `endpoint status --endpoints=:2379`."
 )
+ADDRESSES = "S1 serves clients at 127.0.0.1:2379, S2 at 127.0.0.1:2381, S3 at 127.0.0.1:2383."
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 

@@ -17,12 +17,14 @@ Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
   put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
   lease grant 5    lock shop    elect main me    member list    endpoint status
 `sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
+Diagnose: logs S1    curl 127.0.0.1:2379/health    curl 127.0.0.1:2379/metrics
 Kubernetes: kubectl get pods    kubectl help
 Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
 """
 READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
 FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
-FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc and base64."
+FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc, jq and base64."
+METRICS = "curl -s 127.0.0.1:2379/metrics | grep"
 NO_CONTAINERS = "There are no containers here, so the command runs directly."
 GOING_BACK = "To try again, go back to an earlier step and type a different command there."
 SHELL_BUILTINS = re.compile(
@@ -30,13 +32,18 @@ SHELL_BUILTINS = re.compile(
     r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
 )
 ADVICE = {
-    "jq|yq": f"Try `-w fields` with grep and cut. {FILTERS}",
-    "awk|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
-    "curl|wget|nc": "HTTP needs a real machine. Here, try `endpoint health` or `endpoint status`.",
+    "awk|yq|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "wget|nc|telnet|http": "Type `curl 127.0.0.1:2379/health`.",
+    "df|du": "`endpoint status -w table` shows the size of each member's database, and its quota.",
+    "iostat|iotop|fio|dd|vmstat|sar": f"For a disk's latency, type `{METRICS} fsync`.",
+    "ping|mtr|traceroute|ss|netstat": f"For the network's latency, type `{METRICS} round_trip`.",
+    "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",
+    "ssh|hostname": "All members run on this host. Name one, as in `logs S2` or `--endpoints=S2`.",
+    "date": "The clock is simulated. `logs` shows its times, and `time COMMAND` a duration.",
     "systemctl|service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate|stop": FAULTS,
-    "etcd|ps|journalctl": "The members are simulated. `endpoint status` shows their state.",
+    "etcd|ps": "The members are simulated. `endpoint status` shows their state.",
     "etcdutl": f"`etcdutl` works on a member's files, so it needs a real machine. {REAL_MACHINE}",
-    "learnetcd|python3?|kubeadm|ssh|openssl|apt(-get)?|brew": "It needs a real machine.",
+    "learnetcd|python3?|kubeadm|openssl|apt(-get)?|brew": "It needs a real machine.",
     "undo|reset|back|rewind": GOING_BACK,
     "run|settle|next|step": "To let time pass, type `sleep 3`.",
     "delete|remove": "To delete a key, type `del KEY`.",
@@ -69,7 +76,7 @@ def unknown_command_hint(name: str) -> str:
     if SHELL_BUILTINS.fullmatch(name):
         return ""
     known = etcdctl_hints.hint(name, ETCDCTL.name).strip()
-    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS]
+    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS, "logs", "curl"]
     return known or did_you_mean(name, names) or "Type `help`."
 
 

@@ -7,8 +7,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
-from learnetcd.prompt.cluster import etcdctl, etcdctl_lines, faults, kubectl
-from learnetcd.prompt.shell import arithmetic, filters, hints, job_control, pasted, utilities
+from learnetcd.prompt.cluster import diagnosis, etcdctl, etcdctl_lines, faults, kubectl
+from learnetcd.prompt.shell import arithmetic, filters, hints, job_control, jq, pasted, utilities
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Task, Wait
 from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
 from learnetcd.prompt.shell.syntax import (
@@ -329,6 +329,10 @@ BUILTINS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     **filters.COMMANDS,
     **job_control.COMMANDS,
     "time": _time,
+    "jq": jq.run,
+    "curl": diagnosis.curl,
+    "logs": diagnosis.logs,
+    "journalctl": diagnosis.logs,
     "kubectl": kubectl.run,
     "reconcile": kubectl.reconcile,
     "sh": _run_sh,

@@ -11,6 +11,7 @@ from collections.abc import Callable, Generator
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
+from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Decision, FireTimer, Submit
@@ -82,8 +83,9 @@ class Scheduler:
     """The tasks of a shell, and the world that they see."""
 
     def __init__(self) -> None:
-        """Start without tasks. The caller keeps `world` up to date."""
+        """Start without tasks. The caller sets `monitor`, and keeps `world` up to date."""
         self.world: World
+        self.monitor: Monitor
         self.current: Task
         """The task that is running."""
         self.tasks: list[Task] = []

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.tracing.log_lines import describe_leader_change
 from learnetcd.server import server_log
 from learnetcd.server.member_driver import MemberDriver
 
@@ -27,13 +28,6 @@ async def report_leaders(driver: MemberDriver) -> None:
     while True:
         await driver.wait_until(has_changed)
         raft = driver.member.raft
-        message, leader = describe_change(last_leader, raft.leader)
+        message, leader = describe_leader_change(last_leader, raft.leader)
         server_log.info(message, leader=f"{leader:x}", term=raft.term)
         last_leader = raft.leader
-
-
-def describe_change(before: int, now: int) -> tuple[str, int]:
-    """Return the log message for a change, and the leader that it refers to."""
-    if now == NO_MEMBER:
-        return "lost leader", before
-    return ("elected leader" if before == NO_MEMBER else "changed leader"), now

@@ -28,6 +28,7 @@ def build_raft_config(settings: Settings) -> Config:
         confirm_renewals=True,
         keep_tombstones=True,
         count_nested_puts=True,
+        alarm_on_apply=True,
         fast_renewals=True,
         fair_catch_up=True,
         request_timeout_ms=TIMEOUT_MS + 2 * settings.election_timeout_ms,

@@ -87,7 +87,6 @@ class Peers:
         self._endpoints = Endpoints(driver.member, local)
         self._links: dict[int, Link] = {}
         self._nursery: trio.Nursery
-        self._last_heartbeats: dict[int, tuple[int, int]] = {}
         """The term and the time of the last heartbeat to each member."""
         self._last_members: Item | None = None
         """The members directory as of the last check."""
@@ -110,15 +109,8 @@ class Peers:
             self._meters.appends_sent += 1
             self._meters.followers[message.receiver].observe(time.perf_counter_ns() - began)
         elif isinstance(message, Heartbeat):
-            self._note_heartbeat(message)
-
-    def _note_heartbeat(self, heartbeat: Heartbeat) -> None:
-        """Count a late heartbeat, a sign of an overloaded leader (etcd 3.4 etcdserver/raft.go)."""
-        now = self._driver.now_ms
-        term, last = self._last_heartbeats.get(heartbeat.receiver, (0, now))
-        if term == heartbeat.term and now - last > 2 * self._driver.member.config.tick_ms:
-            self._meters.late_heartbeats += 1
-        self._last_heartbeats[heartbeat.receiver] = heartbeat.term, now
+            driver = self._driver
+            self._meters.record_heartbeat(message, driver.now_ms, driver.member.config.tick_ms)
 
     def handle(self, request: HttpRequest) -> Result | Stream:
         """Handle a request from a peer."""

@@ -5,9 +5,8 @@
     defrag S1               S1's file shrinks to the records that it still holds
     disarm S1               the cluster's alarms are cleared
 
-The simulator has no database files, so their size is 0 unless it is tracked. A tracked file is as
-large as its records have ever been since the last defragmentation, because bbolt reuses free pages
-but never returns them. It is measured after each command.
+The simulator has no database files, so their size is 0 unless it is tracked (see `database_file`).
+A tracked file is measured after each command. After a `load` has started, files grow by themselves.
 """
 
 from __future__ import annotations
@@ -16,21 +15,20 @@ import re
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
-from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import Decision, MeasureDatabase, Note, SlowDisk, Submit
+from learnetcd.simulator.disks.database_file import estimate_bytes_in_use
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, CommandForm, Plan, matched_member
 from learnetcd.simulator.world import World
 
-EMPTY_BYTES = 100
-"""The size of a tracked database without keys."""
-
 
 def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]:
     """Return the measurements that follow a command's decisions, if sizes are tracked."""
+    if world.load.has_started:
+        return []
     if world.setup.beginnings or not any(
         member.v3.database_bytes for member in _running_members(world)
     ):
@@ -71,14 +69,6 @@ def _measure_databases(world: World) -> list[Decision]:
 
 def _running_members(world: World) -> list[Member]:
     return [world.member(member) for member in world.alive_ids if not world.paused(member)]
-
-
-def estimate_bytes_in_use(member: Member) -> int:
-    """Estimate the size of all records, as etcd estimates that of a put."""
-    records = member.v3.store.keys.changes(0)
-    return EMPTY_BYTES + sum(
-        PUT_OVERHEAD + len(record.kv.key) + len(record.kv.value) for record in records
-    )
 
 
 def _parse_defragment(match: re.Match[str]) -> Plan:

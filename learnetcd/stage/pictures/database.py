@@ -15,7 +15,7 @@ from itertools import islice
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator.language.maintenance_commands import EMPTY_BYTES
+from learnetcd.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Board, Card, Marker, Row, Text, Tile
 from learnetcd.stage.pictures import contents

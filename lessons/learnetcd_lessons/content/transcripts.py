@@ -20,11 +20,11 @@ from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_r
 MEMBERS = {"alone": 1, "three": 3}
 """The size of each kind of cluster that can be simulated."""
 REAL_THINGS = re.compile(
-    r"\$(m\d|leader|followers)\b|^m\d\$|\.etcd\b|member/|8e9e05c52164694d"
+    r"\$(m\d|leader|followers)\b|^m\d\$|\.etcd\b|member/|8e9e05c52164694d|\bcurl "
     r"|\b(member|endpoint|move-leader)\b(?s:.*)\b[0-9a-f]{15,16}\b",
     re.M,
 )
-"""The processes, terminals, files and IDs of real members, which simulated ones don't have."""
+"""The processes, terminals, files, IDs and HTTP responses of real members."""
 HEADING = re.compile(r"^#+ (?:\d+ )?(.+)", re.M)
 
 

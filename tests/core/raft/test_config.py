@@ -78,6 +78,7 @@ HOST_SETTINGS = {
     "count_nested_puts",
     "fast_renewals",
     "fair_catch_up",
+    "alarm_on_apply",
     "wait_for_disk",
 }
 

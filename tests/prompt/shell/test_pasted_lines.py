@@ -81,7 +81,7 @@ def test_tls_gets_one_note(prompt):
         ("del a –prefix", "long dash"),
         ("# etcdctl get a", "is a comment"),
         ("get a*", "no wildcards"),
-        ("get a -w json | jq .", "grep and cut"),
+        ("get a -w json | jq length", "It has paths"),
         ("watch -n1 etcdctl get a", "To repeat a command"),
         ("awk 1", "sort, uniq"),
         ("sudo systemctl stop etcd", "`crash S1`"),

@@ -64,10 +64,13 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     leases.update_clock(member, request, result)
     if not isinstance(result, RpcError):
         emit_token_effects(request, result, effects)
+    may_raise_alarm = member.config.alarm_on_apply and not member.v3.store.alarms
     if command.request_id in member.waiting and v3_clients.is_over_quota(member, raft_request):
         # A committed write takes effect on every member. Only later writes can be prevented.
         v3_clients.raise_alarm(member)
         result = RpcError(NO_SPACE)
+    elif may_raise_alarm and v3_clients.is_over_quota(member, raft_request):
+        v3_clients.raise_alarm(member)
     clients.respond_if_waiting(member, command.request_id, result, effects)
     v3_watches.notify(member, effects)
 

@@ -30,5 +30,10 @@ METRICS: list[Metric] = sorted(
 def metrics(call: Call) -> HttpResponse:
     """GET /metrics."""
     call.facts.meters.refresh_leader(call.member)
-    text = "".join(f"{line}\n" for metric in METRICS for line in metric_lines(metric, call))
+    return render(METRICS, call)
+
+
+def render(selected: list[Metric], call: Call) -> HttpResponse:
+    """Build a response with the current readings of some metrics."""
+    text = "".join(f"{line}\n" for metric in selected for line in metric_lines(metric, call))
     return HttpResponse(200, (CONTENT_TYPE,), text.encode())

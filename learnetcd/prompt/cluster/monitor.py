@@ -1,0 +1,217 @@
+"""What a server measures and logs, for simulated members.
+
+The simulator keeps neither. When a command asks, a `Monitor` replays the run and watches it, and
+the next command continues from there. The messages, and the limits that cause them, are etcd's.
+
+Source: etcd 3.4 etcdserver/raft.go, wal/wal.go, etcdserver/api/rafthttp/probing_status.go.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from learnetcd.core.member.effects import Effect, SendMessage
+from learnetcd.core.member.inputs import Input
+from learnetcd.core.member.member import Member
+from learnetcd.core.raft.messages import Heartbeat
+from learnetcd.core.store.timestamp import format_ns
+from learnetcd.core.tracing import TraceEvent, clients, elections, replication, storage, v3
+from learnetcd.core.tracing.log_lines import describe_leader_change, format_line
+from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
+from learnetcd.etcd.api.meters import Meters, PeerCounts
+from learnetcd.prompt.cluster import endpoints
+from learnetcd.simulator.decisions import Decision, MeasureDatabase, Sync
+from learnetcd.simulator.disks.disk_faults import MemberStopped
+from learnetcd.simulator.world import World
+
+SLOW_FSYNC_MS = 1_000
+PROBE_MS = 5_000
+PEER_CHECK_MS = 100
+LATE_HEARTBEAT = (
+    "leader failed to send out heartbeat on time; took too long, "
+    "leader is overloaded likely from slow disk"
+)
+
+
+@dataclass(slots=True)
+class Process:
+    """What is known about a member since it last started."""
+
+    meters: Meters = field(default_factory=Meters)
+    replays_to: int = 0
+    """The entries up to here were applied before it started, so they are not news."""
+    applied: int = 0
+    leader: int = 0
+    alarms: tuple[AlarmMember, ...] = ()
+    members: set[int] = field(default_factory=set)
+    active_peers: set[int] = field(default_factory=set)
+    sync_began: int | None = None
+    probe_at: int = 0
+
+
+class Monitor:
+    """The meters and the log of each member, up to some step of one branch."""
+
+    def __init__(self, decisions_between: Callable[[int, int], list[Decision]]) -> None:
+        """Do nothing until `catch_up` is called."""
+        self._decisions_between = decisions_between
+        self._world: World | None = None
+        self._events: list[tuple[int, TraceEvent]] = []
+        self._peer_check_at = 0
+        self.processes: defaultdict[int, Process] = defaultdict(Process)
+        self.logs: defaultdict[int, list[tuple[int, str]]] = defaultdict(list)
+        """Each member's lines, with their times on the cluster's clock."""
+
+    def catch_up(self, present: World) -> None:
+        """Watch the run up to the present."""
+        if self._world is None:
+            self._world = World(present.setup, tracer=lambda *event: self._events.append(event))
+            self._world.observer = self._after_input
+            self._read_events(self._world)
+        world = self._world
+        for decision in self._decisions_between(world.step, present.step):
+            world.decide(decision)
+            self._read_events(world)
+            if isinstance(decision, Sync):
+                self._after_sync(world, decision.member)
+            elif isinstance(decision, MeasureDatabase) and world.load.has_started:
+                self._log(decision.member, "I", "defragmented", current_db_size_bytes=decision.size)
+            if world.now >= self._peer_check_at or world.step == present.step:
+                self._peer_check_at = world.now + PEER_CHECK_MS
+                for member in world.alive_ids:
+                    self._check_peers(world, member)
+
+    def _log(self, member_id: int, level: str, message: str, **fields: object) -> None:
+        assert self._world is not None
+        now = self._world.now
+        seconds, ms = divmod(self._world.setup.wall_ms + now, 1000)
+        when = f"{format_ns(seconds * 10**9)[:-1].replace('T', ' ')}.{ms:03}"
+        self.logs[member_id].append((now, format_line(when, level, message, fields)))
+
+    def _read_events(self, world: World) -> None:
+        for member, event in self._events:
+            process = self.processes[member]
+            match event:
+                case storage.EntryApplied() if event.index > process.replays_to:
+                    process.applied = event.index
+                    process.meters.store.record_applied(event.result)
+                case storage.MemberStarted():
+                    applied = min(process.applied, event.last_index)
+                    self.processes[member] = Process(replays_to=applied, applied=applied)
+                    self._log_start(world, member)
+                case clients.RequestTimedOut():
+                    process.meters.failed_proposals += 1
+                case v3.KeysCompacted() if process.applied > process.replays_to:
+                    text = "finished scheduled compaction"
+                    self._log(member, "I", text, compact_revision=event.revision)
+                case _ if line := _describe(member, event):
+                    self._log(member, *line)
+        self._events.clear()
+
+    def _log_start(self, world: World, member: int) -> None:
+        config = world.config(member)
+        self._log(
+            member,
+            "I",
+            "starting an etcd server",
+            heartbeat_interval=f"{config.heartbeat_ticks * config.tick_ms}ms",
+            election_timeout=f"{config.election_ticks * config.tick_ms}ms",
+            quota_size_bytes=config.quota_bytes,
+        )
+
+    def _after_input(self, world: World, me: int, input: Input, effects: list[Effect]) -> None:
+        self._read_events(world)
+        process, member = self.processes[me], world.member(me)
+        if process.sync_began is None and world.machine(me).sync:
+            process.sync_began = world.now
+        if member.raft.leader != process.leader:
+            message, leader = describe_leader_change(process.leader, member.raft.leader)
+            self._log(me, "I", message, leader=leader, term=member.raft.term)
+            process.leader = member.raft.leader
+            process.meters.refresh_leader(member)
+        if member.v3.store.alarms != process.alarms:
+            self._log_alarms(process, member)
+        interval = member.config.heartbeat_ticks * member.config.tick_ms
+        for effect in effects:
+            if isinstance(effect, SendMessage) and isinstance(effect.message, Heartbeat):
+                to = effect.message.receiver
+                if late := process.meters.record_heartbeat(effect.message, world.now, interval):
+                    self._log(me, "W", LATE_HEARTBEAT, to=to, exceeded_duration=f"{late}ms")
+
+    def _log_alarms(self, process: Process, member: Member) -> None:
+        before, now = process.alarms, member.v3.store.alarms
+        for alarm in (*before, *now) if member.applied_index > process.replays_to else ():
+            if (alarm in before) != (alarm in now):
+                message = "alarm raised" if alarm in now else "alarm disarmed"
+                name = getattr(alarm.alarm, "name", alarm.alarm)
+                self._log(member.id, "W", message, **{"alarm": name, "from": alarm.memberID})
+        process.alarms = now
+
+    def _after_sync(self, world: World, member: int) -> None:
+        process = self.processes[member]
+        took = 0 if process.sync_began is None else world.now - process.sync_began
+        process.sync_began = world.now if world.machine(member).sync else None
+        process.meters.fsync.observe(took / 1000)
+        if took > SLOW_FSYNC_MS:
+            self._log(member, "W", "slow fdatasync", took=f"{took}ms", expected_duration="1s")
+
+    def _check_peers(self, world: World, me: int) -> None:
+        """Note changes of the membership and of the connections, and probe the peers when due."""
+        process, member = self.processes[me], world.member(me)
+        if world.paused(me) or member.applied_index < process.replays_to:
+            return
+        members = {*member.raft.configuration.voters, *member.raft.configuration.learners}
+        for peer in sorted(members ^ process.members) if process.members else ():
+            self._log(me, "I", "added member" if peer in members else "removed member", id=peer)
+        process.members, is_due = members, world.now >= process.probe_at
+        process.probe_at = world.now + PROBE_MS if is_due else process.probe_at
+        peers = process.meters.peers
+        process.meters.peers = {n: peers.get(n) or PeerCounts() for n in sorted(members - {me})}
+        for peer, counts in process.meters.peers.items():
+            error = _connection_error(world, me, peer)
+            if not error and peer not in process.active_peers:
+                process.active_peers.add(peer)
+                self._log(me, "I", "peer became active", peer_id=peer)
+            elif error and peer in process.active_peers:
+                process.active_peers.remove(peer)
+                counts.disconnections += 1
+                self._log(me, "W", "peer became inactive", peer_id=peer, error=error)
+            elif error and is_due:
+                self._log(me, "W", "prober detected unhealthy status", peer_id=peer, error=error)
+            if is_due and not error:
+                delays = (*world.network.delay((me, peer)), *world.network.delay((peer, me)))
+                counts.round_trip.observe(sum(delays) / 2 / 1000)
+
+
+def _connection_error(world: World, member: int, peer: int) -> str:
+    is_cut = (member, peer) in world.cuts or (peer, member) in world.cuts
+    if world.alive(peer) and not is_cut and not world.paused(peer):
+        return ""
+    reason = "i/o timeout" if is_cut or world.alive(peer) else "connect: connection refused"
+    return f"dial tcp {endpoints.peer_url(peer).removeprefix('http://')}: {reason}"
+
+
+def _describe(me: int, event: TraceEvent) -> tuple[str, str] | None:
+    """The level and the message that etcd logs for an event, if any."""
+    match event:
+        case elections.ElectionStarted(pre_vote=True):
+            return "I", f"{me} became pre-candidate"
+        case elections.BecameCandidate():
+            return "I", f"{me} became candidate at term {event.term}"
+        case elections.VoteGranted(pre_vote=False):
+            return "I", f"{me} cast MsgVote for {event.candidate} at term {event.term}"
+        case elections.BecameLeader():
+            return "I", f"{me} became leader at term {event.term}"
+        case elections.LeaderSteppedDown() if event.term == event.old_term:
+            return "W", f"{me} stepped down to follower since quorum is not active"
+        case elections.LeaderSteppedDown():
+            return "I", f"{me} became follower at term {event.term}"
+        case elections.TransferStarted():
+            return "I", f"{me} starts to transfer leadership to {event.target}"
+        case replication.SnapshotAccepted():
+            return "I", f"{me} restored snapshot [index: {event.index}]"
+        case storage.MemberPanicked(found=reason) | MemberStopped(reason=reason):
+            return "C", reason
+    return None

@@ -1,0 +1,51 @@
+"""The size of a simulated member's database file. The file itself does not exist.
+
+A file is as large as its records have ever been since the last defragmentation, because bbolt
+reuses free pages but never returns them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.core.member.member import Member
+from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
+from learnetcd.core.mvcc.key_space import Record
+from learnetcd.fast_dataclass import fast_dataclass
+
+EMPTY_BYTES = 100
+"""The size of a database without keys."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class DatabaseFile:
+    """A file's size, and its contents when it was last measured."""
+
+    size: int = 0
+    in_use: int = EMPTY_BYTES
+    revision: int = 0
+    records: int = 0
+
+    def measured(self, member: Member) -> DatabaseFile:
+        """The file with a member's current records. Usually, only new ones are read."""
+        keys = member.v3.store.keys
+        added = list(keys.changes(self.revision + 1))
+        has_only_grown = len(keys.records) == self.records + len(added)
+        in_use = self.in_use + _size(added) if has_only_grown else estimate_bytes_in_use(member)
+        return DatabaseFile(max(self.size, in_use), in_use, keys.revision, len(keys.records))
+
+
+def database_sizes(member: Member) -> tuple[int, int]:
+    """A member's file size, and the part in use, even in a run that tracks neither."""
+    in_use = estimate_bytes_in_use(member)
+    size = member.v3.database_bytes or in_use
+    return size, member.v3.database_bytes_in_use or min(size, in_use)
+
+
+def estimate_bytes_in_use(member: Member) -> int:
+    """Estimate the size of all records, as etcd estimates that of a put."""
+    return EMPTY_BYTES + _size(member.v3.store.keys.changes(0))
+
+
+def _size(records: Iterable[Record]) -> int:
+    return sum(PUT_OVERHEAD + len(record.kv.key) + len(record.kv.value) for record in records)
