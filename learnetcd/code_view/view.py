@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from learnetcd.code_view.tracer import Call, own_lines
 
@@ -71,10 +71,14 @@ def view_of(call: Call, member: str, decisive: str = "") -> CodeView:
     }
     docstring = ast.get_docstring(definition) or ""
     omitted = own_lines(definition.body[0]) if docstring else range(0)
-    lines = []
+    lines: list[CodeLine] = []
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
         text = texts[number - 1].removeprefix(texts[definition.lineno - 1][: definition.col_offset])
-        if number not in omitted:
+        if lines and text.lstrip().startswith("# ") and lines[-1].text.lstrip().startswith("# "):
+            lines[-1] = replace(
+                lines[-1], text=lines[-1].text + text.strip()[1:]
+            )  # a pane wraps it
+        elif number not in omitted:
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
             value, is_decisive = values.get(number, ""), number in emphasized
             reasons = clauses.get(number, ())
@@ -114,16 +118,20 @@ def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
     """By line: the arguments, and the values that have the most to do with the decision."""
     used = {name for node in deciding for name in _names(getattr(node, "test", node))}
 
+    def is_comparison(node: ast.AST) -> bool:
+        return bool((note := call.ran[node]) and note.is_comparison)
+
     def rank(node: ast.AST) -> tuple[bool, bool, bool]:
-        note, targets = call.ran[node], getattr(node, "targets", [])
-        is_used = any(used & _names(target) for target in targets)
-        return node in deciding[-1:], is_used, bool(note and note.is_comparison)
+        is_used = any(used & _names(target) for target in getattr(node, "targets", []))
+        return node in deciding[-1:], is_used, is_comparison(node)
 
     texts = {node: note.text for node, note in call.ran.items() if note and note.text}
     for node, text in list(texts.items()):
         is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
         if (is_evident and node not in deciding[-1:]) or node in call.verdicts:
             del texts[node]  # the marked lines or the clauses already show it
+        elif isinstance(node, ast.Assign) and node not in deciding[-1:] and is_comparison(node):
+            texts[node] = text.rpartition(" ")[2]
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]
     values = {own_lines(node)[-1]: texts[node] for node in chosen}
     arguments = [f"{name} = {text}" for name, text in call.argument_texts.items() if text]

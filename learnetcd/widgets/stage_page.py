@@ -77,7 +77,7 @@ def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
 def _render_page(script: dict[str, Any], *, light: bool) -> str:
     return PAGE.format(
         title=html.escape(script["title"]),
-        style=scripts.source_of("stage/stage.css"),
+        style=scripts.source_of("stage/stage.css") + scripts.source_of("stage/code.css"),
         theme=' data-theme="light"' if light else "",
         stage=scripts.script("stage/stage.js"),
         # User text must not be able to end the script element.

@@ -7,6 +7,7 @@
 // The stage moves through the beats that it has without waiting for Python, and tells Python where it is.
 
 import { Badge } from "./badge.js";
+import { CodePane } from "./code.js";
 import { Goals } from "./goals.js";
 import { consume, isShortcut } from "./keys.js";
 import { NARROW } from "./layout.js";
@@ -54,6 +55,7 @@ export class Stage {
       box?.style.setProperty("--board-height", `${height}px`);
   });
   #badge = new Badge(() => this.#press(() => this.#switchPicture()));
+  #code = new CodePane(() => this.#showCode(false));
   #goals = new Goals();
   #popup = new Popup();
   #prompt = new Prompt({
@@ -125,6 +127,7 @@ export class Stage {
     html("div", { className: "sentence" }, this.#caption, this.#why, this.#spoken),
     html("div", { className: "controls" }, this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
+    this.#code.element,
   );
   #observer = new ResizeObserver(([{ contentRect }]) =>
     // In the next frame, because this changes the size that is being observed.
@@ -396,6 +399,8 @@ export class Stage {
     this.#next.ariaDisabled = String(isOver);
     const canSwitch = this.script.interactive || this.script.other;
     if (this.beat) this.#badge.show(this.beat, (canSwitch && this.script.switch?.label) || "");
+    if (this.beat) this.#code.show(this.script, this.beat);
+    this.element.classList.toggle("has-code", !this.#code.element.hidden);
     const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
     this.#promptOffer.textContent = `Type ${tools}`;
     this.#promptOffer.hidden = !this.script.prompt || !this.#prompt.element.hidden || !this.#isAtEnd;
@@ -424,6 +429,12 @@ export class Stage {
       this.#update();
       this.#prompt.focus();
     });
+  }
+
+  /** @param {boolean} isOpen */
+  #showCode(isOpen) {
+    this.element.focus({ preventScroll: true });
+    this.#press(() => this.#send?.({ do: "code", words: isOpen ? "open" : "close" }));
   }
 
   #explain() {

@@ -100,6 +100,27 @@ interface Beat {
   flights: Flight[];
   board?: Board | null;
   board_before?: Board | null;
+  code?: CodeView | null;
+}
+
+// The JSON form of `learnetcd/code_view/view.py`.
+
+interface CodeLine {
+  number: number;
+  text: string;
+  ran: boolean;
+  value: string;
+  is_decisive: boolean;
+  clauses: [boolean, string][];
+}
+
+interface CodeView {
+  member: string;
+  path: string;
+  callers: string[];
+  function: string;
+  lines: CodeLine[];
+  summary: string;
 }
 
 // The JSON form of `learnetcd/stage/board.py`.
@@ -207,6 +228,8 @@ interface Script {
   following?: string;
   /** While a prediction is open: the things that answer it, such as `member 2`. */
   choices?: string[];
+  /** While the user has the code open: the code of the beat that ends at this step. */
+  code?: { step: number; view: CodeView } | null;
   contrast?: Contrast | null;
   goals?: Goal[];
   /** Without it, the stage offers no prompt. */

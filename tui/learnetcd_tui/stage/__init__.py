@@ -3,7 +3,8 @@
 The beats come from `learnetcd.stage`. This package only draws and animates them.
 
 Modules, in reading order: `state`, `grid`, `geometry`, `members`, `network`, `logs`,
-`board_layout`, `board_arrows`, `board`, `screen` (drawing); `tour`, `player`, `keys` (behavior);
+`board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);
+`tour`, `player`, `keys` (behavior);
 `data_files` (the stage for a real member's files);
 `film` (a run without a session);
 `console` (the etcdctl prompt).

@@ -15,6 +15,7 @@ from learnetcd.stage.model import Stop
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.layout import Rect
 from learnetcd_tui.pane import Pane, PaneSpec
+from learnetcd_tui.stage.code import scrolled
 from learnetcd_tui.stage.player import READING_S
 from learnetcd_tui.stage.screen import draw_film
 from learnetcd_tui.stage.state import StageState, duration_s
@@ -32,7 +33,7 @@ class FilmApplication(App[None]):
     def __init__(self, title: str, beats: Sequence[Beat], *, light: bool = False) -> None:
         super().__init__()
         self.film_title, self.beats = title, beats
-        self.number, self.elapsed_s = 0, 0.0
+        self.number, self.elapsed_s, self.code_scroll = 0, 0.0, 0
         self.is_playing = self.is_animating = self.shows_why = False
         self.pane = Pane(PaneSpec("stage", "", "", lambda *_: []), {})
         self.pane.light, self.pane.ascii = light, is_ascii_only()
@@ -73,6 +74,8 @@ class FilmApplication(App[None]):
             self.is_playing = not self.is_playing
             if self.is_playing:
                 self.go_to((self.number + 1) % len(self.beats))
+        elif key in ("up", "down"):
+            self.code_scroll = scrolled(self.beats[self.number].code, self.code_scroll, key)
         elif key == "question_mark":
             self.shows_why = not self.shows_why
         elif key in ("q", "escape", "ctrl+c"):
@@ -84,7 +87,7 @@ class FilmApplication(App[None]):
         number = max(0, min(number, len(self.beats) - 1))
         self.is_animating = number == self.number + 1 and is_animation_enabled()
         self.is_playing &= number < len(self.beats) - 1
-        self.number, self.elapsed_s = number, 0.0
+        self.number, self.elapsed_s, self.code_scroll = number, 0.0, 0
         self.redraw()
 
     def advance_time(self) -> None:
@@ -114,6 +117,8 @@ class FilmApplication(App[None]):
             elapsed_s=self.elapsed_s if self.is_animating else None,
             is_playing=self.is_playing,
             shows_why=self.shows_why or at_end or self.number == 0,
+            shows_code=any(beat.code for beat in self.beats),
+            code_scroll=self.code_scroll,
         )
         self.pane.move(Rect(0, 0, width, height))
         self.pane.lines = [Line().append(row).fit(width) for row in draw_film(state, width, height)]

@@ -5,13 +5,14 @@ from __future__ import annotations
 from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
-from learnetcd.stage import StageView
+from learnetcd.stage import Frame, StageView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
+from learnetcd_tui.stage.code import draw_code
 from learnetcd_tui.stage.grid import Grid, clip_text
 from learnetcd_tui.stage.keys import ETCDCTL, HELP, film_keys, footer_keys, selection_keys
-from learnetcd_tui.stage.logs import draw_panel
+from learnetcd_tui.stage.logs import METER_ROWS, draw_panel
 from learnetcd_tui.stage.network import draw_network
 from learnetcd_tui.stage.state import StageState, duration_s
 
@@ -27,6 +28,10 @@ MIN_SCRUBBER_HEIGHT = 20
 
 MIN_PICTURE_ROWS = 7
 MAX_TEXT_WIDTH = 130
+MIN_NETWORK_ROWS = 12
+
+MIN_SPLIT_WIDTH = 100
+"""A narrower stage has no room for the picture beside the code."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
@@ -65,7 +70,7 @@ def draw_film(state: StageState, width: int, height: int) -> list[Line]:
         title = Line(" ").add(f" ✗ {beat.after.violation} ", "bad")
     text = _rows(beat.caption, room, "strong") + _rows(beat.why * state.shows_why, room, "title")
     text = text[: max(1, height - 4 - MIN_PICTURE_ROWS)]
-    text += [Line()] * (min(TEXT_ROWS - 1, height // 4) - len(text))
+    text += [Line()] * (min(TEXT_ROWS - 1, height // (12 if state.shows_code else 4)) - len(text))
     text += _draw_progress_track(state.view, room, hides_future=False)
     text.append(draw_key_hints("", film_keys(state), room))
     return [
@@ -120,6 +125,39 @@ def _draw_goals(state: StageState, width: int) -> list[Line]:
 
 
 def _draw_picture(state: StageState, width: int, height: int) -> list[Line]:
+    """The picture, and any code: beside the members and logs, or else in their place."""
+    if not (state.shows_code or state.view.beat.code):
+        return _draw_cluster(state, width, height)
+    frame = state.frame
+    logs_height = len(frame.members) + 1 + METER_ROWS
+    side = min(width * 2 // 5, 56) if width >= MIN_SPLIT_WIDTH else 0
+    if not side:
+        strip = [_draw_members_in_a_row(frame)]
+        code = strip + draw_code(state.view.beat.code, width - 1, height - 1, state.code_scroll)
+        return (code + [Line()] * height)[:height]
+    if height - logs_height >= MIN_NETWORK_ROWS:
+        left = draw_network(state, side, height - logs_height)
+        left += draw_panel(state, side, logs_height)
+    else:
+        left = draw_network(state, side, height)
+    code = draw_code(state.view.beat.code, width - side - 4, height, state.code_scroll)
+    return [
+        Line(" ").append(picture).pad_to(side + 2).add("│", "rule").append(text)
+        for picture, text, _ in zip(
+            left + [Line()] * height, code + [Line()] * height, range(height), strict=False
+        )
+    ]
+
+
+def _draw_members_in_a_row(frame: Frame) -> Line:
+    line = Line()
+    for member in frame.members:
+        style = member.role if member.role in ("leader", "candidate", "down") else "follower"
+        line.add(" ").add(f"{member.name} {member.role}, term {member.term}", style).add("  ")
+    return line
+
+
+def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     beat = state.view.beat
     if beat.board:
         room = min(width - 2, MAX_TEXT_WIDTH)

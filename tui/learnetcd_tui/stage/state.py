@@ -42,6 +42,9 @@ class StageState:
     selected: Target | None = None
     """The member or message whose actions are listed."""
     shows_why: bool = False
+    shows_code: bool = False
+    """Whether the code pane is open even for a beat that has no code."""
+    code_scroll: int = 0
     hint: str = ""
     """The next step of the tour, or another suggestion."""
     hides_future: bool = False
