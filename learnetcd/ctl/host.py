@@ -66,6 +66,14 @@ class Host:
         sys.stdout.flush()
         sys.stderr.write(text)
 
+    def simulated_file(self, path: str) -> bytes | None:
+        """The contents of a file, or None if this host has real files."""
+        return None
+
+    def simulated_verb(self, name: str) -> Callable[[Call], None] | None:
+        """The function that replaces a verb that writes real files, if this host has none."""
+        return None
+
     def connect(self, settings: Settings) -> EndpointClient:
         """Return a client for the endpoints in `settings`."""
         from learnetcd.ctl.v3.balancer import BalancingClient

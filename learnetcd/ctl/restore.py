@@ -29,12 +29,8 @@ from dataclasses import replace
 
 from learnetcd.core.member import cluster, identity
 from learnetcd.core.member.cluster import ClusterMember
-from learnetcd.core.member.effects import Apply
-from learnetcd.core.member.inputs import ApplyDue, WallClockRead
-from learnetcd.core.member.member import Member
 from learnetcd.core.member.namespace import CLIENTS
-from learnetcd.core.member.standalone import commit_sole_voter_entries
-from learnetcd.core.raft.config import PROFILES
+from learnetcd.core.member.standalone import commit_sole_voter_entries, replay_log
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
 from learnetcd.core.raft.entry import HardState, Snapshot, StoredState
 from learnetcd.core.store.store import Store
@@ -106,7 +102,7 @@ def write(
             v3 = storage.load_received_database(last, database).fork()
             v3.consistent_index = last  # the database may come from a longer log
             stored = replace(stored, snapshot=replace(stored.snapshot, v3=v3))
-        member = replay_log(stored)
+        member = replay_log(stored, time.time_ns() // 1_000_000)
         store = member.store
         replace_members(store, members)
         storage.save_snapshot(
@@ -117,17 +113,6 @@ def write(
     finally:
         storage.close()
     return sum(node.key.startswith(f"{CLIENTS}/") for node in store.nodes())
-
-
-def replay_log(stored: StoredState) -> Member:
-    """Return a member that has applied all committed entries, as it would on startup."""
-    member = Member(1, PROFILES["etcd-3.3"], stored, seed=0)
-    # The log records when each key expires; the clock determines only the remaining TTL.
-    effects = member.step(WallClockRead(0, time.time_ns() // 1_000_000))
-    while due := [effect for effect in effects if isinstance(effect, Apply)]:
-        effects = member.step(ApplyDue(member.now_ms, due[-1].through))
-    assert member.applied_index == stored.hard_state.commit_index, "all is applied"
-    return member
 
 
 def replace_members(store: Store, members: Sequence[ClusterMember]) -> None:

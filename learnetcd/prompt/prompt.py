@@ -74,7 +74,8 @@ class Prompt:
         session = self.session.full()
         timeline = session.history.timeline
         self._echoes = [echo for echo in self._echoes if echo.step <= timeline.step]
-        if self.ps1 != PS1 or not faults.is_scene_command(line):
+        needs_shell = self.is_available and faults.needs_shell(line, timeline.world)
+        if needs_shell or self.ps1 != PS1 or not faults.is_scene_command(line):
             self.run(line)
             return
         position, printed = len(self.lines()), [PromptLine("command", line, PS1)]

@@ -39,6 +39,16 @@ def key_for(job: Job, key: str) -> str:
     return f"`{job.terminal}$ {key}`" if job.terminal else f"`{key}`"
 
 
+def without_member(terminal: str | None, text: str) -> tuple[str | None, str]:
+    """Turn `S2$ ^C` and `S2$ etcd ...` into commands for the user's own terminal."""
+    if MEMBER_NAME.fullmatch(terminal or ""):
+        if text == INTERRUPT:
+            return "", f"stop {terminal}"
+        if text.split()[:1] == ["etcd"]:
+            return "", text.replace("etcd", f"start {terminal}", 1)
+    return terminal, text
+
+
 def member_error(terminal: str) -> str:
     """Why a name cannot be a terminal's, or "" if it can."""
     found = MEMBER_NAME.fullmatch(terminal)
@@ -46,6 +56,6 @@ def member_error(terminal: str) -> str:
         return ""
     member = f"S{found[1]}"
     return (
-        f"A simulated member has no terminal. Type `crash {member}`, `restart {member}`, "
-        f"`pause {member}` or `resume {member}`."
+        f"{member}'s terminal takes only `^C` and `etcd`. Type `crash {member}`, "
+        f"`restart {member}`, `pause {member}` or `resume {member}`."
     )

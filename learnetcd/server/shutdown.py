@@ -14,8 +14,7 @@ import trio
 
 from learnetcd.core.member.inputs import TransferAsked
 from learnetcd.core.raft.entry import NO_MEMBER
-from learnetcd.core.raft.raft import Raft
-from learnetcd.core.raft.roles import Leader
+from learnetcd.etcd.api.member_changes import choose_transferee
 from learnetcd.server.http.server import (
     HttpServer,
 )
@@ -45,19 +44,6 @@ async def transfer_leadership(driver: MemberDriver) -> None:
         await driver.wait_until(lambda member: member.raft.leader not in {member.id, NO_MEMBER})
         # Other members may learn of it later. Until then we forward their requests.
         await trio.sleep(tick_s)
-
-
-def choose_transferee(raft: Raft) -> int | None:
-    """Choose the active voter with the most up-to-date log, if there is one."""
-    if not isinstance(raft.role, Leader):
-        return None
-    progress = raft.role.progress
-    others = [member for member in raft.configuration.voters if member != raft.id]
-    return max(
-        (member for member in others if progress[member].recent_active),
-        key=lambda member: (progress[member].match_index, member),
-        default=None,
-    )
 
 
 def exit_with_signal(number: int) -> None:

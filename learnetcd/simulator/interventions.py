@@ -43,6 +43,7 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.etcd.peer import messages
+from learnetcd.simulator import files
 from learnetcd.simulator.decisions import (
     AppendNoOp,
     Campaign,
@@ -80,6 +81,7 @@ from learnetcd.simulator.decisions import (
     Transfer,
     TypeLine,
 )
+from learnetcd.simulator.decisions.files import FileDecision
 from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, FLIPPED, STARTUP_FAULTS
 from learnetcd.simulator.machine import GATES
@@ -106,6 +108,8 @@ def apply_intervention(world: World, decision: Decision) -> None:
             _crash_or_start(world, decision)
         case Pause() | Resume() | HoldGate() | OpenGate() | Skew() | SlowDisk() | SlowApply():
             _pause_or_slow(world, decision)
+        case _ if isinstance(decision, FileDecision):
+            files.apply(world, decision)
         case FailDisk():
             _fail_disk(world, decision)
         case Note() | TypeLine():
@@ -224,6 +228,8 @@ def _crash_or_start(world: World, decision: Crash | Restart | StartMember) -> No
             machine = world.machine(member)
             if machine.member is not None:
                 raise ImpossibleDecisionError(f"{name} is already running.")
+            if not machine.has_data:
+                raise ImpossibleDecisionError(f"{name} cannot restart: it has no data directory.")
             if machine.disk_fault in STARTUP_FAULTS:
                 reason = STARTUP_FAULTS[machine.disk_fault].format(me=name)
                 raise ImpossibleDecisionError(f"{name} cannot start: {reason}.")
@@ -243,6 +249,8 @@ def _crash_or_start(world: World, decision: Crash | Restart | StartMember) -> No
                 raise ImpossibleDecisionError(
                     f"Cannot start {name}: it is running, or is not one of S1 to S7."
                 )
+            if member in world.member_ids and world.machine(member).is_lost:
+                raise ImpossibleDecisionError(f"Cannot start {name}: its machine is lost.")
             world.begin_step(world.now)
             # The log records members added later but not the initial ones, so supply those here.
             # Otherwise a new member would take the first added member for the only one.

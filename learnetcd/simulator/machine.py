@@ -22,6 +22,7 @@ from dataclasses import dataclass
 
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.member import Member
+from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Snapshot
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.core.tracing import Tracer
@@ -77,6 +78,17 @@ class Task:
     """For a sync, the number of records that had been written when it began."""
 
 
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """How a cluster was founded. Only members with the same origin accept each other's messages."""
+
+    members: Configuration
+    cluster_id: int = 0
+    """0 for the cluster with which the run began."""
+    forced_in: int = 0
+    """The step of the latest `--force-new-cluster`, which keeps the ID."""
+
+
 class Machine:
     """One member and its environment."""
 
@@ -89,16 +101,21 @@ class Machine:
         "apply",
         "apply_ms",
         "config",
+        "data_dir",
         "database",
         "disk",
         "disk_fault",
         "disk_ms",
+        "flags",
+        "has_data",
         "held",
         "id",
         "incarnation",
         "inputs",
+        "is_lost",
         "member",
         "next_due",
+        "origin",
         "paused",
         "rate",
         "snapshots",
@@ -111,6 +128,12 @@ class Machine:
         """Create a machine whose member has not started yet."""
         self.id = member_id
         self.config = setup.config(member_id)
+        self.origin = Origin(setup.configuration())
+        self.data_dir, self.flags = f"S{member_id}.etcd", ""
+        self.has_data = True
+        """Whether its data directory exists. If not, `disk` is empty."""
+        self.is_lost = False
+        """Whether the machine is gone for good."""
         self.disk = disk
         disk.set_rules(self.config.rules)
         self.database = DatabaseFile()
@@ -314,6 +337,7 @@ class Machine:
             # Each incarnation draws from its own range of random numbers.
             first_draw=self.incarnation << 32,
             started_at=self.clock(now),
+            cluster_id=self.origin.cluster_id,
             tracer=tracer,
         )
         self.incarnation += 1
@@ -330,6 +354,8 @@ class Machine:
             "apply_ms",
         ):
             setattr(self, name, getattr(old, name))
+        self.origin, self.data_dir, self.flags = old.origin, old.data_dir, old.flags
+        self.is_lost = old.is_lost
         self.disk.set_rules(self.config.rules)
         self.incarnation, self.inputs, self.rate = old.incarnation, old.inputs, old.rate
 

@@ -106,6 +106,7 @@ class Network:
         "cuts",
         "fault_rates",
         "loss_rules",
+        "mismatches",
         "packets",
         "reports",
     )
@@ -114,6 +115,8 @@ class Network:
         """Create a network with no messages in flight."""
         self.packets: dict[PacketKey, Packet] = {}
         self.cuts: frozenset[Link] = frozenset()
+        self.mismatches: frozenset[Link] = frozenset()
+        """The links between members of different clusters."""
         self.fault_rates = setup.weather
         self.loss_rules: tuple[LoseNext, ...] = ()
         """Rules for dropping messages that have not been sent yet."""
@@ -244,8 +247,8 @@ class Network:
     # -- faults -------------------------------------------------------------------------------
 
     def blocked(self, packet: Packet) -> bool:
-        """Whether the packet's link is cut."""
-        return packet.link in self.cuts
+        """Whether the packet's link is cut, or leads to another cluster."""
+        return packet.link in self.cuts or packet.link in self.mismatches
 
     def hold(self, key: PacketKey) -> None:
         """Hold a packet in flight until it is released."""
@@ -287,6 +290,7 @@ class Network:
         copy.packets = self.packets.copy()
         copy.cuts, copy.fault_rates = self.cuts, self.fault_rates
         copy.reports, copy.loss_rules = self.reports, self.loss_rules
+        copy.mismatches = self.mismatches
         copy._seed, copy._default_delay, copy._order = self._seed, self._default_delay, self._order
         copy._delays = self._delays
         copy._arrivals = self._arrivals.copy()

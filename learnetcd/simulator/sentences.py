@@ -12,7 +12,7 @@ take their sentences from here, which keeps the wording consistent.
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import Expiry
@@ -62,6 +62,7 @@ from learnetcd.simulator.decisions import (
     Submit,
     TypeLine,
 )
+from learnetcd.simulator.decisions.files import FileDecision
 from learnetcd.simulator.disks.disk_faults import describe_fault
 from learnetcd.simulator.formatting import (
     KINDS,
@@ -129,6 +130,10 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return _partition_sentence(describe_cut(links, world.member_ids))
         case Heal():
             return "The network heals: all links work again."
+        case Crash(member=member, is_clean=True):
+            return f"{member_name(member)} shuts down."
+        case _ if isinstance(decision, FileDecision):
+            return _file_sentence(decision)
         case Crash(member=member, kept=kept, torn=torn):
             also = f", plus {count(kept, 'unsynced record')}" if kept else ""
             also += ", and possibly part of its last write" if torn else ""
@@ -194,6 +199,12 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return ""
 
 
+def _file_sentence(decision: FileDecision) -> str:
+    values = asdict(decision) | {"name": member_name(world_queries.member_of(decision))}
+    is_machine_lost = values.get("is_machine_lost")
+    return ("{name}'s machine is lost." if is_machine_lost else decision.sentence).format(**values)
+
+
 def _partition_sentence(cut: str) -> str:
     """Describe a partition: `1|23` separates groups, and `1>3 3>2` cuts one-way links."""
     if "|" in cut:
@@ -235,6 +246,8 @@ def _message_sentence(world: World, decision: Drop | Hold | Release | Duplicate)
 def _loss_reason(world: World, sender: int, receiver: int) -> str:
     if not world.alive(receiver):
         return f": {member_name(receiver)} is down"
+    if (sender, receiver) in world.network.mismatches:
+        return ": the two belong to different clusters"
     return ": the link is cut" if (sender, receiver) in world.cuts else ""
 
 

@@ -162,6 +162,11 @@ class Setup:
         """Return the setup of a new cluster for a user, which holds proposals and uses v3."""
         return replace(self.with_hold_proposals(), api=V3)
 
+    @property
+    def is_strict(self) -> bool:
+        """Whether members join and leave at the prompt as they do in etcd."""
+        return bool(dict(self.knobs).get("strict_reconfig_check"))
+
     def config(self, member: int, profile: str = "") -> Config:
         """Build one member's `Config` from `profile`, which defaults to the setup's own."""
         settings = dict(self.knobs) | {
@@ -252,6 +257,18 @@ def is_setup_line(line: str) -> bool:
 def are_valid_ids(members: Iterable[int]) -> bool:
     """Whether these ids are valid in a simulated cluster: S1 to S7, which fit on one screen."""
     return all(1 <= member <= 7 for member in members)
+
+
+def with_settings(config: Config, text: str) -> Config:
+    """Change some settings, given as in `tick_ms=50 pre_vote=on`."""
+    pairs = (word.partition("=") for word in text.split())
+    changes: dict[str, Any] = {
+        name: _convert_setting(name, _parse_setting(value)) for name, _, value in pairs
+    }
+    try:
+        return replace(config, **changes)
+    except ValueError as error:
+        raise UserError(f"Invalid settings: {error}.") from None
 
 
 def _convert_setting(name: str, value: SettingValue) -> object:

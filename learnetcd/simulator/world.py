@@ -53,6 +53,7 @@ from learnetcd.simulator.digest import RECENT_ENTRIES, checkpoint_digest, digest
 from learnetcd.simulator.disks.disk import Disk, DiskWriteError, ValueDisk
 from learnetcd.simulator.disks.disk_faults import SOUND, MemberStopped, WriteFailedError
 from learnetcd.simulator.disks.file_disk import FileDisk
+from learnetcd.simulator.files import File
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.load import Load, next_write
 from learnetcd.simulator.machine import ARRIVAL, GATE_OF, LOAD, REPORT, DueKey, Machine, is_before
@@ -89,6 +90,7 @@ class World:
         "_tracer",
         "cause",
         "clients",
+        "files",
         "judge",
         "load",
         "network",
@@ -113,6 +115,8 @@ class World:
         """The step that caused the last decision; 0 if it came from outside."""
         self.network = Network(setup)
         self.clients = Clients()
+        self.files: dict[str, File] = {}
+        """Backups and unused data directories, by path. Forks share it, so it is only replaced."""
         self.load = Load()
         self.judge = None if setup.others_outside else judge
         self.observer: Observer | None = None
@@ -435,6 +439,7 @@ class World:
         copy.network = self.network.fork()
         copy.clients, copy.load = self.clients.fork(), self.load
         copy.judge = None if self.judge is None else self.judge.fork()
+        copy.files = self.files
         copy.observer = None
         copy._tracer = self._tracer if tracer is None else tracer
         copy._machines = self._machines.copy()
@@ -445,7 +450,9 @@ class World:
 
     def digest(self) -> str:
         """Hash this state. Equal states have equal digests on any computer."""
-        return digest(self.now, self.step, self._machines, self.network, self.clients, self.load)
+        return digest(
+            self.now, self.step, self._machines, self.network, self.clients, self.files, self.load
+        )
 
     def checkpoint_digest(self, *, whole: bool = True) -> str:
         """Hash the visible state. Unless `whole` is set, the cost does not grow with the run."""

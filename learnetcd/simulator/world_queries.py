@@ -203,7 +203,7 @@ def reachable_voters(world: World, member: int) -> tuple[int, ...]:
         voter
         for voter in raft_of(world, member).configuration.voters
         if world.alive(voter) and not world.paused(voter)
-        if not {(member, voter), (voter, member)} & world.cuts
+        if not {(member, voter), (voter, member)} & (world.cuts | world.network.mismatches)
     )
 
 

@@ -180,6 +180,8 @@ def _action_caption(step: Step, subject: CaptionSubject, span: Span) -> tuple[st
     match step.decision:
         case decisions.Submit(request_id=request_id):
             return _request_caption(step, request_id, subject, span.after)
+        case decisions.Crash(is_clean=True):
+            caption, label = f"{subject} shuts down, and keeps its data.", f"{subject} stops"
         case decisions.Crash(member=member):
             label = f"{subject} crashes"
             if world_queries.role_name(span.before, member) == "leader":

@@ -76,10 +76,10 @@ def test_the_controller_shows_the_output_as_its_notice(session):
         ("get x --rev=9", "future revision", "The latest revision is 1."),
         ("put x 1 --lease=694da2a7c73acb0b", "lease not found", "`lease list`"),
         ("get x --endpoints=10.0.0.9:2379", "deadline exceeded", "No member is at"),
-        ("snapshot save f", "works on files", "`learnetcd cluster`"),
+        ("defrag --data-dir f", "works on files", "`learnetcd cluster`"),
         ("get x --user=ann", "cannot run on a simulated", "`learnetcd cluster`"),
         ("get x --sort-by -- --cacert=f", "cannot run on a simulated", "`learnetcd cluster`"),
-        ("get x --sort-by -- --snapshot=f", "works on files", "`learnetcd cluster`"),
+        ("get x --sort-by -- --user=f", "checks passwords", "`learnetcd cluster`"),
         ("openssl x509", "command not found", "needs a real machine"),
     ],
 )

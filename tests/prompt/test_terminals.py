@@ -64,7 +64,7 @@ def test_terminals_share_files_but_not_variables(prompt):
 
 
 @pytest.mark.parametrize(
-    ("line", "advice"), [("m2$ ^C", "crash S2"), ("Ann$ fg", "frozen"), ("^Z", "nothing to freeze")]
+    ("line", "advice"), [("m2$ ^Z", "crash S2"), ("Ann$ fg", "frozen"), ("^Z", "nothing to freeze")]
 )
 def test_a_key_without_a_command_gets_advice(prompt, line, advice):
     assert advice in prompt.run(line)[-1].text

@@ -36,6 +36,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from learnetcd.core.member.cluster import ClusterMember, encode_context
+from learnetcd.core.member.effects import Apply
+from learnetcd.core.member.inputs import ApplyDue, WallClockRead
+from learnetcd.core.member.member import Member
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.raft.configuration import (
     Change,
     ChangeKind,
@@ -107,3 +112,20 @@ def single_member_changes(
 def legacy_change(kind: ChangeKind, member_id: int, context: bytes = b"") -> ConfigChange:
     """Build a single change in etcd 3.4's format."""
     return ConfigChange((Change(kind, member_id),), context=context, legacy=True)
+
+
+def replay_log(stored: StoredState, wall_ms: int = 0) -> Member:
+    """Return a member that has applied all committed entries, as it would on startup."""
+    member = Member(1, PROFILES["etcd-3.3"], stored, seed=0)
+    # The log records when each key expires; the clock determines only the remaining TTL.
+    effects = member.step(WallClockRead(0, wall_ms))
+    while due := [effect for effect in effects if isinstance(effect, Apply)]:
+        effects = member.step(ApplyDue(member.now_ms, due[-1].through))
+    assert member.applied_index >= stored.hard_state.commit_index, "all is applied"
+    return member
+
+
+def bump_revision(store: Mvcc, amount: int) -> None:
+    """Skip revisions in a restored store and compact them, so that old watchers get an error."""
+    store.keys.revision += amount
+    store.keys.compact(store.revision)

@@ -131,6 +131,9 @@ class Config:
     alarm_on_apply: bool = False
     """A member whose database is full raises NOSPACE when it applies any write, as in etcd.
     Otherwise, it does so only for the writes of its own clients."""
+    strict_reconfig_check: bool = False
+    """The prompt of a simulated cluster rejects membership changes that endanger the quorum, and
+    leaves it to the operator to start an added member."""
 
     def __post_init__(self) -> None:
         """Reject inconsistent settings."""

@@ -21,6 +21,7 @@ from pathlib import Path
 
 from learnetcd.core.mvcc import buckets
 from learnetcd.core.wire.protobuf import MalformedMessageError
+from learnetcd.ctl.host import host
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk.backend import MemoryDatabase
 from learnetcd.etcd.disk.bolt.free_pages import find_free_pages
@@ -40,11 +41,14 @@ ARCHIVES = (b"\x1f\x8b", b"PK", b"\xfd7zXZ", b"BZh", b"\x28\xb5\x2f\xfd", b"\x04
 def open_database(path: str) -> Iterator[Readable]:
     """Yield a file that begins like a database. Errors in reading it become `UserError`s."""
     try:
-        if Path(path).is_dir():
+        data = host().simulated_file(path)
+        if data is None and Path(path).is_dir():
             raise UserError(f"{path} is a directory. A member's database is its member/snap/db.")
-        if Path(path).is_fifo():  # as in `<(gunzip -c backup.db.gz)`
+        if data is None and Path(path).is_fifo():  # as in `<(gunzip -c backup.db.gz)`
+            data = Path(path).read_bytes()
+        if data is not None:
             with report_corrupt_records(path):
-                yield _check_format(MemoryDatabase(Path(path).read_bytes(), path))
+                yield _check_format(MemoryDatabase(data, path))
         else:
             with closing(ReadOnlyFiles().open(path)) as file, report_corrupt_records(path):
                 yield _check_format(file)

@@ -99,7 +99,9 @@ def prompt_for_missing_password(flag_values: dict[str, Value]) -> dict[str, Valu
 def run_verb(verb: Verb, call: Call) -> None:
     """Log in if there is a user, then call the function of the verb."""
     module, name = verb.handler.split(":")
-    function: Callable[[Call], None] = getattr(import_module(f"learnetcd.ctl.{module}"), name)
+    function: Callable[[Call], None] = host().simulated_verb(verb.name) or getattr(
+        import_module(f"learnetcd.ctl.{module}"), name
+    )
     try:
         if call.settings.username:
             log_in(call)

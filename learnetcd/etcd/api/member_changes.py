@@ -19,7 +19,7 @@ adding a member while another is down.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from learnetcd.core.member import cluster, identity
 from learnetcd.core.member.cluster import ClusterMember
@@ -27,6 +27,7 @@ from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import MembershipRequest
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.quorum import majority
+from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.store.node import SECOND_NS
 from learnetcd.core.wire.rpcpb.errors import (
@@ -75,11 +76,13 @@ def build_change_request(
 # --- the quorum must not be lost ----------------------------------------------------------------
 
 
-def check_add(member: Member, facts: ServerInfo, new: ClusterMember) -> Status | None:
+def check_add(
+    member: Member, facts: ServerInfo, new: ClusterMember, members: Sequence[ClusterMember] = ()
+) -> Status | None:
     """Return an error if adding this member could cost the cluster its quorum."""
     if not facts.strict_changes:
         return None
-    members = cluster.members(member.store)
+    members = members or cluster.members(member.store)
     if not (new.is_learner or may_add(members)):
         return NOT_ENOUGH_STARTED
     voters = [peer for peer in members if not peer.is_learner]
@@ -90,11 +93,13 @@ def check_add(member: Member, facts: ServerInfo, new: ClusterMember) -> Status |
     return None if is_safe else UNHEALTHY
 
 
-def check_remove(member: Member, facts: ServerInfo, member_id: int) -> Status | None:
+def check_remove(
+    member: Member, facts: ServerInfo, member_id: int, members: Sequence[ClusterMember] = ()
+) -> Status | None:
     """Return an error if removing this member could cost the cluster its quorum."""
     if not facts.strict_changes:
         return None
-    members = cluster.members(member.store)
+    members = members or cluster.members(member.store)
     if not may_remove(members, member_id):
         return NOT_ENOUGH_STARTED
     voters = [peer for peer in members if not peer.is_learner]
@@ -152,3 +157,16 @@ def may_promote(members: Iterable[ClusterMember], learner_id: int) -> bool:
     """Whether the started members form a quorum once this learner is a voter."""
     voters = [peer for peer in members if not peer.is_learner or peer.id == learner_id]
     return sum(1 for peer in voters if peer.name) >= majority(len(voters))
+
+
+def choose_transferee(raft: Raft) -> int | None:
+    """Choose the active voter with the most up-to-date log, if there is one."""
+    if not isinstance(raft.role, Leader):
+        return None
+    progress = raft.role.progress
+    others = [member for member in raft.configuration.voters if member != raft.id]
+    return max(
+        (member for member in others if progress[member].recent_active),
+        key=lambda member: (progress[member].match_index, member),
+        default=None,
+    )

@@ -9,6 +9,7 @@ A name such as `--endpoints=S2` works too.
 from __future__ import annotations
 
 import re
+from posixpath import normpath
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
@@ -38,6 +39,30 @@ def member_at(endpoint: Endpoint) -> int:
     offset, is_peer_port = divmod(port - FIRST_PORT, 2)
     is_local = host in LOCAL_HOSTS and endpoint.scheme in ("http", "https")
     return offset + 1 if is_local and offset >= 0 and not is_peer_port else 0
+
+
+def peer_at(url: str) -> int:
+    """The member that a peer URL belongs to, or 0."""
+    for host in ("localhost", "0.0.0.0"):
+        url = url.replace(host, "127.0.0.1")
+    return next((one for one in range(1, 8) if peer_url(one) == url.replace("https", "http")), 0)
+
+
+def member_named(name: str) -> int:
+    """The member with a name such as `S2` or `etcd@S2.service`, or 0."""
+    found = re.fullmatch(r"(?:etcd[@-])?[sSm]([1-7])(?:\.service)?", name)
+    return int(found[1]) if found else 0
+
+
+def lost_machine_error(world: World, member: int) -> str:
+    """Say that a machine is gone, and which one is free."""
+    free = max(world.member_ids) + 1
+    return f"S{member}'s machine is gone. A spare one is S{free}, at {peer_url(free)}."
+
+
+def clean_path(path: str) -> str:
+    """Normalize a path. `DIR/member` and `DIR/*` stand for the data directory itself."""
+    return re.sub(r"(/member)?(/\*)?$", "", normpath(path), count=1) or "."
 
 
 def current_voters(world: World) -> tuple[int, ...]:

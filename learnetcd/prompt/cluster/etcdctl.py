@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from learnetcd.core.wire.proto3 import Message
@@ -25,10 +26,11 @@ from learnetcd.ctl.host import CURRENT_HOST, Host, MessageT
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3 import line
 from learnetcd.ctl.v3.lookup import split_verb
-from learnetcd.ctl.v3.programs import ETCDCTL, Program
+from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL, Program
 from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
 from learnetcd.ctl.v3.supervision import GRACE
-from learnetcd.prompt.cluster import endpoints, etcdctl_lines
+from learnetcd.errors import UserError
+from learnetcd.prompt.cluster import backups, endpoints, etcdctl_lines
 from learnetcd.prompt.cluster.connection import Connection
 from learnetcd.prompt.shell import pasted
 from learnetcd.prompt.shell.journal import RESTART, Journal
@@ -92,6 +94,17 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     return ended.exit_code
 
 
+def run_etcdutl(context: Context, arguments: list[str]) -> Steps[int]:
+    """Run the words after `etcdutl`, and return the exit code."""
+    if split_verb(ETCDUTL, arguments)[0] in ("defrag", "completion"):
+        raise UnsupportedError("this command of `etcdutl`", "For a running member, type `defrag`.")
+    host = SimulatedHost(context, arguments)
+    program = _ProgramByShortName(ETCDUTL.name, ETCDUTL.summary, ETCDUTL.verbs, ETCDUTL.flags)
+    ended = yield from host.journal.run(partial(host.run_from_start, program))
+    context.stderr.write(ended.text if ended.exit_code else "")
+    return ended.exit_code
+
+
 def _check_variables(context: Context) -> None:
     """Refuse or point out the `ETCDCTL_` variables that do not work as in a real shell."""
     for variable, value in context.variables.items():
@@ -129,7 +142,7 @@ class SimulatedHost(Host):
 
     def __init__(self, context: Context, arguments: Sequence[str]) -> None:
         """Prepare to run a command in the scheduler's current task."""
-        self._context, self._arguments = context, arguments
+        self.context, self._arguments = context, arguments
         self._scheduler = scheduler = context.scheduler
         self._verb, _ = split_verb(PROGRAM, arguments)
         is_actor = self._verb in ACTORS and "--once" not in arguments
@@ -142,21 +155,21 @@ class SimulatedHost(Host):
         self._environment = {
             f"ETCDCTL_{name}": context.variables.get(f"ETCDCTL_{name}", "") for name in VARIABLES
         }
-        self._has_default_endpoints = not (
+        self.has_default_endpoints = not (
             self._environment["ETCDCTL_ENDPOINTS"]
             or any(word.startswith("--endpoints") for word in arguments)
         )
-        if self._has_default_endpoints:
+        if self.has_default_endpoints:
             urls = map(endpoints.client_url, endpoints.current_voters(scheduler.world))
             self._environment["ETCDCTL_ENDPOINTS"] = ",".join(urls)
-        self.journal = Journal(RequestError, OSError, Interrupted)
+        self.journal = Journal(RequestError, UserError, OSError, Interrupted)
         self._empty_lines = 0
 
-    def run_from_start(self) -> CommandEnded:
+    def run_from_start(self, program: Program = PROGRAM) -> CommandEnded:
         """Run the command until it ends."""
         token = CURRENT_HOST.set(self)
         try:
-            line.execute(self._arguments, program=PROGRAM)
+            line.execute(self._arguments, program=program)
         except CommandEnded as ended:
             return ended
         except KeyboardInterrupt:
@@ -201,9 +214,9 @@ class SimulatedHost(Host):
         """Read a line of a transaction."""
 
         def read() -> Steps[str]:
-            stdin = self._context.stdin
+            stdin = self.context.stdin
             if stdin.is_terminal and not stdin.label:
-                self._context.hint(etcdctl_lines.READS_TRANSACTION)
+                self.context.hint(etcdctl_lines.READS_TRANSACTION)
             stdin.label = TRANSACTION_PARTS[self._empty_lines]
             text = yield from stdin.read_line()
             self._empty_lines += not text.strip()
@@ -213,12 +226,12 @@ class SimulatedHost(Host):
 
     def read_all(self) -> bytes:
         """Read a value from a pipe. A value that is missing at the terminal is a mistake."""
-        stdin = self._context.stdin
+        stdin = self.context.stdin
         return b"" if stdin.is_terminal else text_to_bytes(self.perform(stdin.read_all))
 
     def write(self, text: str) -> None:
         """Write to stdout."""
-        self._write_once(self._context.stdout, text)
+        self._write_once(self.context.stdout, text)
 
     def write_bytes(self, data: bytes) -> None:
         """Write binary data to stdout."""
@@ -226,10 +239,18 @@ class SimulatedHost(Host):
 
     def write_error(self, text: str) -> None:
         """Write to stderr."""
-        self._write_once(self._context.stderr, text)
+        self._write_once(self.context.stderr, text)
 
     def _write_once(self, writer: Writer, text: str) -> None:
         self.journal.once(lambda: writer.write(text))
+
+    def simulated_file(self, path: str) -> bytes:
+        """Read a file of the run."""
+        return self.journal.once(lambda: backups.read(self.context, path))
+
+    def simulated_verb(self, name: str) -> Callable[[Call], None] | None:
+        """Snapshots are saved and restored by decisions of the run."""
+        return partial(backups.VERBS[name], self) if name in backups.VERBS else None
 
     # -- the cluster ----------------------------------------------------------------------------
 
@@ -240,7 +261,7 @@ class SimulatedHost(Host):
             if endpoints.member_at(endpoint) not in world.member_ids:
                 self.address_hint = etcdctl_lines.address_hint(world, endpoint.text)
             elif endpoint.scheme == "https":
-                self._context.hint_once(etcdctl_lines.NO_TLS)
+                self.context.hint_once(etcdctl_lines.NO_TLS)
         return _SimulatedClient(settings, self)
 
     def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
@@ -250,7 +271,7 @@ class SimulatedHost(Host):
     def preferred_member(self) -> int:
         """The member to try first: the leader, unless the user has chosen the endpoints."""
         leader = world_queries.leader_of_latest_term(self._scheduler.world)
-        return leader if self._has_default_endpoints else 0
+        return leader if self.has_default_endpoints else 0
 
     def call_grpc(
         self, client: EndpointClient, name: str, request: Message, response: type[MessageT]
@@ -292,7 +313,7 @@ class SimulatedHost(Host):
 
     def _renew(self, session: Session, members: list[int]) -> Steps[int]:
         scheduler = self._scheduler
-        connection = Connection(scheduler, self.connection.client_name, self._context.hint)
+        connection = Connection(scheduler, self.connection.client_name, self.context.hint)
         limit_ms = round(1000 * min(FIRST_LIMIT_S, session.ttl_s / 5))
         while not session.has_ended:
             yield from scheduler.sleep(session.seconds_until_renewal(scheduler.world.now / 1000))
@@ -319,7 +340,7 @@ class SimulatedHost(Host):
             return session is not None and self.seconds_left(session) <= GRACE * session.ttl_s
 
         def supervise() -> Steps[int | None]:
-            context = self._context.with_variables(variables)
+            context = self.context.with_variables(variables)
             child = self._scheduler.start_subtask(context.run(command))
             child.is_child = True
             yield Wait(lambda: child.exit_code is not None or is_expiring(), is_idle=True)

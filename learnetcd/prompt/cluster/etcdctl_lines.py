@@ -38,19 +38,21 @@ ALL_ENDPOINTS = (
 )
 ADDRESSES = "S1 serves clients at 127.0.0.1:2379, S2 at 127.0.0.1:2381, S3 at 127.0.0.1:2383."
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
+RECONFIGURATION = (
+    "etcd rejects a change that could cost the cluster its quorum. It counts only the members that "
+    "have been connected for five seconds."
+)
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 
-FILES, ACCOUNTS = "works on files", "needs a server that checks passwords and certificates"
+ACCOUNTS = "needs a server that checks passwords and certificates"
 REAL_VERBS = {
     **dict.fromkeys(("user", "role", "auth"), ACCOUNTS),
-    "snapshot": FILES,
     "make-mirror": "needs a second cluster",
     "check": "measures real hardware",
     **dict.fromkeys(("shell", "completion"), "is for a real shell"),
 }
 REAL_FLAGS = {
     **dict.fromkeys(("user", "password", "cacert", "cert", "key"), ACCOUNTS),
-    **dict.fromkeys(("snapshot", "data-dir"), FILES),
     "explain": "asks a real server for its trace",
 }
 
@@ -87,6 +89,8 @@ def reason_for_real_machine(arguments: Sequence[str]) -> str:
         flags, _ = parse((*ETCDCTL.flags, HELP_FLAG, *(verb.flags if verb else ())), rest)
     except UsageError:
         return ""  # etcdctl reports it
+    if name == "defrag" and "data-dir" in flags:
+        return "`--data-dir` works on files"
     if name == "watch" and "interactive" in flags:
         return "`watch --interactive` needs a terminal of its own"
     return next((f"`--{flag}` {REAL_FLAGS[flag]}" for flag in flags if flag in REAL_FLAGS), "")
@@ -135,6 +139,8 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         return "Here, `watch` is etcdctl's. To repeat a command, press ↑ and Enter."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
         return _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
+    if "etcdserver: unhealthy cluster" in error or "not enough started members" in error:
+        return RECONFIGURATION
     if "unhealthy cluster" in error:
         down = [member_name(one) for one in world.member_ids if not world.alive(one)]
         cause = f" Down: {', '.join(down)}." if down else ""

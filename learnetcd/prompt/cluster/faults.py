@@ -15,7 +15,9 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError
+from learnetcd.simulator.disks.disk_faults import FLIPPED
 from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.world import World
 
 if TYPE_CHECKING:
     from learnetcd.prompt.shell.interpreter import Context
@@ -25,7 +27,8 @@ VERBS = (*MEMBER_VERBS, "partition", "heal")
 FAULT = re.compile(rf"(?:{'|'.join(VERBS)}|time out|cut [0-9Ss]\S*)(?: .*)?")
 EXAMPLES = "`crash S1`, `restart S1`, `pause S1`, `resume S1`, `partition 1|23` or `heal`"
 SCENE_ONLY_VERBS = {form.example.split()[0] for form in scene_commands.FORMS} - {
-    *("put", "get", "watch", "elect", "snapshot", "defrag", "kubectl", "time", "cut", *VERBS)
+    *("put", "get", "watch", "elect", "snapshot", "defrag", "kubectl", "time", "cut", *VERBS),
+    "start",
 }
 
 
@@ -49,6 +52,23 @@ def run(context: Context, words: Sequence[str]) -> Steps[int]:
     return 0
 
 
+def starts_empty(world: World, member: int) -> bool:
+    """Whether `start S4` means what it does in a scene: a start with an empty disk."""
+    has_disk = member in world.member_ids and world.machine(member).disk_fault != FLIPPED
+    return not (has_disk or world.setup.is_strict)
+
+
+def needs_shell(line: str, world: World) -> bool:
+    """Whether a scene command means more at the prompt, as `restart S1` does while S1 runs."""
+    found = re.fullmatch(r"\s*(re)?start +S([1-7])\s*", line)
+    if found is None:
+        return False
+    member = int(found[2])
+    if found[1]:
+        return world.setup.is_strict or world.alive(member)
+    return not starts_empty(world, member)
+
+
 def is_scene_command(line: str) -> bool:
     """Whether a line is a scene command, or a mistake in one that cannot be anything else."""
     words = line.split()
@@ -56,6 +76,8 @@ def is_scene_command(line: str) -> bool:
         return False
     if re.fullmatch(r"kubectl S\d (get|delete) [^:#]*", " ".join(words)):
         return False  # the shell's kubectl does the same, and prints the result
+    if words[:2] == ["snapshot", "save"]:
+        return False
     if _is_valid(line):
         return True
     return bool(words) and words[0] in SCENE_ONLY_VERBS and re.search(r"\bS\d", line) is not None

@@ -186,6 +186,8 @@ class Monitor:
 
 
 def _connection_error(world: World, member: int, peer: int) -> str:
+    if world.alive(peer) and (member, peer) in world.network.mismatches:
+        return "cluster ID mismatch"
     is_cut = (member, peer) in world.cuts or (peer, member) in world.cuts
     if world.alive(peer) and not is_cut and not world.paused(peer):
         return ""

@@ -9,7 +9,6 @@ from learnetcd.ctl.v3 import hints as etcdctl_hints
 from learnetcd.ctl.v3.programs import ETCDCTL
 from learnetcd.errors import did_you_mean
 from learnetcd.prompt.cluster import faults
-from learnetcd.prompt.cluster.etcdctl_lines import REAL_MACHINE
 from learnetcd.prompt.shell.scheduler import Job
 
 HELP = """\
@@ -40,9 +39,7 @@ ADVICE = {
     "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",
     "ssh|hostname": "All members run on this host. Name one, as in `logs S2` or `--endpoints=S2`.",
     "date": "The clock is simulated. `logs` shows its times, and `time COMMAND` a duration.",
-    "systemctl|service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate|stop": FAULTS,
-    "etcd|ps": "The members are simulated. `endpoint status` shows their state.",
-    "etcdutl": f"`etcdutl` works on a member's files, so it needs a real machine. {REAL_MACHINE}",
+    "service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate": FAULTS,
     "learnetcd|python3?|kubeadm|openssl|apt(-get)?|brew": "It needs a real machine.",
     "undo|reset|back|rewind": GOING_BACK,
     "run|settle|next|step": "To let time pass, type `sleep 3`.",

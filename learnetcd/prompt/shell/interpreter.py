@@ -7,7 +7,15 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
-from learnetcd.prompt.cluster import diagnosis, etcdctl, etcdctl_lines, faults, kubectl
+from learnetcd.prompt.cluster import (
+    backups,
+    diagnosis,
+    etcdctl,
+    etcdctl_lines,
+    faults,
+    kubectl,
+    processes,
+)
 from learnetcd.prompt.shell import arithmetic, filters, hints, job_control, jq, pasted, utilities
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Task, Wait
 from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
@@ -103,7 +111,7 @@ class Context:
         inner = inner.with_variables(variables) if variables else inner
         self.hint_once(hints.NO_CONTAINERS if is_in_container else "")
         name, *arguments = words
-        if faults.is_fault(words):
+        if faults.is_fault(words) and name not in processes.COMMANDS:
             return (yield from faults.run(inner, words))
         if name in BUILTINS:
             try:
@@ -123,7 +131,10 @@ class Context:
 
 
 def can_run(line: str) -> bool:
-    """Whether the prompt has all commands of a line. The line may be the first of several."""
+    """Whether the prompt has all commands of a line. The line may be the first of several.
+
+    Commands for a member's process or files do not count: a text that has them means real ones.
+    """
     try:
         script = parse(f"{line}\n")
     except IncompleteInputError:
@@ -135,9 +146,13 @@ def can_run(line: str) -> bool:
     functions = {command.name for command in commands if command.keyword == "function"}
     for command in commands:
         words = [] if command.keyword else [literal(word) for word in command.words]
+        if words and words[0] in REPAIRS and not faults.is_fault(words):
+            return False
         if words and words[0] not in (*BUILTINS, *functions) and not faults.is_fault(words):
             arguments = etcdctl_lines.etcdctl_arguments(words)
             if arguments is None or etcdctl_lines.reason_for_real_machine(arguments):
+                return False
+            if any(word.startswith(("snapshot", "--snapshot")) for word in arguments):
                 return False
     return True
 
@@ -324,10 +339,12 @@ def _time(context: Context, arguments: list[str]) -> Steps[int]:
     return exit_code
 
 
+REPAIRS = {**processes.COMMANDS, **backups.COMMANDS, "etcdutl": etcdctl.run_etcdutl}
 BUILTINS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     **utilities.COMMANDS,
     **filters.COMMANDS,
     **job_control.COMMANDS,
+    **REPAIRS,
     "time": _time,
     "jq": jq.run,
     "curl": diagnosis.curl,

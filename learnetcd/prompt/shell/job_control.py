@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
+from learnetcd.prompt.cluster import processes
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.prompt.shell.utilities import UsageError
@@ -93,6 +94,9 @@ def kill(context: Context, arguments: list[str]) -> Steps[int]:
     if signal not in SIGNALS.values() or not arguments:
         raise UsageError("expected `kill [-INT | -TERM | -KILL | -STOP | -CONT] %JOB`")
     for name in arguments:
+        if command := processes.signal_command(scheduler.world, name, signal):
+            yield from context.run(command)
+            continue
         job = _find_job(context, name)
         if job is None:
             raise UsageError(f"{name}: no such job")

@@ -11,10 +11,13 @@ from collections.abc import Callable, Generator
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
+from learnetcd.core.tracing import discard
+from learnetcd.errors import UserError
 from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Decision, FireTimer, Submit
+from learnetcd.simulator.machine import Origin
 from learnetcd.simulator.world import World
 
 MAX_COMMANDS_AT_ONCE = 1_000
@@ -93,6 +96,8 @@ class Scheduler:
         """Who sent each request, for the pictures."""
         self.peer_urls: dict[int, tuple[str, ...]] = {}
         """The URLs that `member add` and `member update` have set."""
+        self.unstarted: set[tuple[Origin, int]] = set()
+        """The members that have been added to a cluster, but have not joined it yet."""
         self.container_names: dict[str, str] = {}
         """The names that `kubectl create` has given to containers, by Deployment."""
         self.job_count = 0
@@ -129,6 +134,20 @@ class Scheduler:
 
         yield Wait(is_moot, decision=calls.cancel(self.world, request.request_id))
         return 0
+
+    def decide(self, decision: Decision) -> Steps[None]:
+        """Have a decision executed. If it is impossible, or another job makes it so, raise why."""
+        errors: list[UserError] = []
+
+        def is_impossible() -> bool:
+            try:
+                self.world.fork(tracer=discard).decide(decision)
+            except UserError as error:
+                errors.append(error)
+            return bool(errors)
+
+        if not (yield Wait(is_impossible, decision=decision)):
+            raise ShellError(str(errors[0]))
 
     def sleep(self, seconds: float, *, is_idle: bool = False) -> Steps[None]:
         """Let simulated time pass."""

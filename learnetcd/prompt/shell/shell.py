@@ -109,6 +109,7 @@ class Shell:
     def _accept(self, line: str) -> None:
         self._abandon_unsent_command()
         terminal, text = (None, line) if self._unfinished else terminals.split_terminal(line)
+        typed, (terminal, text) = (terminal, text), terminals.without_member(terminal, text)
         reader = self._foreground if self._input.is_waiting else None
         if terminal is None:
             terminal = self._implied_terminal(text)
@@ -116,7 +117,8 @@ class Shell:
             self._interrupted_inputs[reader], self._foreground, reader = self._input, None, None
         is_key = text in (INTERRUPT, SUSPEND)
         is_input = bool(self._unfinished or reader) and not (is_key and terminal)
-        self.transcript.add("command", text, self._prompts[-1][1] if is_input else terminal + PS1)
+        ps1 = self._prompts[-1][1] if is_input else (typed[0] or terminal) + PS1
+        self.transcript.add("command", typed[1], ps1)
         self._terminal = self.transcript.unlabeled = terminal
         for note in hints.typography_notes(text):
             self.transcript.add("hint", note)

@@ -20,7 +20,8 @@ recording of a real server does include actual times, in lines such as `until 12
 Left out: checking whether a decision is possible. If it is not, the `World` raises
 `ImpossibleDecisionError` and changes nothing.
 
-Modules, in reading order: `decision`, `due`, `external`, `machines`, `network`, `parsing`.
+Modules, in reading order: `decision`, `due`, `external`, `machines`, `network`, `files`,
+`parsing`.
 """
 
 from learnetcd.simulator.decisions.decision import Decision, ImpossibleDecisionError, Link
@@ -50,6 +51,16 @@ from learnetcd.simulator.decisions.external import (
     TellUnreachable,
     Transfer,
     TypeLine,
+)
+from learnetcd.simulator.decisions.files import (
+    Configure,
+    CopyFile,
+    CreateData,
+    ForceNewCluster,
+    LoseData,
+    RemoveFile,
+    RestoreBackup,
+    SaveBackup,
 )
 from learnetcd.simulator.decisions.machines import (
     Crash,
@@ -84,7 +95,10 @@ __all__ = [
     "ApplyCommitted",
     "Campaign",
     "Cancel",
+    "Configure",
+    "CopyFile",
     "Crash",
+    "CreateData",
     "Cut",
     "Decision",
     "Delay",
@@ -93,6 +107,7 @@ __all__ = [
     "Duplicate",
     "FailDisk",
     "FireTimer",
+    "ForceNewCluster",
     "ForgetLeader",
     "Heal",
     "Hold",
@@ -100,6 +115,7 @@ __all__ = [
     "ImpossibleDecisionError",
     "KeepSnapshot",
     "Link",
+    "LoseData",
     "LoseNext",
     "MeasureDatabase",
     "Note",
@@ -108,9 +124,12 @@ __all__ = [
     "Pause",
     "Receive",
     "Release",
+    "RemoveFile",
     "Report",
     "Restart",
+    "RestoreBackup",
     "Resume",
+    "SaveBackup",
     "SetLoad",
     "SetProfile",
     "SetRule",

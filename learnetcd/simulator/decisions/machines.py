@@ -10,12 +10,14 @@ from learnetcd.simulator.decisions.decision import Decision
 class Crash(Decision):
     """A member loses power, and with it its memory and any unsynced writes."""
 
-    form = "crash S{member} keep {kept}[ torn {torn}]"
+    form = "crash S{member} keep {kept}[ torn {torn}][ clean {is_clean}]"
     member: int
     kept: int = 0
     """The number of unsynced records, oldest first, that reached the disk anyway."""
     torn: int = 0
     """On file-backed disks, a nonzero value tears the remaining writes and selects how."""
+    is_clean: bool = False
+    """Whether the member was shut down on purpose."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -12,11 +12,12 @@ from learnetcd.errors import UserError, did_you_mean
 from learnetcd.simulator.decisions.decision import Decision, Link
 from learnetcd.simulator.decisions.due import DUE
 from learnetcd.simulator.decisions.external import EXTERNAL, Submit
+from learnetcd.simulator.decisions.files import FILE_KINDS
 from learnetcd.simulator.decisions.machines import MACHINES
 from learnetcd.simulator.decisions.network import NETWORK, Cut
 from learnetcd.simulator.request_syntax import VERBS, parse_request, split
 
-KINDS = (*DUE, *EXTERNAL, *MACHINES, *NETWORK)
+KINDS = (*DUE, *EXTERNAL, *MACHINES, *NETWORK, *FILE_KINDS)
 """Every kind of decision."""
 
 

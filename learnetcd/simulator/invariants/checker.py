@@ -128,6 +128,8 @@ class InvariantChecker:
         """The positions of the invariants that are not shared with a fork."""
         self.violations: tuple[Violation, ...] = ()
         """The first violation of each invariant that was broken, in order."""
+        self.is_suspended = False
+        """Set once an operator has replaced a member's data, which voids Raft's guarantees."""
         self.history: History | None = None
         """None before the first start."""
         self.disks: dict[int, ShadowDisk] = {}
@@ -143,6 +145,8 @@ class InvariantChecker:
 
     def after_start(self, at: int, member: Member) -> tuple[Violation, ...]:
         """Report that a member started from its disk, for the first time or after a crash."""
+        if self.is_suspended:
+            return ()
         raft = member.raft
         disk_before = self.disks.get(member.id)
         self.disks[member.id] = ShadowDisk(raft)
@@ -164,6 +168,8 @@ class InvariantChecker:
         `at` is the driver's step number. The judge does not need access to the disks, because the
         effects and `WalSynced` determine what is durable.
         """
+        if self.is_suspended:
+            return ()
         raft = member.raft
         if member.id not in self._unshared_disks:
             self.disks[member.id] = self.disks[member.id].fork()
@@ -190,7 +196,7 @@ class InvariantChecker:
 
     def after_panic(self, at: int, member: int, found: str) -> None:
         """Record a member's failed assertion as a violation."""
-        if self.violation(PANIC) is None:
+        if self.violation(PANIC) is None and not self.is_suspended:
             self.violations += (Violation(PANIC, "possible states", found, member, at),)
 
     # -- judging -------------------------------------------------------------------------------
@@ -251,7 +257,7 @@ class InvariantChecker:
         copy.invariants = self.invariants.copy()
         self._unshared, copy._unshared = set(), set()
         copy._triggered_by = self._triggered_by
-        copy.violations = self.violations
+        copy.violations, copy.is_suspended = self.violations, self.is_suspended
         copy.history = None if self.history is None else self.history.fork()
         copy.disks = self.disks.copy()
         self._unshared_disks, copy._unshared_disks = set(), set()

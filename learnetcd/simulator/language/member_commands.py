@@ -8,6 +8,7 @@ from collections.abc import Callable
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.errors import unknown_name_error
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import (
     ApplyCommitted,
     Campaign,
@@ -17,10 +18,12 @@ from learnetcd.simulator.decisions import (
     FireTimer,
     ForgetLeader,
     KeepSnapshot,
+    LoseData,
     Pause,
     Report,
     Restart,
     Resume,
+    SaveBackup,
     SetProfile,
     SetRule,
     SetTimer,
@@ -82,6 +85,12 @@ def _parse_disk_fault(match: re.Match[str]) -> Plan:
     return lambda world: [fault]
 
 
+def _parse_backup(match: re.Match[str]) -> Plan:
+    return lambda world: [
+        SaveBackup(world_queries.leader_of_latest_term(world) or 1, match["path"])
+    ]
+
+
 def _parse_rule(match: re.Match[str]) -> Plan:
     if match["rule"] not in BROKEN_RULES:
         raise unknown_name_error("rule", match["rule"], BROKEN_RULES)
@@ -134,6 +143,12 @@ DISK_FORMS: tuple[CommandForm, ...] = (
     CommandForm("crash S2 torn 3",
          "crash during a write; the number selects the tear (needs disks files)",
          rf"crash {MEMBER} torn (?P<torn>\d+)", _parse_torn_crash),
+    CommandForm("lose disk S2", "stop it, and destroy its data directory", rf"lose disk {MEMBER}",
+         _member_command_parser(LoseData)),
+    CommandForm("lose machine S2", "the same, and it can never start again",
+         rf"lose machine {MEMBER}", _member_command_parser(lambda member: LoseData(member, True))),
+    CommandForm("snapshot save backup.db", "save the leader's v3 store in a file for the prompt",
+         r"snapshot save (?P<path>[\w./-]+)", _parse_backup),
     CommandForm("sync S1", "complete its pending fsync", rf"sync {MEMBER}",
                 _member_command_parser(Sync)),
     CommandForm("apply S1", "apply its committed entries", rf"apply {MEMBER}",

@@ -71,6 +71,7 @@ HOST_SETTINGS = {
     "max_txn_ops",
     "max_request_bytes",
     "hold_proposals",
+    "strict_reconfig_check",
     "kept_events",
     "step_work",
     "confirm_renewals",

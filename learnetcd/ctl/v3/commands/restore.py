@@ -19,7 +19,10 @@ Source: etcd 3.4 clientv3/snapshot/v3_snapshot.go.
 
 from __future__ import annotations
 
-from learnetcd.core.member import namespace
+from typing import NamedTuple
+
+from learnetcd.core.member import namespace, standalone
+from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.reads import read_range
@@ -50,15 +53,40 @@ MAX_BUMPED_REVISION = 1 << 62
 """A revision has 63 bits, and later writes need room too."""
 
 
+class RestorePlan(NamedTuple):
+    """What a restore writes."""
+
+    folder: str
+    token: str
+    local_member: ClusterMember
+    members: list[ClusterMember]
+    database: bytes
+
+
 def restore(call: Call) -> None:
     """Make the data directory of one member."""
-    name = call.text("name") or of_v2.NAME
-    folder = call.text("data-dir") or f"{name}.etcd"
+    folder = _target_folder(call)
     files = RealFiles()
     if files.exists(folder) and not call.emulates_etcd_3_6:
         raise error(f'data-dir "{folder}" exists')
     if files.exists(folder) and not is_empty_directory(folder):
         raise error(f'data-dir "{folder}" not empty or could not be read')
+    _, _, local_member, members, database = plan_restore(call)
+    ids = tuple(sorted(member.id for member in members))
+    last = len(ids)
+    snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
+    initial_state = StoredState(snapshot, HardState(1, 0, last))
+    with staged(Directory(folder, call.text("wal-dir"))) as draft:
+        of_v2.write(files, draft, local_member, members, initial_state, database)
+
+
+def _target_folder(call: Call) -> str:
+    return call.text("data-dir") or f"{call.text('name') or of_v2.NAME}.etcd"
+
+
+def plan_restore(call: Call) -> RestorePlan:
+    """Check the flags and the snapshot."""
+    name = call.text("name") or of_v2.NAME
     token = call.text("initial-cluster-token") or of_v2.TOKEN
     members = of_v2.parse_initial_cluster(
         call.text("initial-cluster") or f"{name}={of_v2.PEER_URL}", token
@@ -77,12 +105,7 @@ def restore(call: Call) -> None:
         database = bump_revision(call, database)
     elif call.bool_flag("skip-hash-check"):
         load_store(call.arguments[0], database)  # nothing else has checked the records
-    ids = tuple(sorted(member.id for member in members))
-    last = len(ids)
-    snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
-    initial_state = StoredState(snapshot, HardState(1, 0, last))
-    with staged(Directory(folder, call.text("wal-dir"))) as draft:
-        of_v2.write(files, draft, local_member, members, initial_state, database)
+    return RestorePlan(_target_folder(call), token, local_member, members, database)
 
 
 def bump_revision(call: Call, database: bytes) -> bytes:
@@ -95,8 +118,7 @@ def bump_revision(call: Call, database: bytes) -> bytes:
         raise bad_arguments_error(
             f"--bump-revision={amount} is too large: 1000000000 is a typical value"
         )
-    store.keys.revision += amount
-    store.keys.compact(store.revision)
+    standalone.bump_revision(store, amount)
     return backend.serialize_store(store)
 
 

@@ -29,6 +29,7 @@ from learnetcd.ctl.files.snapshot_file import (
     open_database,
 )
 from learnetcd.ctl.files.staging import clean_up_on_sigterm
+from learnetcd.ctl.host import host
 from learnetcd.ctl.v3.commands.cluster import format_size
 from learnetcd.ctl.v3.failures import INTERRUPTED, error
 from learnetcd.ctl.v3.gateway import stream_responses
@@ -47,10 +48,7 @@ STALL_S = 30
 def save(call: Call) -> None:
     """Copy a running member's database to a temporary file, and rename it once complete."""
     path = call.arguments[0]
-    if len(call.settings.endpoints) > 1:
-        given = " ".join(map(str, call.settings.endpoints))
-        problem = "snapshot must be requested to one selected node, not multiple"
-        raise error(f"{problem} [{given}]", INTERRUPTED)
+    check_one_endpoint(call)
     if not path or (os.path.exists(path) and not os.path.isfile(path)):
         raise error(f'"{path}" is not a regular file: name a file such as backup.db', INTERRUPTED)
     files, part = RealFiles(), f"{path}.part"
@@ -70,6 +68,14 @@ def save(call: Call) -> None:
     print_lines([f"Snapshot saved at {path}"])
     if version and call.emulates_etcd_3_6:
         print_lines([f"Server version {printable(version)}"])
+
+
+def check_one_endpoint(call: Call) -> None:
+    """A snapshot is one member's database."""
+    if len(call.settings.endpoints) > 1:
+        given = " ".join(map(str, call.settings.endpoints))
+        problem = "snapshot must be requested to one selected node, not multiple"
+        raise error(f"{problem} [{given}]", INTERRUPTED)
 
 
 @contextmanager
@@ -123,7 +129,7 @@ HEADER = ("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE")
 def status(call: Call) -> None:
     """Show what is in a snapshot."""
     path = call.arguments[0]
-    if not os.path.exists(path):
+    if host().simulated_file(path) is None and not os.path.exists(path):
         raise error(f"stat {path}: no such file or directory")
     with open_database(path) as file:
         reader = check_structure(file)

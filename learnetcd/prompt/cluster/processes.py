@@ -1,0 +1,156 @@
+"""The members as processes, which an operator stops and starts.
+
+    stop S2                             systemctl stop S2       S2$ ^C
+    start S2 --election-timeout 5000    etcd --name S2 --election-timeout 5000
+
+A member keeps the flags of its last start, except for `--force-new-cluster`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING
+
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.etcd.api.member_changes import choose_transferee
+from learnetcd.prompt.cluster import endpoints, faults, startup
+from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
+from learnetcd.prompt.shell.utilities import UsageError
+from learnetcd.simulator import calls
+from learnetcd.simulator.decisions import Crash, Transfer
+from learnetcd.simulator.world import World
+
+if TYPE_CHECKING:
+    from learnetcd.prompt.shell.interpreter import Context
+
+FIRST_PID = 100
+READY_MS = 1000
+"""How long a start waits for the member to catch up with a leader."""
+
+
+def control(verb: str, context: Context, arguments: list[str]) -> Steps[int]:
+    """Run `stop`, `start`, `restart` or `status` for some members, whose flags may follow."""
+    members: list[int] = []
+    while arguments and (member := endpoints.member_named(arguments[0])):
+        members, arguments = [*members, member], arguments[1:]
+    if not members or (arguments and verb in ("stop", "status")):
+        raise UsageError(f"expected a member, as in `{verb} S1`. `ps` lists those that run.")
+    for member in members:
+        world, name = context.scheduler.world, member_name(member)
+        if verb == "start" and not arguments and faults.starts_empty(world, member):
+            yield from faults.run(context, [verb, name])
+        elif verb in ("start", "restart"):
+            yield from _start(context, member, arguments, restarts=verb == "restart")
+        elif member not in world.member_ids:
+            raise UsageError(f"there is no member {name}", 1)
+        elif verb == "stop":
+            context.hint("" if world.alive(member) else f"{name} is not running.")
+            yield from stop(context.scheduler, member)
+        else:
+            state = "active (running)" if world.alive(member) else "inactive (dead)"
+            state = "unknown (no route to its machine)" if world.machine(member).is_lost else state
+            command = startup.command_line(world, member)
+            context.stdout.write(f"etcd@{name}.service\n  Active: {state}\n  Command: {command}\n")
+    is_down = not all(map(context.scheduler.world.alive, members))
+    return 0 if verb == "stop" or not is_down else 3 if verb == "status" else 1
+
+
+def stop(scheduler: Scheduler, member: int, *, transfers: bool = True) -> Steps[None]:
+    """Shut a member down as SIGTERM does: it hands over leadership, and lets its clients finish."""
+
+    def is_down() -> bool:
+        return not calls.is_up(scheduler.world, member)
+
+    def has_successor() -> bool:
+        return is_down() or scheduler.world.member(member).raft.leader not in (0, member)
+
+    def is_drained() -> bool:
+        clients = scheduler.world.clients
+        return is_down() or all(clients[one].member != member for one in clients.pending)
+
+    if not is_down():
+        config = scheduler.world.config(member)
+        timeout_ms = config.election_ticks * config.tick_ms
+        if transfers and (successor := choose_transferee(scheduler.world.member(member).raft)):
+            yield Wait(is_down, decision=Transfer(member, successor))
+            yield Wait(has_successor, scheduler.world.now + timeout_ms)
+        yield Wait(is_drained, scheduler.world.now + timeout_ms)
+    if scheduler.world.alive(member):
+        disk = scheduler.world.disk(member)
+        shutdown = Crash(member, disk.written - disk.synced, is_clean=True)
+        yield Wait(lambda: not scheduler.world.alive(member), decision=shutdown)
+
+
+def _start(context: Context, member: int, arguments: list[str], *, restarts: bool) -> Steps[None]:
+    scheduler, name = context.scheduler, member_name(member)
+
+    def is_ready() -> bool:
+        if not scheduler.world.alive(member):
+            return True
+        server = scheduler.world.member(member)
+        return bool(server.raft.leader) and server.applied_index >= server.raft.log.last_index
+
+    try:
+        if scheduler.world.alive(member) and not restarts:
+            raise UserError(f"{name} is already running. Use `restart {name}`, with any new flags.")
+        launch = startup.Launch(context, member, arguments)
+        yield from stop(scheduler, member)
+        yield from launch.prepare()
+    except UserError as error:
+        raise UsageError(str(error), 1) from None
+    yield from faults.run(context, ["restart", name])
+    if scheduler.world.alive(member) and (arguments or scheduler.world.setup.is_strict):
+        yield Wait(is_ready, scheduler.world.now + READY_MS)
+        if not scheduler.world.alive(member):
+            raise UsageError(f"{name} has exited. `logs {name}` shows why.", 1)
+
+
+def _etcd(context: Context, arguments: list[str]) -> Steps[int]:
+    if {"-h", "--help", "--version"} & {*arguments}:
+        context.stdout.write(startup.help_text(arguments))
+        return 0
+    try:
+        member = startup.identify(context, arguments)
+    except UserError as error:
+        raise UsageError(str(error), 1) from None
+    yield from _start(context, member, arguments, restarts=False)
+    if is_running := context.scheduler.world.alive(member):
+        context.hint_once("Here, etcd runs in the background. `ps` lists the members.")
+    return int(not is_running)
+
+
+def _systemctl(context: Context, arguments: list[str]) -> Steps[int]:
+    verb, *units = [word for word in arguments if word not in ("--no-pager", "-l")] or [""]
+    if verb == "daemon-reload":
+        return 0
+    if verb not in ("stop", "start", "restart", "status"):
+        raise UsageError("expected stop, start, restart or status, as in `systemctl stop S1`")
+    if verb == "status" and units in ([], ["etcd"]):
+        units = [*map(member_name, context.scheduler.world.member_ids)]
+    return (yield from control(verb, context, units))
+
+
+def _ps(context: Context, arguments: list[str]) -> int:
+    world = context.scheduler.world
+    context.stdout.write("PID COMMAND\n")
+    for member in world.alive_ids:
+        context.stdout.write(f"{FIRST_PID + member} {startup.command_line(world, member)}\n")
+    return 0
+
+
+def signal_command(world: World, pid: str, signal: str) -> list[str]:
+    """The command that has the effect of a signal, if the process is a member's."""
+    member = int(pid) - FIRST_PID if re.fullmatch("[0-9]{3}", pid) else 0
+    verb = {"KILL": "crash", "STOP": "pause", "CONT": "resume"}.get(signal, "stop")
+    return [verb, member_name(member)] if world.alive(member) else []
+
+
+COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+    **{verb: partial(control, verb) for verb in ("stop", "start", "restart")},
+    "etcd": _etcd,
+    "systemctl": _systemctl,
+    "ps": _ps,
+}

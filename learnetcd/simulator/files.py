@@ -1,0 +1,217 @@
+"""What an operator does to a member's files: backups, data directories and new clusters.
+
+    backup.db      a `Backup`: a copy of one member's v3 store
+    S1.etcd        the disk of the machine whose `data_dir` this is
+    restored.etcd  a `DataDirectory` that no machine uses yet
+
+A data directory belongs to one cluster, its `Origin`, and members of different clusters reject each
+other's messages. Raft's invariants describe one cluster whose members keep their disks, so they are
+no longer checked once a member has been given other data.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, TypeAlias, assert_never
+
+from learnetcd.core.member import namespace, standalone
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.configuration import Configuration
+from learnetcd.core.raft.entry import HardState, Snapshot, StoredState
+from learnetcd.core.store.store import Store
+from learnetcd.core.tracing import member_name
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.decisions import ImpossibleDecisionError
+from learnetcd.simulator.decisions.files import (
+    Configure,
+    CopyFile,
+    CreateData,
+    FileDecision,
+    ForceNewCluster,
+    LoseData,
+    RemoveFile,
+    RestoreBackup,
+    SaveBackup,
+)
+from learnetcd.simulator.disks.database_file import DatabaseFile
+from learnetcd.simulator.machine import Machine, Origin
+from learnetcd.simulator.setup import are_valid_ids, with_settings
+
+if TYPE_CHECKING:
+    from learnetcd.simulator.world import World
+
+DATABASE = "/member/snap/db"
+"""The path of the database within a data directory."""
+EMPTY = StoredState(Snapshot(0, 0, Configuration(())))
+NEW_DATABASE = DatabaseFile()
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Backup:
+    """A snapshot file or, without a checksum, a copy of a member's database."""
+
+    store: Mvcc
+    has_checksum: bool = True
+
+
+@fast_dataclass(frozen=True, slots=True)
+class DataDirectory:
+    """One member's data."""
+
+    member: int
+    """0 for a restored cluster of one member, which any machine can run."""
+    origin: Origin
+    stored: StoredState
+    database: DatabaseFile = NEW_DATABASE
+
+
+File: TypeAlias = Backup | DataDirectory
+
+
+def paths(world: World) -> list[str]:
+    """The paths of all backups and data directories."""
+    machines = map(world.machine, world.member_ids)
+    return sorted({*world.files, *(machine.data_dir for machine in machines if machine.has_data)})
+
+
+def user_of(world: World, path: str) -> int:
+    """The member whose disk a data directory is, or 0."""
+    machines = map(world.machine, world.member_ids)
+    return next((one.id for one in machines if one.has_data and one.data_dir == path), 0)
+
+
+def find(world: World, path: str) -> File | None:
+    """The backup, data directory or database at a path."""
+    if member := user_of(world, path):
+        machine = world.machine(member)
+        return DataDirectory(member, machine.origin, machine.disk.recovered(), machine.database)
+    directory = find(world, path.removesuffix(DATABASE)) if path.endswith(DATABASE) else None
+    if isinstance(directory, DataDirectory):
+        return Backup(standalone.replay_log(directory.stored).v3.store, has_checksum=False)
+    return world.files.get(path)
+
+
+def apply(world: World, decision: FileDecision) -> None:
+    """Execute a decision, or raise `ImpossibleDecisionError` and change nothing."""
+    created: dict[str, File] = {}
+    match decision:
+        case SaveBackup(member, path):
+            created[path] = Backup(world.member(member).v3.store.fork())
+        case CopyFile(source, path):
+            created[path] = _require(world, source)
+        case RestoreBackup():
+            created[decision.path] = _restore(world, decision)
+        case RemoveFile(path):
+            _require(world, path)
+            _remove(world, path)
+        case LoseData(member, is_machine_lost):
+            _remove(world, world.machine(member).data_dir)
+            world.writable_machine(member).is_lost = is_machine_lost
+        case Configure():
+            _configure(world, decision)
+        case CreateData(member, peer, cluster_id, voters):
+            origin = world.machine(peer).origin if peer else _new_origin(cluster_id, voters)
+            _replace_data(world, member, origin, StoredState(Snapshot(0, 0, origin.members)))
+        case ForceNewCluster(member):
+            machine = _stopped_machine(world, member)
+            stored = standalone.commit_sole_voter_entries(machine.disk.recovered(), member)
+            origin = replace(machine.origin, forced_in=world.step + 1)
+            _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
+            world.writable_machine(member).database = machine.database
+        case _:
+            assert_never(decision)
+    if any(user_of(world, path) for path in created):
+        raise ImpossibleDecisionError(f"{', '.join(created)} is a member's data directory.")
+    world.begin_step(world.now)
+    world.files = world.files | created
+    for member in world.member_ids:
+        _open_data_directory(world, world.machine(member))
+
+
+def _require(world: World, path: str) -> File:
+    if (file := find(world, path)) is None:
+        raise ImpossibleDecisionError(f"There is no file {path!r}.")
+    return file
+
+
+def _stopped_machine(world: World, member: int) -> Machine:
+    if world.alive(member):
+        raise ImpossibleDecisionError(f"{member_name(member)} is running. Stop it first.")
+    return world.machine(member)
+
+
+def _new_origin(cluster_id: int, voters: int) -> Origin:
+    members = tuple(sorted({*map(int, str(voters))}))
+    if not are_valid_ids(members):
+        raise ImpossibleDecisionError(f"Expected members from S1 to S7, found {members}.")
+    return Origin(Configuration(members), cluster_id)
+
+
+def _restore(world: World, decision: RestoreBackup) -> DataDirectory:
+    """As in etcd, the new log starts after one entry for each member."""
+    backup = _require(world, decision.source)
+    if not isinstance(backup, Backup):
+        raise ImpossibleDecisionError(f"{decision.source!r} is not a snapshot file.")
+    origin, store = _new_origin(decision.cluster_id, decision.voters), backup.store.fork()
+    last = store.consistent_index = len(origin.members.voters)
+    if decision.bump:
+        standalone.bump_revision(store, decision.bump)
+    snapshot = Snapshot(last, 1, origin.members, Store(namespace.NAMES), store)
+    stored = StoredState(snapshot, HardState(1, 0, last))
+    return DataDirectory(decision.member if last > 1 else 0, origin, stored)
+
+
+def _remove(world: World, path: str) -> None:
+    """Remove a file. A member does not survive the loss of its data directory."""
+    if member := user_of(world, path):
+        if world.alive(member):
+            world.crash(member, kept=0)
+        world.add_machine(member, EMPTY)
+        world.writable_machine(member).has_data = False
+    world.files = {name: file for name, file in world.files.items() if name != path}
+
+
+def _configure(world: World, decision: Configure) -> None:
+    member, is_new = decision.member, decision.member not in world.member_ids
+    if is_new and not are_valid_ids([member]):
+        raise ImpossibleDecisionError(f"Expected a member from S1 to S7, found S{member}.")
+    config = world.setup.config(member) if is_new else _stopped_machine(world, member).config
+    config = with_settings(config, decision.settings)
+    if is_new:
+        world.add_machine(member, EMPTY)
+        world.writable_machine(member).has_data = False
+    old = world.machine(member)
+    if old.has_data and old.data_dir != decision.data_dir:
+        directory = _require(world, old.data_dir)
+        _remove(world, old.data_dir)
+        world.files = world.files | {old.data_dir: directory}
+    machine = world.writable_machine(member)
+    machine.config, machine.data_dir, machine.flags = config, decision.data_dir, decision.flags
+
+
+def _open_data_directory(world: World, machine: Machine) -> None:
+    """Give a machine without data the directory at its `data_dir`, if that is its own."""
+    found = None if machine.is_lost else world.files.get(machine.data_dir)
+    if not isinstance(found, DataDirectory) or found.member not in (0, machine.id):
+        return
+    origin, stored = found.origin, found.stored
+    if not found.member:
+        origin = replace(origin, members=Configuration((machine.id,)))
+        stored = replace(stored, snapshot=replace(stored.snapshot, configuration=origin.members))
+    _remove(world, machine.data_dir)
+    _replace_data(world, machine.id, origin, stored)
+    world.writable_machine(machine.id).database = found.database
+
+
+def _replace_data(world: World, member: int, origin: Origin, stored: StoredState) -> None:
+    is_first_cluster = origin == Origin(world.setup.configuration())
+    if (_stopped_machine(world, member).incarnation or not is_first_cluster) and world.judge:
+        world.judge.is_suspended = True
+    world.add_machine(member, stored)
+    world.writable_machine(member).origin = origin
+    for packet in world.packets():
+        if member in packet.link:
+            world.drop_packet(packet.key)
+    origins = {one: world.machine(one).origin for one in world.member_ids}
+    links = ((a, b) for a in origins for b in origins if origins[a] != origins[b])
+    world.network.mismatches = frozenset(links)

@@ -1,0 +1,201 @@
+"""Stopping and starting members, membership changes and disaster recovery at the prompt."""
+
+import json
+import random
+
+import pytest
+
+from learnetcd.prompt import Prompt
+from learnetcd.session.run_tree import Origin, start_history
+from learnetcd.session.session import Session
+from learnetcd.simulator import decisions, load, world_queries
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.world import World
+from learnetcd.stage import Stage
+
+SETUP = Setup(profile="etcd-3.5", knobs=(("strict_reconfig_check", True),)).interactive()
+PEERS = {number: f"http://127.0.0.1:{2378 + 2 * number}" for number in range(1, 6)}
+
+
+def listing(*members):
+    return ",".join(f"S{member}={PEERS[member]}" for member in members)
+
+
+def restore(member, flags=""):
+    cluster = f"--name S{member} --initial-cluster {listing(1, 2, 3)}"
+    return f"etcdutl snapshot restore backup.db {cluster} --data-dir new{member} {flags}"
+
+
+class Operator:
+    """Types at the prompt of a cluster that S1 leads, and that has the key a=1."""
+
+    def __init__(self, setup=SETUP):
+        self.session = Session(start_history(setup, Origin()))
+        self.prompt = Prompt(self.session)
+        self.session.act("elect S1")
+        self.succeeds("put a 1")
+
+    @property
+    def world(self):
+        return self.session.history.timeline.world
+
+    def types(self, *lines, kinds=("output", "error")):
+        known = len(self.prompt.displayed_lines())
+        for line in lines:
+            self.prompt.enter(line)
+        printed = self.prompt.displayed_lines()[known:]
+        return "\n".join(line.text for line in printed if line.kind in kinds)
+
+    def succeeds(self, *lines):
+        assert self.types(*lines, kinds=("error",)) == ""
+
+    def value_on(self, member):
+        return self.types(f"get a --print-value-only --endpoints=S{member}")
+
+
+@pytest.fixture
+def operator():
+    operator = Operator()
+    yield operator
+    assert operator.world.judge.violations == ()
+
+
+@pytest.mark.parametrize("line", ["stop S1", "systemctl stop etcd@S1", "S1$ ^C", "kill 101"])
+def test_a_leader_hands_over_before_it_stops(operator, line):
+    operator.succeeds(line)
+    assert operator.world.alive_ids == (2, 3)
+    assert world_queries.has_leader(operator.world)
+
+
+def test_a_rolling_restart_fails_no_write(operator):
+    operator.session.act("load 20 orders/")
+    operator.succeeds("restart S1; restart S2; restart S3; sleep 1")
+    assert {write.outcome for write in load.writes(operator.world)[:-2]} == {"done"}
+
+
+def test_a_member_keeps_its_flags(operator):
+    operator.succeeds("stop S2", "etcd --name S2 --election-timeout 5000 --pre-vote=false")
+    operator.succeeds("restart S2 --heartbeat-interval=250", "restart S2")
+    config = operator.world.member(2).config
+    assert (config.tick_ms, config.election_ticks, config.pre_vote) == (250, 20, False)
+    assert operator.types("ps | grep -c election-timeout=5000") == "1"
+
+
+@pytest.mark.parametrize(
+    ("line", "error"),
+    [
+        ("restart S2 --election-timout 5000", "--election-timeout"),
+        ("restart S2 --heartbeat-interval 500", "at least five times"),
+        ("start S2", "already running"),
+        ("stop S7", "no member S7"),
+        ("systemctl stop etcd", "expected a member"),
+        ("rm S2.etcd", "Is a directory"),
+        ("mv S2.etcd S1.etcd", "cannot overwrite"),
+        ("snapshot save S2.etcd", "not a regular file"),
+        ("snapshot save x.db --endpoints=S1,S2", "one selected node"),
+        ("echo x > x.db; etcdutl snapshot restore x.db", "not an etcd database"),
+        ("etcdutl snapshot status missing.db", "no such file"),
+        ("etcdutl snapshot restore S1.etcd/member/snap/db", "missing hash"),
+        ("snapshot save x.db; snapshot restore x.db --data-dir S1.etcd", "not empty"),
+    ],
+)
+def test_a_mistake_is_explained_and_stops_no_member(operator, line, error):
+    assert error in operator.types(line)
+    assert operator.world.alive_ids == (1, 2, 3)
+
+
+def test_a_member_without_its_disk_must_be_removed_before_it_is_added(operator):
+    operator.succeeds("lose disk S2")
+    assert "already been bootstrapped" in operator.types("start S2")
+    assert "unhealthy cluster" in operator.types(f"member add S4 --peer-urls={PEERS[4]}")
+    assert "unhealthy cluster" in operator.types("member remove 3")
+    operator.succeeds("member remove 2", f"member add S2 --peer-urls={PEERS[2]}")
+    assert "2, unstarted" in operator.types("member list")
+    assert "--initial-cluster-state existing" in operator.types("start S2")
+    operator.succeeds("start S2 --initial-cluster-state existing", "stop S1")
+    assert operator.value_on(2) == "1"
+
+
+def test_a_member_that_rejoins_without_its_data_panics(operator):
+    assert "has exited" in operator.types(
+        "lose disk S2", "start S2 --initial-cluster-state existing"
+    )
+
+
+def test_a_learner_starts_with_the_variables_that_member_add_prints(operator):
+    printed = operator.types(f"member add m4 --learner --peer-urls={PEERS[4]}")
+    assert "in sync with leader" in operator.types("member promote 4")
+    operator.succeeds(*(f"export {line}" for line in printed.splitlines()[2:]), "etcd")
+    operator.succeeds("member promote 4", "member remove 3")
+    assert operator.world.alive_ids == (1, 2, 4)
+    assert "permanently removed" in operator.types("unset ETCD_NAME", "systemctl start S3")
+
+
+@pytest.mark.parametrize("bump", [0, 1000])
+def test_a_restore_returns_to_the_backup_and_only_a_bump_tells_watchers(operator, bump):
+    flags = f"--bump-revision {bump} --mark-compacted" if bump else ""
+    operator.succeeds("snapshot save backup.db", "Ann$ watch a", "put a 2", "stop S1 S2 S3")
+    operator.succeeds(*(restore(member, flags) for member in (1, 2, 3)))
+    printed = operator.types(*(f"start S{n} --data-dir new{n}" for n in (1, 2, 3)), "sleep 3")
+    assert ("has been compacted" in printed) == bool(bump)
+    assert [operator.value_on(member) for member in (1, 2, 3)] == ["1"] * 3
+    header = json.loads(operator.types("get a -w json"))["header"]
+    assert header["revision"] == 2 + bump
+    assert header["cluster_id"] == operator.world.machine(1).origin.cluster_id != 0
+
+
+def test_a_member_that_is_restored_alone_does_not_rejoin(operator):
+    operator.succeeds(
+        "snapshot save backup.db", "put a 2", restore(2), "restart S2 --data-dir new2"
+    )
+    assert "deadline exceeded" in operator.value_on(2)
+    assert operator.value_on(1) == "2"
+    operator.succeeds("restart S2 --data-dir S2.etcd")
+    assert operator.value_on(2) == "2"
+
+
+@pytest.mark.parametrize(
+    "recovery",
+    [
+        "restart S3 --force-new-cluster",
+        "stop S3; mv S3.etcd old; etcdutl snapshot restore old/member/snap/db --skip-hash-check "
+        f"--name S3 --initial-cluster {listing(3)}; start S3",
+    ],
+)
+def test_the_last_member_founds_a_cluster_that_others_join(operator, recovery):
+    operator.succeeds("put a 2", "sleep 1", "lose machine S1", "lose machine S2", recovery)
+    assert "machine is gone" in operator.types("start S1")
+    operator.succeeds(f"sleep 2; member add S4 --peer-urls={PEERS[4]}")
+    operator.succeeds(
+        f"start S4 --initial-cluster-state existing --initial-cluster {listing(3, 4)}"
+    )
+    operator.succeeds("restart S3", "sleep 2")
+    assert operator.value_on(4) == "2"
+
+
+def test_without_the_setting_start_keeps_the_disk_of_a_stopped_member():
+    operator = Operator(Setup().interactive())
+    operator.succeeds("stop S2", "start S2", "start S4")
+    assert operator.world.member(2).raft.log.last_index > 0
+    assert operator.world.alive_ids == (1, 2, 3, 4)
+
+
+LINES = (
+    *("stop S1", "start S1", "restart S2 --force-new-cluster", "lose disk S3", "put a 3"),
+    *("start S3 --initial-cluster-state existing", "member remove 3", "snapshot save backup.db"),
+    *(f"member add S4 --peer-urls={PEERS[4]}", restore(1), "restart S1 --data-dir new1", "ls -l"),
+    *("cp -r S2.etcd copy", "restart S2 --data-dir copy", "mv S1.etcd old", "start S3", "sleep 1"),
+)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_any_repair_can_be_replayed_rewound_and_drawn(operator, seed):
+    operator.types(*random.Random(seed).sample(LINES, 12))
+    timeline, world = operator.session.history.timeline, World(SETUP)
+    for decision in timeline.decisions_between(0, timeline.step):
+        world.decide(decisions.parse(decision.text()))
+    assert world.digest() == operator.world.digest()
+    lines = operator.prompt.lines()
+    operator.session.history.jobs = None
+    assert operator.prompt.lines() == lines
+    assert all(beat.caption for beat in Stage(operator.session).beats())
