@@ -245,7 +245,7 @@ def format_sheet(id_: str, student: str, questions: Sequence[Question]) -> str:
     """Return the text of a sheet."""
     heading = (
         f"# {TOPICS[id_].title}: questions for {student}. Read chapter {TOPICS[id_].chapter} "
-        "first.\n# The members follow the Raft paper: no PreVote, no CheckQuorum, no no-op entry.\n"
+        "first.\n# The members follow Raft's Figure 2: no PreVote, CheckQuorum or no-op entry.\n"
         "# Write one letter after each `answer`.\n"
     )
     blocks = (
