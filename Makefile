@@ -146,6 +146,7 @@ long: $(VENV)/installed-dev
 	$(BIN)/learnetcd check cluster --minutes 10
 	$(BIN)/learnetcd check mutants
 	$(BIN)/python -m tests.raft_lab.mutation
+	$(BIN)/python -m tests.oracle.timing
 	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
 	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/server/test_bad_input_layers.py
 	LEARNETCD_ADVICE_SEEDS=200 $(PYTEST) tests/raft_lab/test_advice.py -k correct_design

@@ -82,9 +82,12 @@ def match_output(
 ) -> dict[str, str] | None:
     """Return `ids` and the IDs that `printed` adds to them, or None if it is not as expected.
 
-    Empty lines are ignored, as are the repetitions of a keep-alive's message.
+    Empty lines are ignored, as are the repetitions of a keep-alive's message. If `…` is all that
+    is expected, the command may print nothing.
     """
     wanted, lines = _significant_lines(expected), _significant_lines(printed.splitlines())
+    if wanted == ["…"] and not lines:
+        return {**ids}
     if len(wanted) != len(lines):
         return None
     groups: set[str] = set()

@@ -31,14 +31,16 @@ class Outcome:
     def of(latencies_ms, new_terms):
         return Outcome(WRITES - len(latencies_ms), median(latencies_ms or [0]), new_terms)
 
-    def agrees_with(self, other):
+    def agrees_with(self, other, *, compare_terms=True):
         """Whether both are of the same kind, with latencies within a factor of two."""
         low, high = sorted(max(FAST_MS, outcome.median_ms) for outcome in (self, other))
         is_down = self.failed > WRITES / 2
-        return self._kind() == other._kind() and (is_down or high <= 2 * low)
+        if compare_terms and min(self.new_terms, 2) != min(other.new_terms, 2):
+            return False
+        return self._failures() == other._failures() and (is_down or high <= 2 * low)
 
-    def _kind(self):
-        return self.failed > 0, self.failed > WRITES / 2, min(self.new_terms, 2)
+    def _failures(self):
+        return self.failed > 0, self.failed > WRITES / 2
 
 
 @dataclass(frozen=True)
@@ -51,6 +53,8 @@ class Case:
     distant: tuple[int, ...] = ()
     """The members whose messages, sent or received, take `latency_ms`."""
     latency_ms: int = 0
+    terms_vary: bool = False
+    """Whether etcd has elections in only some runs, because an fsync is as long as a timeout."""
 
 
 CASES = (
@@ -60,11 +64,11 @@ CASES = (
     Case("both followers' fsyncs take 300 ms", Outcome(0, 1100, 0), (2, 3), 300),
     Case("both followers' fsyncs take 3 s", Outcome(80, 0, 6), (2, 3), 3000),
     Case("all fsyncs take 300 ms", Outcome(0, 1400, 0), MEMBERS, 300),
-    Case("all fsyncs take 1.5 s", Outcome(73, 0, 0), MEMBERS, 1500),
+    Case("all fsyncs take 1.5 s", Outcome(73, 0, 0), MEMBERS, 1500, terms_vary=True),
     Case("all fsyncs take 3 s", Outcome(80, 0, 0), MEMBERS, 3000),
-    Case("one follower is 200 ms away", Outcome(0, 4, 0), distant=(3,), latency_ms=200),
-    Case("the leader is 100 ms away", Outcome(0, 400, 0), distant=(1,), latency_ms=100),
-    Case("all members are 300 ms apart", Outcome(0, 1200, 0), distant=MEMBERS, latency_ms=300),
+    Case("one follower is 200 ms away", Outcome(0, 5, 0), distant=(3,), latency_ms=200),
+    Case("the leader is 100 ms away", Outcome(0, 410, 0), distant=(1,), latency_ms=100),
+    Case("all members are 300 ms apart", Outcome(0, 1220, 0), distant=MEMBERS, latency_ms=300),
 )
 
 

@@ -127,7 +127,12 @@ class Config:
     """v3 watchers that are behind take turns. Otherwise, the one furthest behind goes first."""
     wait_for_disk: bool = False
     """During an fsync, a member sends nothing, applies nothing and counts no ticks, as in etcd.
-    Otherwise it keeps working, and withholds only the messages that depend on the fsync."""
+    Otherwise it keeps working, and withholds only the messages that depend on the fsync.
+
+    Differs: a server keeps working during an fsync, so a slow disk on its leader neither delays
+    writes nor causes an election. A simulated cluster waits as etcd does with
+    `knob wait_for_disk on`.
+    """
     alarm_on_apply: bool = False
     """A member whose database is full raises NOSPACE when it applies any write, as in etcd.
     Otherwise, it does so only for the writes of its own clients."""
