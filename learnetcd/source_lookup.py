@@ -3,7 +3,7 @@
     source_of("learnetcd.core.raft.election:campaign")  ("learnetcd/core/raft/election.py", 78, ...)
     source_of("learnetcd.core.raft.rules:GRANT_VOTE")   a value, with its whole definition
 
-Each trace event names the symbol that emitted it, and the source pane shows only that symbol.
+Each trace event names the symbol that emitted it, and the course lists code by symbol.
 
 Left out: editing.
 """

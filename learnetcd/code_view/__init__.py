@@ -7,7 +7,7 @@
 The code runs under a tracer, so it needs no annotations, and the view cannot differ from what ran.
 
 Modules, in reading order: `view` (what a pane draws), `tracer` (records calls), `values` (reads the
-values in a statement without running any of it again).
+values in a statement without running it again), `replay` (the full edition's code for an event).
 """
 
 from learnetcd.code_view.tracer import Call, record

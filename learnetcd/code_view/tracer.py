@@ -69,7 +69,7 @@ class Call:
     argument_texts: dict[str, str]
     ran: dict[ast.AST, Note | None] = field(default_factory=dict)
     """The statements in the order of their last runs, each with its value in that run."""
-    verdicts: dict[ast.AST, Verdict[Any]] = field(default_factory=dict)
+    verdicts: dict[ast.AST, list[Verdict[Any]]] = field(default_factory=dict)
     """The full edition's rules, by the statement that evaluated them."""
     raised_at: ast.AST | None = None
 
@@ -115,7 +115,10 @@ class _Recorder:
         outer = self.outer(frame, event, argument) if self.outer else None
         if resumed:
             return resumed
-        call, caller = self._start_call(frame), self._tracer_of(frame.f_back)
+        parent = frame.f_back
+        if parent and parent.f_code.co_name == "<genexpr>":  # part of its caller's statement
+            parent = parent.f_back
+        call, caller = self._start_call(frame), self._tracer_of(parent)
         if call or (caller and caller.call):
             return _FrameTracer(self, call, caller, outer)
         return outer
@@ -132,7 +135,7 @@ class _Recorder:
 
     def _start_call(self, frame: FrameType) -> Call | None:
         code, path = frame.f_code, frame.f_code.co_filename
-        if self.only not in ("", code.co_name) or not self._is_recorded(frame):
+        if self.only not in ("", code.co_name, code.co_qualname) or not self._is_recorded(frame):
             return None
         if path not in self.texts:
             self.texts[path] = Path(path).read_text(encoding="utf-8")
@@ -185,10 +188,10 @@ class _FrameTracer:
                 return
             if current:
                 is_entered = following in getattr(current, "body", ())
-                is_return = isinstance(current, ast.Return)  # on its way through `finally`
-                note = Reader(frame, self.results).note(current, is_entered)
-                call.ran[current] = None if is_return else note
+                if not isinstance(current, ast.Return):  # which is on its way through `finally`
+                    call.ran[current] = Reader(frame, self.results).note(current, is_entered)
             call.ran.pop(following, None)
+            call.verdicts.pop(following, None)
             call.ran[following] = None
             self.statement, self.results = following, {}
         elif current and event == "exception" and argument[0] is not StopIteration:
@@ -205,7 +208,8 @@ class _FrameTracer:
         if is_rule and self.call and self.statement:
             rule = callee.f_locals["self"]
             if isinstance(rule, Rule):
-                self.call.verdicts[self.statement] = rule.verdict(callee.f_locals["facts"])
+                verdict = rule.verdict(callee.f_locals["facts"])
+                self.call.verdicts.setdefault(self.statement, []).append(verdict)
 
 
 def _can_suspend(statement: ast.AST) -> bool:

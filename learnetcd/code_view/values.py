@@ -36,7 +36,6 @@ OPERATORS: dict[type[ast.AST], tuple[str, Callable[[Any, Any], object]]] = {
     ast.NotIn: ("not in", lambda item, items: item not in items),
     ast.Add: ("+", operator.add),
     ast.Sub: ("-", operator.sub),
-    ast.Mult: ("*", operator.mul),
     ast.Div: ("/", operator.truediv),
     ast.FloorDiv: ("//", operator.floordiv),
 }
@@ -67,6 +66,8 @@ class Reader:
             match statement:
                 case ast.If(test=test) | ast.While(test=test):
                     return self._condition(test, bool(outcome))
+                case ast.Match(subject=subject):
+                    return Note(short(self.read(subject)))
                 case ast.Return(value=ast.expr() as source):
                     value = outcome
                 case (
@@ -176,10 +177,14 @@ def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
 
 def short(value: object) -> str:
     """A value in a few characters, or "" if it has no short form."""
+    text = _format(value, 3)
+    if len(text) > MAX_WIDTH and isinstance(value, list | tuple) and is_dataclass(value[0]):
+        return f"{len(value)} × {type(value[0]).__name__}"
     for depth in (3, 2, 1):
         if len(text := _format(value, depth)) <= MAX_WIDTH:
             return "" if text == "…" else text
-    return text[: MAX_WIDTH - 1] + "…"
+    items, comma, _ = text[: MAX_WIDTH - 2].rpartition(", ")
+    return f"{items}, …{text[-1]}" if comma and text[-1] in ")]}" else text[: MAX_WIDTH - 1] + "…"
 
 
 def _format(value: Any, depth: int) -> str:  # noqa: ANN401
@@ -195,12 +200,14 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
         parts = [f"{name}={_format(getattr(value, name, ...), depth - 1)}" for name in names]
         shown = [part for part in parts if not part.endswith("=…")]
         return f"{kind.__name__}({', '.join(shown)})" if shown else kind.__name__
-    if kind not in CONTAINERS or (value and not depth):
+    if kind not in CONTAINERS or not depth:
         return "…"
-    items = sorted(value, key=short) if kind in (set, frozenset) and depth else value
+    items = sorted(value, key=short) if kind in (set, frozenset) else value
     parts = [
         _format(item, depth - 1) + (f": {_format(value[item], depth - 1)}" if kind is dict else "")
         for item in islice(items, MAX_ITEMS)
     ]
+    if "…" in parts:
+        return "…"
     opening, closing = tuple(CONTAINERS[kind])
     return opening + ", ".join(parts + ["…"] * (len(value) > MAX_ITEMS)) + closing

@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from learnetcd.code_view.tracer import Call, own_lines
+from learnetcd.code_view.values import Note
 
-MAX_VALUES = 5
+MAX_VALUES = 4
 MAX_CALLERS = 2
 MAX_ARGUMENTS_WIDTH = 72
 
@@ -54,10 +55,14 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
     return max(calls, key=rank, default=None)
 
 
-def view_of(call: Call, member: str, decisive: str = "") -> CodeView:
-    """The view of a call. `decisive` is text in the line to emphasize, if the caller knows it."""
+def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") -> CodeView:
+    """The view of a call.
+
+    A caller that knows more can pass text from the `decisive` line, or from the line whose `effect`
+    is to be explained by the condition that led to it.
+    """
     definition, texts = call.definition, call.source.lines
-    deciding = _deciding_statements(call, decisive)
+    deciding = _statements_with(call, decisive)[-1:] or _deciding_statements(call, effect)
     values = _chosen_values(call, deciding)
     ran = {number for node in call.ran if _was_taken(node, call) for number in own_lines(node)}
     ran.update(own_lines(definition))
@@ -65,9 +70,10 @@ def view_of(call: Call, member: str, decisive: str = "") -> CodeView:
     clauses = {
         own_lines(node)[-1]: tuple(
             (holds, f"{clause.name}: {reason}")
+            for verdict in verdicts
             for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True)
         )
-        for node, verdict in call.verdicts.items()
+        for node, verdicts in call.verdicts.items()
     }
     docstring = ast.get_docstring(definition) or ""
     omitted = own_lines(definition.body[0]) if docstring else range(0)
@@ -94,16 +100,38 @@ def _was_taken(statement: ast.AST, call: Call) -> bool:
     return not isinstance(statement, ast.match_case) or statement.body[0] in call.ran
 
 
-def _deciding_statements(call: Call, text: str) -> list[ast.AST]:
+def _statements_with(call: Call, text: str) -> list[ast.AST]:
+    lines = call.source.lines
+    return [
+        node for node in call.ran if text and any(text in lines[n - 1] for n in own_lines(node))
+    ]
+
+
+def _notes(call: Call) -> dict[ast.AST, Note]:
+    """The statements' values. A condition that has gone both ways in a loop has none."""
+    return {
+        node: note
+        for node, note in call.ran.items()
+        if note and note.text
+        if not (
+            isinstance(node, ast.If) and note.text.endswith("False") and node.body[0] in call.ran
+        )
+    }
+
+
+def _deciding_statements(call: Call, effect: str) -> list[ast.AST]:
     """The condition that settled the call, then the assignments that its outcome came from."""
-    ran = list(call.ran)
-    for node in reversed(ran):
-        if text and any(text in call.source.lines[number - 1] for number in own_lines(node)):
-            return [node]
-    if call.raised_at or call.verdicts:
-        return [call.raised_at or list(call.verdicts)[-1]]
-    notes = {node: note for node, note in call.ran.items() if note}
-    conditions = [node for node, note in notes.items() if note.text.endswith(("True", "False"))]
+    ran, notes, effects = list(call.ran), _notes(call), _statements_with(call, effect)[-1:]
+    if effects:
+        ran = ran[: ran.index(effects[0])]
+    if rules := [call.raised_at] if call.raised_at else [n for n in ran if n in call.verdicts]:
+        return rules[-1:]
+    if effect:
+        guards = [node for node in ran if node in notes and set(effects) & set(ast.walk(node))]
+        return [
+            node for node in guards if notes[node].is_comparison or isinstance(node, ast.Match)
+        ][-1:]
+    conditions = [n for n in ran if n in notes and notes[n].text.endswith(("True", "False"))]
     branches: list[ast.AST] = [node for node in conditions if isinstance(node, ast.If)]
     telling = [node for node in branches if notes[node].is_comparison or notes[node].depends_on]
     chain = (telling or conditions)[-1:]
@@ -125,7 +153,7 @@ def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
         is_used = any(used & _names(target) for target in getattr(node, "targets", []))
         return node in deciding[-1:], is_used, is_comparison(node)
 
-    texts = {node: note.text for node, note in call.ran.items() if note and note.text}
+    texts = {node: note.text for node, note in _notes(call).items()}
     for node, text in list(texts.items()):
         is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
         if (is_evident and node not in deciding[-1:]) or node in call.verdicts:

@@ -8,9 +8,10 @@ never raises an exception: an action that can't be performed leaves an explanati
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from learnetcd.controller import explanations, speed
@@ -40,6 +41,7 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration, PacketView
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage import Stage
+from learnetcd.stage.code import code_of_sentence
 from learnetcd.text import count
 
 if TYPE_CHECKING:
@@ -99,7 +101,6 @@ class Controller:
         self.explanation: ExplanationView | None
         self.explained_target: Target | None
         """The subject of `explanation`, which is explained again after each action."""
-        self._source: Source | None
         self.notice: str
         self.was_rejected = False
         """Whether the last action was rejected; `notice` gives the reason."""
@@ -154,7 +155,7 @@ class Controller:
             self.live_session, self.was_warned = self.session, False
         self.session = session
         self.member, self.selected, self.cursor = session.view().members[0].id, None, 0
-        self.explanation, self.explained_target, self._source = None, None, None
+        self.explanation, self.explained_target = None, None
         self.running, self.goal, self.since = False, "", session.view().step
         if isinstance(session, Session) and session.watch_expression:
             self.expression = session.watch_expression
@@ -245,8 +246,6 @@ class Controller:
         narration = self.narration(max(1, first - NARRATION_STEPS), view.step)
         choices = session.choices()
         self.cursor = max(0, min(self.cursor, len(choices) - 1))
-        if narration:
-            self.show_source(narration[-1])
         return ViewState(
             view=view,
             choices=choices,
@@ -256,7 +255,7 @@ class Controller:
             invariants=session.invariants(),
             branches=session.branches(),
             explanation=self.explanation,
-            source=self._source,
+            source=self._source_of(narration),
             card=self.card,
             watched=self.format_watch_expression(),
             cluster_mode=self.cluster_mode,
@@ -314,12 +313,17 @@ class Controller:
         )
         return True
 
-    def show_source(self, event: Narration) -> None:
-        """Show the code that produced an event in the source pane, along with its citation."""
-        current = (self._source.symbol, self._source.citation) if self._source else ()
-        if event.source and (event.source, event.citation) != current:
-            path, first_line, lines = Session.source(event.source)
-            self._source = Source(path, first_line, lines, event.source, event.citation)
+    def _source_of(self, narration: Sequence[Narration]) -> Source | None:
+        """The code of the selected sentence, or else of the latest one that has any."""
+        sentences = [sentence for sentence in narration if sentence.source]
+        selected = [
+            one for one in sentences if self.selected and one.event_id == self.selected.event
+        ]
+        if not sentences:
+            return None
+        sentence = (selected or sentences)[-1]
+        code = cache(partial(code_of_sentence, self.session, sentence))
+        return Source(sentence.source, code, sentence.step, sentence.citation)
 
     def space_time(self) -> tuple[str, ...]:
         """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""

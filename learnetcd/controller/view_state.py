@@ -11,6 +11,7 @@ from dataclasses import field
 from enum import Enum
 from string import ascii_uppercase
 
+from learnetcd.code_view import CodeView
 from learnetcd.controller.target import Target
 from learnetcd.core.tracing import member_name
 from learnetcd.fast_dataclass import fast_dataclass
@@ -53,12 +54,12 @@ class PredictionCard:
 
 @fast_dataclass(frozen=True, slots=True)
 class Source:
-    """The source code that produced the most recent event."""
+    """The code that produced the most recent event."""
 
-    path: str
-    first_line: int
-    lines: tuple[str, ...]
     symbol: str
+    code: Callable[[], CodeView] = field(compare=False)
+    """Replays the event's step, so a view calls it only while its pane is open."""
+    step: int = 0
     citation: str = ""
     """The part of the paper, or of etcd, that this event is based on."""
 

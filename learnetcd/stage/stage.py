@@ -14,6 +14,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from dataclasses import replace
 
+from learnetcd.code_view import CodeView
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session.real.read_only import ReadableSession
@@ -29,6 +30,7 @@ from learnetcd.simulator.world import World
 from learnetcd.stage import scripts
 from learnetcd.stage.beats import build_still_beat
 from learnetcd.stage.captions import BeatText, opening_text, shorten
+from learnetcd.stage.code import NO_CODE, code_of_beat
 from learnetcd.stage.foreground import BackgroundFilter
 from learnetcd.stage.frames import (
     client_from_view,
@@ -136,6 +138,19 @@ class Stage:
             passages = outline.lazy_beats(self.chosen_picture or outline.default_picture)
             wanted = passages[max(0, first) : None if last is None else max(0, last + 1)]
             return tuple(passage.beat for passage in wanted)
+
+    def code(self, beat: Beat) -> CodeView:
+        """The function that mattered in one of this stage's beats, with the lines that ran."""
+        session = self.session
+        if not isinstance(session, Session):
+            return replace(
+                NO_CODE, summary="These servers run elsewhere. Inspect lists their code."
+            )
+        with session.lock:
+            spans = (part.span for part in self._update(session).parts if part.last >= beat.first)
+            steps = [step for span in spans for step in span.steps]
+            own = [step for step in steps if beat.first <= step.number <= beat.last]
+            return code_of_beat(session.history.timeline, beat, own)
 
     def goals(self) -> tuple[GoalStatus, ...]:
         """The goal of the exercise, or else those of the scene."""

@@ -23,6 +23,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.svg import Markup
 from learnetcd.session.session import Session
+from learnetcd.stage import to_json
 from learnetcd.widgets import panes, prompts
 from learnetcd.widgets.stage_bridge import StageBridge
 from learnetcd.widgets.transcript import Transcript
@@ -74,6 +75,8 @@ class BrowserBridge:
         """The pane that the page should expand."""
         self.pulsed_at = monotonic()
         self.stage = StageBridge(self.controller, opening)
+        self.shows_code = False
+        """Whether Inspect's code pane is open."""
         self.responds_to = ""
         """The ID of the last message from the stage, which is waiting for a response."""
 
@@ -99,6 +102,8 @@ class BrowserBridge:
                 self.click(text)
             case {"act": str(action), "words": str(text)}:
                 self.submit(action, text)
+            case {"code": bool(is_open)}:
+                self.shows_code = is_open
             case {"pulse": True}:
                 return self.pulse()
         return True
@@ -190,6 +195,7 @@ class BrowserBridge:
             "said": panes.screen_reader_text(state),
             "running": state.running or bool(state.loading_progress),
             "live": self.controller.session.is_live,
+            "code": to_json(state.source.code()) if self.shows_code and state.source else None,
             "opened": self.expanded_pane,
             "greyed": "",  # the disabled controls; in the book, that is most of them
             "keys": [*KEYS_BY_BROWSER_NAME, *map(str.lower, self.answer_letters())],

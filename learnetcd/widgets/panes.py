@@ -49,7 +49,7 @@ TITLES = {
     "v3": "The v3 store",
     "keyspace": "The v2 store",
     "safety": "Invariants",
-    "source": "Source",
+    "source": "Code",
 }
 """Each pane and its title, in page order."""
 
@@ -329,13 +329,10 @@ def render_invariants(invariants: Sequence[InvariantView]) -> Markup:
 
 
 def render_source(source: Source | None) -> Markup:
-    """Render the source code that produced the most recent event."""
+    """Name the code of the most recent event. Its lines are sent only while the pane is open."""
     if source is None:
-        return paragraph("shows the source code for each event", "dim")
-    code = "\n".join(
-        f"{n:>4} {text}" for n, text in enumerate(source.lines, start=source.first_line)
-    )
-    return Markup(paragraph(f"{source.path}:{source.first_line}", "strong") + element("pre", code))
+        return paragraph("shows the code that ran for each event", "dim")
+    return paragraph(f"{source.symbol}  {source.citation}", "dim")
 
 
 def page_title(state: ViewState) -> str:

@@ -6,6 +6,7 @@
     {"do": "drop", "target": "message 1-2-7-0"}           also hold
     {"do": "toggle", "target": "link 1 3"}                cut or heal one link
     {"do": "show", "picture": "raft"}                     the same run and step in another picture
+    {"do": "code", "words": "open"}                       send each beat's code, until "close"
     {"do": "predict", "words": "B"}
     {"do": "undo"}                                        return to the run before the last change
     {"do": "run", "words": "etcdctl put x 1"}             a line at the prompt; also complete
@@ -46,7 +47,7 @@ class StageBridge:
         """Whether the user came for a scene of the library, and not for a lesson or an exercise."""
         self.contrast: dict[str, str] | None = None
         """For a failed exercise: the `moment` at which `yours` differs from the `reference`."""
-        self._has_explanation = False
+        self._has_explanation = self._shows_code = False
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
         """A simulated run's first notice, hidden because it repeats the title and caption."""
@@ -79,6 +80,8 @@ class StageBridge:
                     controller.do("seek", str(branch.parts_at))
                 case {"do": "show", "picture": str(picture)}:
                     self.stage.show(picture)
+                case {"do": "code", "words": str(state)}:
+                    self._shows_code = state == "open"
                 case {"do": "toggle", "target": str(target)}:
                     if not controller.warn_if_simulated_past("cut"):
                         self.stage.toggle_link(*map(int, target.split()[1:]))
@@ -101,6 +104,7 @@ class StageBridge:
             "has_script": self._has_unplayed_script(),
             "following": scripts.next_scene(scene),
             "contrast": self.contrast,
+            "code": self._code() if self._shows_code else None,
             "goals": [asdict(goal) for goal in self.stage.goals()],
             "prompt": self.prompt.state() if controller.prompt.is_available else None,
             "notice": "" if is_hidden else controller.notice,
@@ -109,6 +113,10 @@ class StageBridge:
             "question": card
             and {"text": card.question, "options": card.options, "verdict": card.verdict},
         }
+
+    def _code(self) -> dict[str, Any]:
+        beat = self.stage.view().beat
+        return {"step": beat.last, "view": asdict(self.stage.code(beat))}
 
     def _diverged_branch(self) -> BranchView | None:
         """The current branch, if it has replaced the future of another one."""

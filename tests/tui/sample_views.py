@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.code_view import CodeLine, CodeView
 from learnetcd.controller.view_state import ExplanationView, Source
 from learnetcd.session.views import (
     BranchView,
@@ -254,17 +255,15 @@ def cut_leader_picture() -> Picture:
                 (" ", "S2's append to S3 is under way and arrives in 3 ms", ""),
             ),
         ),
-        source=Source(
-            "learnetcd/core/raft/rules.py", 41,
+        source=Source("learnetcd.core.raft.rules:may_commit", lambda: CodeView(
+            "S2", "learnetcd/core/raft/rules.py", (), "may_commit",
             (
-                "def may_commit(facts: CommitFacts) -> bool:",
-                '    """A leader counts copies only for entries of its own term."""',
-                "    # Raft §5.4.2: an entry of an older term may sit on a majority and yet",
-                "    # be overwritten (Figure 8).",
-                "    return facts.term == facts.current_term",
+                CodeLine(41, "def may_commit(facts: CommitFacts) -> bool:", ran=True),
+                CodeLine(43, "    # Raft §5.4.2: an entry of an older term may be overwritten."),
+                CodeLine(45, "    return facts.term == facts.current_term", True, "True", True),
             ),
-            "learnetcd.core.raft.rules:may_commit",
-        ),
+            "A leader counts copies only for entries of its own term.",
+        )),
         speed="1 s = 50 ms",
     )  # fmt: skip
 

@@ -114,7 +114,7 @@ def test_the_obvious_keys_work_in_any_order(seed: int):
 
 def test_why_explains_the_beat_and_closes_again():
     assert "at most one leader" in press(on_stage(), "right right right ?", (120, 40))
-    assert "Raft §" not in press(on_stage(), "right right right ? ?")
+    assert "Raft §" not in press(on_stage(), "right right right ? escape")
     assert "S2 is the leader of term 1" in press(on_stage(), f"{ELECTION} 2 ?")
 
 
@@ -290,3 +290,11 @@ def test_the_stage_says_once_that_a_run_has_left_its_scene(keys, is_said):
     app.controller.prompt.enter("put file me")
     assert ("has left the scene" in press(app, keys)) == is_said
     assert state_of(app).view.has_left_scene == (keys != "r right")
+
+
+def test_why_leads_on_to_the_code_of_each_beat():
+    assert "? show the code" in press(on_stage(), "right ?")
+    screen = press(on_stage(), "right ? ? right")
+    assert "handle_vote_request" in screen
+    assert "✓ one vote per term" in screen
+    assert "handle_vote_request" not in press(on_stage(), "right ? ? right escape")

@@ -26,7 +26,11 @@ export class CodePane {
     this.element.hidden = !sent && !script.beats.some(({ code }) => code);
     this.#closer.hidden = !sent;
     this.element.ariaBusy = String(Boolean(sent && sent.step !== beat.last));
-    const view = beat.code ?? sent?.view;
+    this.draw(beat.code ?? sent?.view);
+  }
+
+  /** @param {CodeView} [view] */
+  draw(view) {
     const shown = JSON.stringify([view, this.element.hidden]);
     if (shown === this.#shown) return;
     this.#shown = shown;
@@ -45,6 +49,22 @@ export class CodePane {
     const bottom = line instanceof HTMLElement ? line.offsetTop + line.offsetHeight : 0;
     lines.scrollTop = bottom > lines.clientHeight * 0.85 ? bottom - lines.clientHeight * 0.7 : 0;
   }
+}
+
+/** Inspect's pane, which asks Python for the code only while it is open.
+ * @param {HTMLDetailsElement} fold @param {Model} model */
+export function followInspect(fold, model) {
+  const pane = new CodePane(() => {});
+  const box = html("div", { className: "le-stage code-only" }, pane.element);
+  fold.ontoggle = () => model.send({ code: fold.open });
+  const show = () => {
+    const { code } = model.get("shown");
+    pane.element.hidden = !code;
+    if (!code) return box.remove();
+    if (!box.isConnected) fold.append(box);
+    pane.draw(code);
+  };
+  model.on("change:shown", show);
 }
 
 /** `S1  raft.py: step › handle_vote_request` @param {CodeView} view */

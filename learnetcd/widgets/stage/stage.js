@@ -443,13 +443,14 @@ export class Stage {
     this.#hasEnded = false;
     this.pause();
     const lines = beat.why.split("\n");
-    this.#popup.open(
-      "Explanation",
-      explanation({
+    const offersCode = this.script?.interactive && this.#code.element.hidden;
+    this.#popup.open("Explanation", [
+      ...explanation({
         title: beat.caption,
         lines: lines.map((line, index) => ["", line, index === lines.length - 1 ? beat.citation : ""]),
       }),
-    );
+      ...(offersCode ? [button("Show the code", () => this.#showCode(true))] : []),
+    ]);
   }
 
   /** @param {number} option */
@@ -489,6 +490,7 @@ export class Stage {
     if (isPress && target.matches("[data-target]")) this.#select(target);
     else if (key === " ") this.toggle();
     else if (key === "Escape" && this.#popup.isOpen) this.#popup.close();
+    else if (key === "Escape" && this.script?.code) this.#showCode(false);
     else if (["ArrowRight", "PageDown", ".", "n"].includes(key)) this.#press(() => this.next());
     else if (["ArrowLeft", "PageUp", ","].includes(key)) this.#press(() => this.back());
     else if (key === "Home") this.#press(() => this.seek(0));

@@ -2,6 +2,7 @@
 // It is an anywidget module. The book runs it too, with a model of its own.
 
 import inspector from "../cluster.js";
+import { followInspect } from "./code.js";
 import { bypassLoadTimeout } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
 import { contrast } from "./popups.js";
@@ -38,8 +39,12 @@ function render({ model, el }) {
   const turn = (isInspecting) => {
     if (document.fullscreenElement) void document.exitFullscreen();
     [stage.element.hidden, details.hidden] = [isInspecting, !isInspecting];
-    if (isInspecting) closeInspector ??= inspector.render({ model, el: details });
-    else send({ stage: { do: "show" } });
+    if (!isInspecting) send({ stage: { do: "show" } });
+    else if (!closeInspector) {
+      closeInspector = inspector.render({ model, el: details });
+      const fold = details.querySelector("details.pane-source");
+      if (fold instanceof HTMLDetailsElement) followInspect(fold, model);
+    }
     const shown = isInspecting ? details.lastElementChild : stage.element;
     /** @type {HTMLElement} */ (shown).focus({ preventScroll: true });
   };

@@ -63,12 +63,18 @@ class StageInput:
             "s": self._show_scene_list,
             "I": self.ui.switch_view,
         }
-        if pressed in moves:
+        if player.shows_code and pressed in ("up", "down"):
+            player.scroll_code(pressed)
+        elif pressed in moves:
             moves[pressed]()
+        elif pressed == "question_mark" and player.shows_why and not player.shows_code:
+            player.shows_why, player.shows_code = False, True
         elif pressed in ("question_mark", "escape") and (is_explaining or player.shows_why):
             player.shows_why = False
         elif pressed == "question_mark" and player.selected is None:
             player.shows_why, player.is_playing = True, False
+        elif pressed == "escape" and player.shows_code and player.selected is None:
+            player.shows_code = False
         elif pressed == "escape":
             self._handle_escape()
         elif key := KEYS_BY_NAME.get(pressed):

@@ -20,7 +20,7 @@ ESSENTIAL = (
     ("$", "type etcdctl commands"),
     ("K U", "crash a member, or restart it"),
     ("C H", "partition the network, or heal it"),
-    ("?", "explain what just happened"),
+    ("?", "explain what just happened; again, show its code"),
     ("↑ ↓", "select a member or a message; or click it, or click a link"),
     ("tab", "show Raft, or the scene's own picture, such as the store"),
     ("s", "open a scene or a lesson"),
@@ -43,6 +43,16 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     )
     cut = ("H", "H", "heal") if is_cut else ("C", "C", "partition")
     play = ("space", "space", "pause" if state.is_playing else "play")
+    if state.shows_code:
+        return [NEXT, back, play, ("down", "↑↓", "scroll"), ("escape", "Esc", "close"), WHY, QUIT]
+    if state.shows_why:
+        return [
+            NEXT,
+            back,
+            ("question_mark", "?", "show the code"),
+            ("escape", "Esc", "close"),
+            QUIT,
+        ]
     switch = state.view.switch
     if switch and (state.view.beat.board or state.has_switched):
         # Before the other actions, since a narrow footer leaves out the last ones.

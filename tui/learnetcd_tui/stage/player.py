@@ -19,6 +19,7 @@ from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Member, Stage, StageView
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import tour
+from learnetcd_tui.stage.code import scrolled
 from learnetcd_tui.stage.state import StageState, duration_s
 
 if TYPE_CHECKING:
@@ -50,7 +51,8 @@ class Player:
         self.animates = animates
         self.is_touring = False
         self.is_playing = False
-        self.shows_why = False
+        self.shows_why = self.shows_code = False
+        self.code_scroll = 0
         self.selected: Target | None = None
         """The member or message whose actions are listed, until the next move."""
         self.follows_leader = True
@@ -109,6 +111,9 @@ class Player:
             self._has_ended = bool(last_view and is_next and not last_view.at_end and view.at_end)
             self._has_ended &= last_view is not None and last_view.stops == view.stops
             self._elapsed_s, self.selected, self.shows_why = 0.0, None, False
+            self.code_scroll = 0
+        if self.shows_code:
+            view = replace(view, beat=replace(view.beat, code=self.stage.code(view.beat)))
         self._last_view = view
         if self.follows_leader and not is_guided:
             self.controller.member = self._default_member().id
@@ -131,6 +136,8 @@ class Player:
             is_playing=self.is_playing or self.controller.running,
             selected=self.selected,
             shows_why=self.shows_why,
+            shows_code=self.shows_code,
+            code_scroll=self.code_scroll,
         )
 
     def tick(self, seconds: float) -> bool:
@@ -257,6 +264,11 @@ class Player:
             self.controller.pause()
         else:
             self._play_beat()
+
+    def scroll_code(self, key: str) -> None:
+        """Move the code pane `up` or `down`."""
+        code = self._last_view.beat.code if self._last_view else None
+        self.code_scroll = scrolled(code, self.code_scroll, key)
 
     def change_speed(self, by: int) -> None:
         """Animate and play faster or slower."""

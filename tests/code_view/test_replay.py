@@ -1,0 +1,81 @@
+"""The full edition's code, on the stage and in Inspect."""
+
+import pytest
+
+from learnetcd import compiled
+from learnetcd.controller.controller import Controller
+from learnetcd.stage import Stage
+from learnetcd.widgets.browser_bridge import BrowserBridge
+
+pytestmark = pytest.mark.plain(reason="compiled code cannot be traced")
+
+
+def code_of_first(stage, kind):
+    return stage.code(next(beat for beat in stage.beats() if beat.kind == kind))
+
+
+def decisive_line(view):
+    return next(line for line in reversed(view.lines) if line.is_decisive)
+
+
+def test_a_rule_appears_as_its_clauses():
+    view = code_of_first(Stage.open("first-leader"), "vote")
+    assert (view.member, view.function) == ("S1", "handle_vote_request")
+    assert decisive_line(view).clauses == (
+        (True, "one vote per term: it has not voted in this term"),
+        (True, "candidate's log is up to date: both logs are empty"),
+    )
+    assert not next(line for line in view.lines if "VoteRefused" in line.text).ran
+
+
+def test_an_election_is_decided_where_the_votes_are_counted():
+    view = code_of_first(Stage.open("first-leader"), "elected")
+    assert (view.function, decisive_line(view).value) == ("count_vote", "WON")
+
+
+@pytest.mark.parametrize("scene", ["one-write", "fig8", "v3-lock-lost"])
+def test_tracing_marks_lines_in_each_beat_and_leaves_the_run_alone(scene):
+    stage = Stage.open(scene)
+    stage.seek(2)
+    timeline = stage.session.history.timeline
+    before = timeline.step, timeline.world.digest(), timeline.world_at(timeline.length).digest()
+    for beat in stage.beats():
+        lines = stage.code(beat).lines
+        assert any(line.ran for line in lines) or beat.kind in ("start", "crash", "action")
+    after = timeline.step, timeline.world.digest(), timeline.world_at(timeline.length).digest()
+    assert after == before
+
+
+def test_the_compiled_core_is_listed_with_the_reason_why_nothing_is_marked(monkeypatch):
+    monkeypatch.setattr(compiled, "is_enabled", lambda: True)
+    view = code_of_first(Stage.open("first-leader"), "vote")
+    assert view.lines[0].text.startswith("def handle_vote_request")
+    assert not any(line.ran for line in view.lines)
+    assert f"{compiled.ENV_VARIABLE}=0" in view.summary
+
+
+def test_inspect_shows_the_code_of_the_latest_sentence():
+    stage = Stage.open("first-leader")
+    stage.seek(2)
+    state = Controller(stage.session).view_state()
+    latest = [sentence for sentence in state.narration if sentence.source][-1]
+    view = state.source.code()
+    assert view.member == f"S{latest.member}"
+    assert latest.source.endswith(view.function)
+    assert any(line.ran for line in view.lines)
+
+
+def test_a_browser_gets_code_only_while_a_pane_is_open():
+    stage = Stage.open("first-leader")
+    stage.seek(2)
+    bridge = BrowserBridge(stage.session)
+
+    def has_code(message):
+        bridge.handle_message(message)
+        state = bridge.display_state()
+        return bool(state["stage"]["code"]), bool(state["code"])
+
+    assert has_code({"stage": {"do": "code", "words": "open"}}) == (True, False)
+    assert has_code({"code": True}) == (True, True)
+    assert has_code({"stage": {"do": "code", "words": "close"}}) == (False, True)
+    assert has_code({"code": False}) == (False, False)
