@@ -16,6 +16,7 @@ from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse
 from learnetcd.etcd.v3.outcomes import unwrap_response
 from learnetcd.simulator import load, world_queries
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.files import Backup
 from learnetcd.simulator.world import World
 
 RECENT_MS = 1_000
@@ -86,6 +87,11 @@ def can_survive_a_failure(world: World) -> bool:
         if world.member(voter).applied_index >= raft.log.commit_index - MAX_LAG_ENTRIES
     ]
     return len(healthy) > majority(len(raft.configuration.voters))
+
+
+def has_backup(world: World) -> bool:
+    """Whether a snapshot has been saved, and not removed since."""
+    return any(isinstance(file, Backup) for file in world.files.values())
 
 
 def _is_acknowledged(record: ClientRecord) -> bool:

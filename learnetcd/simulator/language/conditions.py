@@ -131,7 +131,7 @@ def _parse_notified_condition(match: re.Match[str]) -> Predicate:
 def _parse_latency_condition(match: re.Match[str]) -> Predicate:
     limit_ms = limits.milliseconds(match["amount"], match["unit"], limits.CLOCK)
     return lambda world: health.are_writes_faster_than(
-        world, limit_ms, 0 if match["every"] else world.now - limit_ms - health.RECENT_MS
+        world, limit_ms, 0 if match["every"] else world.now - max(limit_ms, health.RECENT_MS)
     )
 
 
@@ -230,6 +230,8 @@ HEALTH_FORMS = (
     ConditionForm("no revision is reused",
          "the revision of each acknowledged put still has that put, or has been compacted",
          "no revision is reused", _constant_condition_parser(health.is_no_revision_reused)),
+    ConditionForm("backup exists", "there is a snapshot file", "backup exists",
+         _constant_condition_parser(health.has_backup)),
     ConditionForm("can survive a failure", "a quorum would remain if any one member failed",
          "can survive a failure", _constant_condition_parser(health.can_survive_a_failure)),
 )  # fmt: skip

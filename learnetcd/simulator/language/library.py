@@ -28,7 +28,16 @@ FOLDER = files("learnetcd.simulator") / "scenes"
 
 SUFFIX = ".txt"
 
-INCIDENTS = ("on-call-slow-disk",)
+INCIDENTS = (
+    "on-call-rolling-restart",
+    "on-call-no-space",
+    "on-call-lost-member",
+    "on-call-slow-disk",
+    "on-call-leader-changes",
+    "on-call-deleted-keys",
+    "on-call-restore",
+    "on-call-lost-quorum",
+)
 """The built-in incidents, easiest first. They have no run to watch, so `scenes` omits them."""
 
 TYPO_SIMILARITY = 0.7

@@ -15,14 +15,21 @@ import re
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
+from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import discard, member_name
+from learnetcd.core.wire.rpcpb.kv import PutRequest
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 from learnetcd.errors import UserError
+from learnetcd.simulator import calls
 from learnetcd.simulator.decisions import Decision, MeasureDatabase, Note, SlowDisk, Submit
 from learnetcd.simulator.disks.database_file import estimate_bytes_in_use
-from learnetcd.simulator.language import limits
+from learnetcd.simulator.language import conditions, limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, CommandForm, Plan, matched_member
+from learnetcd.simulator.language.time_commands import run_until
+from learnetcd.simulator.step_sizes import Lookahead
 from learnetcd.simulator.world import World
+
+FILL_VERSIONS, MAX_FILL_BYTES = 12, 10_000_000
 
 
 def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]:
@@ -99,6 +106,24 @@ def _parse_disarm(match: re.Match[str]) -> Plan:
     return plan
 
 
+def _parse_fill(match: re.Match[str]) -> Plan:
+    member, key = matched_member(match), match["key"].encode()
+
+    def plan(world: World) -> list[Decision]:
+        ahead, quota = Lookahead(world), world.config(member).quota_bytes
+        if quota > MAX_FILL_BYTES:
+            raise UserError(f"`fill` needs a `knob quota_bytes` of at most {MAX_FILL_BYTES:,}.")
+        for versions_left in range(FILL_VERSIONS, 0, -1):
+            room = quota - estimate_bytes_in_use(ahead.world.member(member))
+            value = b"x" * (room // versions_left - 2 * PUT_OVERHEAD - len(key))
+            put = calls.submit(ahead.world, member, V3Request(PutRequest(key, value)))
+            ahead.decide(put)
+            run_until(ahead, conditions.parse(f"answered c{put.request_id}"))
+        return ahead.decisions
+
+    return plan
+
+
 def _parse_slow_disk(match: re.Match[str]) -> Plan:
     ms = limits.DELAY.parse(match["number"])
     return lambda world: [SlowDisk(matched_member(match), ms, ms)]
@@ -110,6 +135,8 @@ FORMS: tuple[CommandForm, ...] = (
     CommandForm("track database size",
          "let the database files grow, toward the setting `quota_bytes`",
          "track database size", lambda match: _measure_databases),
+    CommandForm("fill S1 report", "overwrite a key until the database is almost full",
+         rf"fill {MEMBER} (?P<key>\S+)", _parse_fill, advances_time=True),
     CommandForm("defrag S1", "shrink S1's database file to the records that it still holds",
          f"defrag {MEMBER}", _parse_defragment),
     CommandForm("disarm S1", "a client asks S1 to clear all alarms",
