@@ -9,26 +9,19 @@ from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.ctl.v3 import completion
 from learnetcd.ctl.v3.commands import keys
-from learnetcd.ctl.v3.programs import ETCDCTL
+from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL
 from learnetcd.ctl.v3.settings import FORMATS
 from learnetcd.prompt.cluster import endpoints, etcdctl_lines, faults
+from learnetcd.simulator import files
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
 
-SHELL_COMMANDS = (
-    "etcdctl",
-    "sleep",
-    "jobs",
-    "kill",
-    "clear",
-    "help",
-    *faults.VERBS,
-    "logs",
-    "curl",
-)
+OPERATOR_COMMANDS = ("logs", "curl", "ps", "ls", "stop", "start", "etcdutl")
+SHELL_COMMANDS = ("etcdctl", "sleep", "jobs", "kill", "clear", "help", *faults.VERBS)
 LEASE_ARGUMENT = re.compile(r"(--lease[= ]|lease (revoke|timetolive|keep-alive) (-\S+ )*)(\w*)$")
-MEMBER_COMMANDS = "|".join((*faults.MEMBER_VERBS, "logs", "journalctl -u"))
+MEMBER_COMMANDS = "|".join((*faults.MEMBER_VERBS, "stop", "start", "logs", "journalctl -u"))
 MEMBER_ARGUMENT = re.compile(rf"(^(?:{MEMBER_COMMANDS}) |--endpoints[= ])(\w*)$")
+FILE_ARGUMENT = re.compile(r"^(ls|rm|mv|cp) |snapshot (status|restore) \S*$")
 FORMAT_ARGUMENT = re.compile(r"(-w[= ]|--write-out[= ])(\w*)$")
 
 
@@ -45,6 +38,11 @@ def complete(text: str, world: World) -> tuple[str, ...]:
         start = command.rpartition(" ")[2].removeprefix("http://")
         hosts = (endpoints.client_url(one).removeprefix("http://") for one in world.member_ids)
         words = [f"{host}/{path}" for host in hosts for path in ("health", "metrics", "version")]
+    elif FILE_ARGUMENT.search(command) and not command.rpartition(" ")[2].startswith("-"):
+        start, words = command.rpartition(" ")[2], files.paths(world)
+    elif command.startswith("etcdutl "):
+        start, line = command.rpartition(" ")[2], command.removeprefix("etcdutl ")
+        words = completion.candidates(line, {}, ETCDUTL, lambda flags, key: [])
     elif found := FORMAT_ARGUMENT.search(command):
         start, words = found[2], list(FORMATS)
     else:
@@ -54,7 +52,7 @@ def complete(text: str, world: World) -> tuple[str, ...]:
         if " " not in line:
             words = [word for word in words if word not in etcdctl_lines.REAL_VERBS]
         if " " not in command:
-            words = [*SHELL_COMMANDS[:1], *words, *SHELL_COMMANDS[1:]]
+            words = [*SHELL_COMMANDS[:1], *words, *SHELL_COMMANDS[1:], *OPERATOR_COMMANDS]
     before = text[: len(text) - len(start)]
     return tuple(before + word for word in words if word.startswith(start))
 

@@ -41,15 +41,16 @@ SIMULATED_METRICS = re.compile(
 )
 """The others measure what only a real process has."""
 GREP_METRICS = "To see less, add `| grep NAME`, such as leader, fsync, round_trip, size or quota."
+OMITTED_METRICS = "Metrics of the process, of gRPC and of backend commits are not simulated."
 TIMEOUT_MS = 8_000
-LOGS = "Type `logs S1`, or `journalctl -u S1 -n 20`."
+LOGS = "Type `logs` or `logs S1`, with -n COUNT, --since 30s or -p warning."
 SCREEN_LINES = 20
 
 
 def curl(context: Context, arguments: list[str]) -> Steps[int]:
     """Get one of a member's monitoring endpoints."""
     words = pasted.without_tls(arguments)
-    options, urls = _parse("curl", words, "sSLkfim:X:", "silent fail insecure max-time=", CURL)
+    options, urls = _parse("curl", words, "sSLkfivm:X:", "silent fail insecure max-time=", CURL)
     matches = [found for url in urls if (found := URL.fullmatch(url))]
     if not urls or len(matches) < len(urls) or options.get("-X", "GET") != "GET":
         raise UnsupportedError("this request with `curl`", f"{CURL} For keys, use etcdctl.")
@@ -62,16 +63,19 @@ def curl(context: Context, arguments: list[str]) -> Steps[int]:
         except DeadlineExceededError:
             raise UsageError("(28) Operation timed out", 28) from None
         except RequestError:
-            if member not in scheduler.world.member_ids:
-                context.hint(etcdctl_lines.ADDRESSES)
-            error = f"(7) Failed to connect to {host} port {port or 80}: Connection refused"
+            is_known = member in scheduler.world.member_ids
+            context.hint("" if is_known else etcdctl_lines.ADDRESSES)
+            is_lost = is_known and scheduler.world.machine(member).is_lost
+            reason = "No route to host" if is_lost else "Connection refused"
+            error = f"(7) Failed to connect to {host} port {port or 80}: {reason}"
             raise UsageError(error, 7) from None
         if response.status >= 400 and {"-f", "--fail"} & {*options}:
             raise UsageError(f"(22) The requested URL returned error: {response.status}", 22)
-        head = response.head().replace("\r", "") + "\n" if "-i" in options else ""
+        head = response.head().replace("\r", "") + "\n" if {"-i", "-v"} & {*options} else ""
         context.stdout.write(head + response.body.decode())
-        if path == "/metrics" and isinstance(context.stdout, Terminal):
-            context.hint(GREP_METRICS)
+        if path == "/metrics":
+            context.hint(GREP_METRICS if isinstance(context.stdout, Terminal) else "")
+            context.hint_once(OMITTED_METRICS)
     return 0
 
 
@@ -112,7 +116,7 @@ def logs(context: Context, arguments: list[str]) -> int:
     names = "unit= lines= tail= since= follow no-pager"
     options, units = _parse("logs", arguments, "u:n:p:efxb", names, LOGS)
     world, monitor = context.scheduler.world, context.scheduler.monitor
-    members = {member for unit in units for member in _members_of(world, unit)} or world.member_ids
+    members = {member for unit in units or ["etcd"] for member in _members_of(world, unit)}
     if {"-f", "--follow"} & {*options}:
         context.hint("A log cannot be followed here. Type `sleep 5`, and then read it again.")
     since = world.now - _age_ms(options["--since"]) if "--since" in options else 0
@@ -133,11 +137,14 @@ def logs(context: Context, arguments: list[str]) -> int:
     return 0
 
 
-def _members_of(world: World, unit: str) -> tuple[int, ...]:
-    found = re.fullmatch(r"(?:etcd[@-]?)?(?:[sS](\d)|\*)?(?:\.service)?", unit)
-    if not found or (found[1] and int(found[1]) not in world.member_ids):
+def _members_of(world: World, unit: str) -> list[int]:
+    if re.fullmatch(r"etcd[@-]?\*?(\.service)?", unit):
+        return [member for member in world.member_ids if not world.machine(member).is_lost]
+    if (member := endpoints.member_named(unit)) not in world.member_ids:
         raise UsageError(f"no member is named {unit!r}. {LOGS}", 1)
-    return (int(found[1]),) if found[1] else world.member_ids
+    if world.machine(member).is_lost:
+        raise UsageError(f"no route to S{member}'s machine. Its peers' logs remain.", 1)
+    return [member]
 
 
 def _age_ms(text: str) -> int:
@@ -153,7 +160,6 @@ def _parse(
     try:
         pairs, rest = getopt.gnu_getopt(arguments, letters, words.split())
     except getopt.GetoptError as error:
-        raise UnsupportedError(
-            f"this use of the option {error.opt!r} of `{name}`", advice
-        ) from None
+        option = "-" * min(2, len(error.opt)) + error.opt
+        raise UnsupportedError(f"`{name} {option}`", advice) from None
     return dict(pairs), rest + [value for option, value in pairs if option in ("-u", "--unit")]

@@ -5,6 +5,7 @@ That code blocks, so it runs with a `Journal`.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -76,6 +77,8 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         context.hint(etcdctl_lines.REAL_MACHINE)
         return 1
     context.hint_once(etcdctl_lines.NO_TLS if typed != arguments else "")
+    if re.match("watch (.* )?(etcdctl |curl .*/)", " ".join(arguments).partition(" -- ")[0]):
+        raise UnsupportedError("`watch` for commands", "To repeat a command, press ↑ and Enter.")
     host = SimulatedHost(context, arguments)
     ended = yield from host.journal.run(host.run_from_start)
     if ended.exit_code:

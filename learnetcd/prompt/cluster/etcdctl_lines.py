@@ -135,8 +135,6 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
     if verb is None:
         group, _, word = name.rpartition(" ")
         return did_you_mean(word, ETCDCTL.subcommands(group)) or "Type `help`."
-    if name == "watch" and "etcdctl" in arguments[: (*arguments, "--").index("--")]:
-        return "Here, `watch` is etcdctl's. To repeat a command, press ↑ and Enter."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
         return _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
     if "etcdserver: unhealthy cluster" in error or "not enough started members" in error:

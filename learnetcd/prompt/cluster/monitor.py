@@ -22,13 +22,22 @@ from learnetcd.core.tracing.log_lines import describe_leader_change, format_line
 from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
 from learnetcd.etcd.api.meters import Meters, PeerCounts
 from learnetcd.prompt.cluster import endpoints
-from learnetcd.simulator.decisions import Decision, MeasureDatabase, Sync
+from learnetcd.simulator.decisions import (
+    Crash,
+    Decision,
+    ForceNewCluster,
+    LoseData,
+    MeasureDatabase,
+    Sync,
+)
 from learnetcd.simulator.disks.disk_faults import MemberStopped
+from learnetcd.simulator.gateway import CLUSTER_ID
 from learnetcd.simulator.world import World
 
 SLOW_FSYNC_MS = 1_000
 PROBE_MS = 5_000
 PEER_CHECK_MS = 100
+REMOVED = "the member has been permanently removed from the cluster"
 LATE_HEARTBEAT = (
     "leader failed to send out heartbeat on time; took too long, "
     "leader is overloaded likely from slow disk"
@@ -74,10 +83,7 @@ class Monitor:
         for decision in self._decisions_between(world.step, present.step):
             world.decide(decision)
             self._read_events(world)
-            if isinstance(decision, Sync):
-                self._after_sync(world, decision.member)
-            elif isinstance(decision, MeasureDatabase) and world.load.has_started:
-                self._log(decision.member, "I", "defragmented", current_db_size_bytes=decision.size)
+            self._after_decision(world, decision)
             if world.now >= self._peer_check_at or world.step == present.step:
                 self._peer_check_at = world.now + PEER_CHECK_MS
                 for member in world.alive_ids:
@@ -89,6 +95,24 @@ class Monitor:
         seconds, ms = divmod(self._world.setup.wall_ms + now, 1000)
         when = f"{format_ns(seconds * 10**9)[:-1].replace('T', ' ')}.{ms:03}"
         self.logs[member_id].append((now, format_line(when, level, message, fields)))
+
+    def _after_decision(self, world: World, decision: Decision) -> None:
+        match decision:
+            case Sync(member):
+                self._after_sync(world, member)
+            case MeasureDatabase(member, size) if world.load.has_started:
+                self._log(member, "I", "defragmented", current_db_size_bytes=size)
+            case Crash(member, is_clean=True):
+                peers = [world.member(peer).raft.configuration for peer in world.alive_ids]
+                if any(member not in (*peer.voters, *peer.learners) for peer in peers):
+                    self._log(member, "W", "server error", error=REMOVED)
+                else:
+                    self._log(member, "I", "received signal; shutting down", signal="terminated")
+            case LoseData(member):
+                error = "input/output error"
+                self._log(member, "C", "failed to save Raft hard state and entries", error=error)
+            case ForceNewCluster(member):
+                self._log(member, "I", "forcing restart member")
 
     def _read_events(self, world: World) -> None:
         for member, event in self._events:
@@ -111,11 +135,13 @@ class Monitor:
         self._events.clear()
 
     def _log_start(self, world: World, member: int) -> None:
-        config = world.config(member)
+        config, machine = world.config(member), world.machine(member)
         self._log(
             member,
             "I",
             "starting an etcd server",
+            data_dir=machine.data_dir,
+            cluster_id=f"{machine.origin.cluster_id or CLUSTER_ID:x}",
             heartbeat_interval=f"{config.heartbeat_ticks * config.tick_ms}ms",
             election_timeout=f"{config.election_ticks * config.tick_ms}ms",
             quota_size_bytes=config.quota_bytes,
@@ -192,6 +218,8 @@ def _connection_error(world: World, member: int, peer: int) -> str:
     if world.alive(peer) and not is_cut and not world.paused(peer):
         return ""
     reason = "i/o timeout" if is_cut or world.alive(peer) else "connect: connection refused"
+    if peer in world.member_ids and world.machine(peer).is_lost:
+        reason = "connect: no route to host"
     return f"dial tcp {endpoints.peer_url(peer).removeprefix('http://')}: {reason}"
 
 

@@ -186,7 +186,7 @@ def _base64(context: Context, arguments: list[str]) -> Steps[int]:
 
 COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     "base64": _base64,
-    "cat": _cat,
+    **dict.fromkeys(("cat", "less", "more"), _cat),
     "cut": _cut,
     "egrep": lambda context, arguments: _grep(context, ["-E", *arguments]),
     "grep": _grep,

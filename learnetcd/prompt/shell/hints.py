@@ -16,7 +16,9 @@ Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
   put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
   lease grant 5    lock shop    elect main me    member list    endpoint status
 `sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
-Diagnose: logs S1    curl 127.0.0.1:2379/health    curl 127.0.0.1:2379/metrics
+Diagnose: logs S1    ps    ls    alarm list    curl 127.0.0.1:2379/metrics
+Repair: stop S1    start S1 FLAGS    etcd --help    defrag    move-leader 2
+  member add    member remove    snapshot save FILE    etcdutl snapshot restore
 Kubernetes: kubectl get pods    kubectl help
 Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
 """
@@ -24,6 +26,7 @@ READS_INPUT = "This command reads what you type. End with the line ^D, or cancel
 FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
 FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc, jq and base64."
 METRICS = "curl -s 127.0.0.1:2379/metrics | grep"
+NO_SYSTEM_FILES = "Members have no such files here. Type `logs S1`, or `ps` for their flags."
 NO_CONTAINERS = "There are no containers here, so the command runs directly."
 GOING_BACK = "To try again, go back to an earlier step and type a different command there."
 SHELL_BUILTINS = re.compile(
@@ -31,15 +34,18 @@ SHELL_BUILTINS = re.compile(
     r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
 )
 ADVICE = {
-    "awk|yq|sed|tr|xargs|tee|less|more|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "awk|yq|sed|tr|tee|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "xargs|read": "Use a loop, as in `for key in $(COMMAND); do get $key; done`.",
+    "vim?|nano": "Members have only flags. `ps` shows them, and `restart S1 FLAGS` sets them.",
     "wget|nc|telnet|http": "Type `curl 127.0.0.1:2379/health`.",
     "df|du": "`endpoint status -w table` shows the size of each member's database, and its quota.",
     "iostat|iotop|fio|dd|vmstat|sar": f"For a disk's latency, type `{METRICS} fsync`.",
     "ping|mtr|traceroute|ss|netstat": f"For the network's latency, type `{METRICS} round_trip`.",
     "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",
-    "ssh|hostname": "All members run on this host. Name one, as in `logs S2` or `--endpoints=S2`.",
+    "ssh|hostname": "This shell reaches every member. Name one, as in `logs S2` or `stop S2`.",
     "date": "The clock is simulated. `logs` shows its times, and `time COMMAND` a duration.",
-    "service|docker|podman|crictl|pkill|killall|reboot|iptables|tc|isolate": FAULTS,
+    "service|docker|podman|crictl|pgrep|pkill|killall": "Type `ps`, `logs S1` or `restart S1`.",
+    "reboot|iptables|tc|isolate": FAULTS,
     "learnetcd|python3?|kubeadm|openssl|apt(-get)?|brew": "It needs a real machine.",
     "undo|reset|back|rewind": GOING_BACK,
     "run|settle|next|step": "To let time pass, type `sleep 3`.",
@@ -73,7 +79,7 @@ def unknown_command_hint(name: str) -> str:
     if SHELL_BUILTINS.fullmatch(name):
         return ""
     known = etcdctl_hints.hint(name, ETCDCTL.name).strip()
-    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS, "logs", "curl"]
+    names = ["etcdctl", *ETCDCTL.subcommands(""), *faults.VERBS, "logs", "curl", "etcdutl"]
     return known or did_you_mean(name, names) or "Type `help`."
 
 

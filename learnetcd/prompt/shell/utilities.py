@@ -75,6 +75,7 @@ def open_input(context: Context, name: str, files: Sequence[str]) -> Reader:
         context.hint(hints.READS_INPUT if context.stdin.is_terminal else "")
         return context.stdin
     if files[0] not in (*context.files, "/dev/null"):
+        context.hint(hints.NO_SYSTEM_FILES if files[0].startswith(("/etc/", "/var/log/")) else "")
         exit_code = 2 if name in ("grep", "sort") else 1
         raise UsageError(f"{files[0]}: No such file or directory", exit_code)
     return Reader(Pipe(context.files.get(files[0], Pipe()).text, is_closed=True))
@@ -216,6 +217,8 @@ def _clear(context: Context, arguments: list[str]) -> int:
 def _help(context: Context, arguments: list[str]) -> Steps[int]:
     if arguments and etcdctl_lines.etcdctl_arguments(arguments) is not None:
         return (yield from context.run(["etcdctl", "help", *arguments]))
+    if arguments[:1] in (["etcd"], ["etcdutl"]):
+        return (yield from context.run([*arguments, "--help"]))
     context.stdout.write(hints.HELP)
     return 0
 
@@ -231,6 +234,7 @@ COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     "[": _bracket,
     "clear": _clear,
     "help": _help,
+    "man": _help,
     ":": lambda context, arguments: 0,
     "true": lambda context, arguments: 0,
     "false": lambda context, arguments: 1,

@@ -100,6 +100,26 @@ def test_the_alarm_returns_until_every_member_is_defragmented(cluster):
     assert run(prompt, "alarm list; put a 1") == "OK"
 
 
+def test_the_log_says_why_a_member_is_down(cluster):
+    prompt = cluster("lose disk S3")
+    assert "input/output error" in run(prompt, "logs S3 -n 1")
+    assert "received signal" in run(prompt, "stop S2; logs S2 -n 1")
+    assert "election timeout: 3000ms" in run(prompt, "start S2 --election-timeout 3000; logs S2")
+    prompt.session.act("lose machine S2")
+    assert "no route" in run(prompt, "logs S2")
+    assert "no route to host" in run(prompt, "sleep 6; logs | less")
+
+
+def test_completion_knows_members_addresses_and_files():
+    prompt = Prompt(Session.open())
+    assert prompt.complete("logs S2") == ("logs S2",)
+    assert prompt.complete("curl http://127.0.0.1:2381/m") == (
+        "curl http://127.0.0.1:2381/metrics",
+    )
+    assert prompt.complete("rm -r S3") == ("rm -r S3.etcd",)
+    assert prompt.complete("etcdutl snapshot re") == ("etcdutl snapshot restore",)
+
+
 def test_the_output_is_the_same_after_rewinding_and_in_a_shared_run(cluster):
     prompt = cluster("disk S1 slow 300")
     run(prompt, "sleep 1; logs; curl localhost:2379/metrics")
@@ -124,6 +144,8 @@ def test_the_output_is_the_same_after_rewinding_and_in_a_shared_run(cluster):
         ("logs S1 --since yesterday", "10 seconds ago"),
         ("get a | jq .; echo a | jq .", "not JSON"),
         ("endpoint status -w json | jq .Status", "Start with .[0]"),
+        ("watch 'etcdctl endpoint status'", "press ↑"),
+        ("cat /var/log/etcd.log", "logs S1"),
         ("iostat -x 1", "grep fsync"),
     ],
 )
