@@ -34,6 +34,7 @@ from learnetcd.simulator.decisions.files import (
     SaveBackup,
 )
 from learnetcd.simulator.disks.database_file import DatabaseFile
+from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.machine import Machine, Origin
 from learnetcd.simulator.setup import are_valid_ids, with_settings
 
@@ -84,7 +85,7 @@ def find(world: World, path: str) -> File | None:
     """The backup, data directory or database at a path."""
     if member := user_of(world, path):
         machine = world.machine(member)
-        return DataDirectory(member, machine.origin, machine.disk.recovered(), machine.database)
+        return DataDirectory(member, machine.origin, _readable_part(machine), machine.database)
     directory = find(world, path.removesuffix(DATABASE)) if path.endswith(DATABASE) else None
     if isinstance(directory, DataDirectory):
         return Backup(standalone.replay_log(directory.stored).v3.store, has_checksum=False)
@@ -114,7 +115,9 @@ def apply(world: World, decision: FileDecision) -> None:
             _replace_data(world, member, origin, StoredState(Snapshot(0, 0, origin.members)))
         case ForceNewCluster(member):
             machine = _stopped_machine(world, member)
-            stored = standalone.commit_sole_voter_entries(machine.disk.recovered(), member)
+            stored = standalone.commit_sole_voter_entries(_readable_part(machine), member)
+            if not stored.hard_state.term:
+                raise ImpossibleDecisionError(f"{member_name(member)} has no log to continue.")
             origin = replace(machine.origin, forced_in=world.step + 1)
             _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
             world.writable_machine(member).database = machine.database
@@ -126,6 +129,13 @@ def apply(world: World, decision: FileDecision) -> None:
     world.files = world.files | created
     for member in world.member_ids:
         _open_data_directory(world, world.machine(member))
+
+
+def _readable_part(machine: Machine) -> StoredState:
+    try:
+        return machine.disk.recovered()
+    except CorruptDiskError as error:
+        return error.stored
 
 
 def _require(world: World, path: str) -> File:

@@ -30,6 +30,8 @@ ACTIONS: dict[type[Decision], str] = {
             *(decisions.Hold, decisions.Release, decisions.Duplicate, decisions.LoseNext),
             *(decisions.FailDisk, decisions.Skew, decisions.SetRule, decisions.Cancel),
             *(decisions.HoldGate, decisions.OpenGate, decisions.SlowDisk, decisions.Note),
+            *(decisions.SaveBackup, decisions.RestoreBackup, decisions.LoseData),
+            decisions.ForceNewCluster,
         ),
         "action",
     ),

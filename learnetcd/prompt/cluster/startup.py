@@ -98,12 +98,16 @@ def _read_flags(arguments: Sequence[str], variables: Mapping[str, str]) -> dict[
 
 
 def identify(context: Context, arguments: Sequence[str]) -> int:
-    """The member that an `etcd` command starts, by its name or else by its peer URL."""
+    """The member that an `etcd` command starts, by its name, peer URL or data directory."""
     flags, world = _read_flags(arguments, context.variables), context.scheduler.world
     url = flags.get("initial-advertise-peer-urls") or flags.get("listen-peer-urls", "")
     named = (one for one in world.member_ids if _all_flags(world, one)["name"] == flags.get("name"))
     member = next(named, 0) or endpoints.member_named(flags.get("name", ""))
-    if not (member := member or _member_at(context.scheduler, url)):
+    member = member or _member_at(context.scheduler, url)
+    found = files.find(world, endpoints.clean_path(flags.get("data-dir", "")))
+    if not member and isinstance(found, files.DataDirectory):
+        member = found.member or 1
+    if not member:
         raise UserError("name the member to start, as in `etcd --name S1`")
     return member
 
@@ -137,7 +141,11 @@ class Launch:
             raise UserError(endpoints.lost_machine_error(world, member))
         owner = endpoints.member_named(variables.get("ETCD_NAME", ""))
         self._given = _read_flags(arguments, variables if owner in (0, member) else {})
-        self._flags = _all_flags(world, member) | self._given
+        self._flags = _all_flags(world, member)
+        name = self._given.get("name", self._flags["name"])
+        if name != self._flags["name"] and files.find(world, f"{name}.etcd"):
+            self._given.setdefault("data-dir", f"{name}.etcd")  # as `snapshot restore` names it
+        self._flags |= self._given
         self._flags["data-dir"] = endpoints.clean_path(self._flags["data-dir"])
         if self._given or not (member in world.member_ids and world.machine(member).has_data):
             from learnetcd.server.options import configuration, setting_sources
@@ -186,11 +194,13 @@ class Launch:
 
     def _is_removed(self) -> bool:
         world, member = self._scheduler.world, self._member
-        origin, leader = world.machine(member).origin, world_queries.leader_of_latest_term(world)
-        if not (world.setup.is_strict and leader and world.machine(leader).origin == origin):
+        leader = world_queries.leader_of_latest_term(world)
+        origin, own = world.machine(leader or member).origin, world.machine(member).origin
+        if not (world.setup.is_strict and leader and origin.cluster_id == own.cluster_id):
             return False
         is_listed = member in world.member(leader).raft.configuration.members
-        return not is_listed or (origin, member) in self._scheduler.unstarted
+        is_replaced = (origin, member) in self._scheduler.unstarted
+        return own.forced_in <= origin.forced_in and (is_replaced or not is_listed)
 
     def _first_start(self) -> CreateData:
         """Ask the peers in `--initial-cluster` about this member, as `server.bootstrap` does."""

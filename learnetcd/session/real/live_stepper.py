@@ -43,6 +43,7 @@ from learnetcd.simulator.decisions import (
     StartMember,
     Submit,
 )
+from learnetcd.simulator.decisions.files import FileDecision
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.live_recorder import input_to_decision
 from learnetcd.simulator.step_sizes import StepSize
@@ -309,6 +310,8 @@ def reject_simulation_only(decision: Decision) -> None:
                 "Disk faults cannot be injected into real members. Press v to open their past as "
                 "a simulation, and try it there."
             )
+        case _ if isinstance(decision, FileDecision):
+            raise UserError("A live session cannot change the files of real members.")
         case StartMember():
             raise UserError(
                 "A live session cannot start a new member. Set the cluster size at startup: "

@@ -173,6 +173,23 @@ def test_the_last_member_founds_a_cluster_that_others_join(operator, recovery):
     assert operator.value_on(4) == "2"
 
 
+def test_etcd_finds_a_restored_directory_by_its_name(operator):
+    operator.succeeds("snapshot save backup.db", "put a 2", "stop S1 S2 S3")
+    operator.succeeds(f"snapshot restore backup.db --name m2 --initial-cluster m2={PEERS[2]}")
+    operator.succeeds("etcd --name m2")
+    assert operator.value_on(2) == "1"
+
+
+def test_a_forced_cluster_rejects_its_old_members(operator):
+    operator.succeeds("stop S3 S2 S1", "etcd --data-dir S3.etcd --force-new-cluster", "sleep 2")
+    assert "permanently removed" in operator.types("start S1")
+
+
+def test_a_member_without_a_log_cannot_force_a_cluster(operator):
+    operator.succeeds("stop S1 S2 S3", "start S3 --data-dir empty")
+    assert "no log" in operator.types("restart S3 --force-new-cluster")
+
+
 def test_without_the_setting_start_keeps_the_disk_of_a_stopped_member():
     operator = Operator(Setup().interactive())
     operator.succeeds("stop S2", "start S2", "start S4")
