@@ -15,7 +15,7 @@ Sphinx reads), `chapter_page` (renders a chapter), `evening` (a short path),
 events and claims), `api_reference`, `frames` (recorded runs that a reader can step through),
 `transcript_lexer`, `conf` (the Sphinx settings), `search_page`, `redirects` (old addresses).
 
-`site` adds Python to the pages, using `scene_pages`, `playground_page`, `python_runtime`,
-`code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`, `exercises_in_page`,
-`no_sockets`, `startup` and `precompile` run in Pyodide.
+`site` adds Python to the pages, using `scene_pages`, `on_call_pages`, `playground_page`,
+`python_runtime`, `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`,
+`exercises_in_page`, `no_sockets`, `startup` and `precompile` run in Pyodide.
 """

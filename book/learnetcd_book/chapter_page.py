@@ -93,6 +93,8 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             )
             opening = raw_html(f'<details class="later"><summary>{summary}</summary>')
             return f"{opening}\n\n{source_block(symbol)}\n\n{raw_html('</details>')}"
+        case lesson.ScenePart(name) if chapter.scene(name).incident:
+            return raw_html(frames.stage_element(name))
         case lesson.ScenePart(name):
             scene = chapter.scene(name)
             picture = figure_block(

@@ -189,6 +189,8 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
         f"This is a recorded run. To change or continue it, run {command} or learnetcd lab."
     )
     session = stage.session.full()
+    if session.history.is_incident:
+        return incident_script(name, session, "" if has_python else f"To repair it, run {command}")
     run: dict[str, Any] = (
         record_stage(stage, fallback_message, PaneTexts())
         if has_python
@@ -196,6 +198,21 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
     )
     if has_python:  # the goals are listed while Python starts
         run["stage"]["goals"] = [asdict(goal) for goal in stage.goals()]
+    return f'learnetcdRun("{name}", "{pack_run(run)}");\n'
+
+
+def incident_script(name: str, session: Session, notice: str) -> str:
+    """Return `runs/NAME.js` for an incident: its alert, shown while Python starts."""
+    step = session.view().step
+    still = {"interactive": False, "notice": notice, "stops": [{"step": step}], "layers": []}
+    run = {
+        "code": session.share_code(),
+        "title": name,
+        "stage": BrowserBridge(session).stage.script() | still,
+        "walks": {"step": [{"step": step}]},
+        "panes": [],
+        "marks": [],
+    }
     return f'learnetcdRun("{name}", "{pack_run(run)}");\n'
 
 

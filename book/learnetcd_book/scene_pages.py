@@ -56,6 +56,7 @@ MENU = """
 :caption: Explore
 
 playground
+on-call
 scenes/index
 ```
 """

@@ -10,10 +10,18 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.figures.stage.stage_still import thumbnail
-from learnetcd.simulator.language.library import load_scene, scene_names
+from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names
 from learnetcd.stage import Stage
 from learnetcd.widgets import scripts, styles
-from learnetcd_book import api_reference, evening, frames, indexes, playground_page, scene_pages
+from learnetcd_book import (
+    api_reference,
+    evening,
+    frames,
+    indexes,
+    on_call_pages,
+    playground_page,
+    scene_pages,
+)
 from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name
 from learnetcd_book.manual import command_reference
 from learnetcd_book.manual.contents import find_root
@@ -28,6 +36,8 @@ from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal.pages import played
 
 HERE = Path(__file__).parent
+
+LIBRARY = (*scene_names(), *INCIDENTS)
 
 
 def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
@@ -48,18 +58,20 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
     ]
     write_manual(work, source_url)
     work.run("Running the chapters", [*chapter_jobs, Job("reference", "", build_reference)])
-    names = scene_names() if has_python else library_scenes_in_book()
+    names = LIBRARY if has_python else library_scenes_in_book()
     scene_jobs = [
         Job(f"scene {name}", "", partial(build_scene, name, has_python)) for name in names
     ]
     work.run("Recording the scenes", scene_jobs)
 
     links = evening.invitation() + playground_page.INVITATION * has_python
+    links += on_call_pages.INVITATION * has_python
     texts = {
         **indexes.lists(),
         "lists/evening.md": raw_html(evening.excerpt_list()),
         "lists/election.md": scene_pages.OPENING + raw_html(f'<p class="invitations">{links}</p>'),
         **({"playground.md": playground_page.page()} if has_python else {}),
+        **(on_call_pages.pages() if has_python else {}),
         **(scene_pages.pages() if has_python else {"lists/start.md": "", "lists/files.md": ""}),
         "_static/widget.css": styles.style_sheet(),
         "_static/book.js": bundle_script(has_python=has_python),
@@ -81,14 +93,14 @@ def library_scenes_in_book() -> list[str]:
     """Return the names of the library's scenes that a chapter or the appendix shows."""
     names = {name for chapter in chapters() for name in chapter.referenced_scenes()}
     names |= {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
-    return [name for name in scene_names() if name in {*names, scene_pages.OPENING_SCENE}]
+    return [name for name in LIBRARY if name in {*names, scene_pages.OPENING_SCENE}]
 
 
 def build_chapter(number: int, has_python: bool) -> Texts:
     """Make a chapter's page, the runs of its own scenes, and its notebook for the site."""
     chapter = chapter_by_number(number)
     texts = {f"source/{chapter.slug}.ipynb": chapter_page(chapter)}
-    for name in {*chapter.referenced_scenes()} - {*scene_names()}:
+    for name in {*chapter.referenced_scenes()} - {*LIBRARY}:
         stage = Stage(played(chapter.scene(name)))
         texts[run_path(name)] = frames.run_script(
             name, stage, open_scene_command(chapter, name), has_python
@@ -104,7 +116,8 @@ def build_chapter(number: int, has_python: bool) -> Texts:
 def build_scene(name: str, has_python: bool) -> Texts:
     """Make the run of a library scene, and its thumbnail for the site."""
     stage = Stage(played(load_scene(name)))
-    texts = {f"source/_static/thumbnails/{name}.svg": str(thumbnail(stage))} if has_python else {}
+    is_listed = has_python and name not in INCIDENTS
+    texts = {f"source/_static/thumbnails/{name}.svg": str(thumbnail(stage))} if is_listed else {}
     command = f"learnetcd tui --scene {name}"
     return texts | {run_path(name): frames.run_script(name, stage, command, has_python)}
 

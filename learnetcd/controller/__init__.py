@@ -8,6 +8,6 @@ latest notice. The TUI, `--narrate` and the notebook all call the same actions, 
 one of them knows all three.
 
 Modules, in reading order: `target`, `view_state`, `keys`, `arguments`, `explanations`, `speed`,
-`score`, `controller`; `lists`, `start_here`, `differences`, `glossary` (what a user can select or
-look up). `acts/` contains the actions.
+`score`, `on_call`, `controller`; `lists`, `start_here`, `differences`, `glossary` (what a user
+can select or look up). `acts/` contains the actions.
 """

@@ -25,6 +25,7 @@ from learnetcd.controller.acts import (
     stepping,
 )
 from learnetcd.controller.arguments import is_delivery_of, member_name_replacer
+from learnetcd.controller.on_call import OnCall
 from learnetcd.controller.score import Score
 from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import (
@@ -126,6 +127,7 @@ class Controller:
         """Renders a run up to a step as a screencast, if the user interface supports it."""
         self._stage = Stage(session)
         self._prompt: Prompt | None = None
+        self._on_call: OnCall | None = None
         self.set_session(session)
 
     @property
@@ -148,6 +150,16 @@ class Controller:
             self._prompt = Prompt(self.session)
         self._prompt.session = self.session
         return self._prompt
+
+    @property
+    def on_call(self) -> OnCall | None:
+        """The user's attempt at the current run, if that is an incident."""
+        session = self.session
+        if not (isinstance(session, Session) and session.history.is_incident):
+            return None
+        if self._on_call is None or self._on_call.history is not session.history:
+            self._on_call = OnCall(session)
+        return self._on_call
 
     def set_session(self, session: ReadableSession) -> None:
         """Switch to another session."""

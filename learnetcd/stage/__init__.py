@@ -4,7 +4,8 @@ The terminal and the browser draw the same beats, which are computed from the se
 
 Modules, in reading order: `model`, `labels`, `meters`, `membership`, `frames`, `steps`, `spans`,
 `captions`, `reasons`, `scripts`, `memory`, `beats`, `foreground`, `board`, `board_motion`,
-`live_board`, `typist`, `senders`, `outline`, `goals`, `code`, `incident`, `stage`.
+`live_board`, `typist`, `senders`, `outline`, `goals`, `code`, `incident`, `stage`,
+`repair_film`.
 """
 
 from learnetcd.stage.model import (

@@ -12,7 +12,7 @@ from learnetcd.core.raft.messages import AppendEntries, Heartbeat, HeartbeatRepl
 from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.core.tracing import replication as log
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator import decisions, load, world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.sentences import intervention_sentence
@@ -81,6 +81,11 @@ RANKS = {event: rank for rank, event in enumerate(KINDS)}
 
 MINOR_KINDS = frozenset({"vote-counted", "ack", "follow", "commit-learned", "late-vote", "compact"})
 """These get a beat of their own, unless they happen in the middle of another one."""
+
+WRITE_KINDS = frozenset({"append", "stored", "ack", "commit", "commit-learned", "response", "sync"})
+"""Under a steady load these are routine, except while another client waits."""
+
+RECENT_REQUESTS = 50
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -162,6 +167,8 @@ class Tracer:
     def _classify_cause(self, decision: Decision) -> Cause | None:
         if isinstance(decision, decisions.Note) and decision.is_quiet:
             return None
+        if load.is_write(decision):
+            return None
         if kind := ACTIONS.get(type(decision)):
             return Cause(kind, world_queries.member_of(decision), subject=self.world.step)
         notable = [
@@ -179,6 +186,14 @@ class Tracer:
         return Cause(kind, member, event, self._caption_subject(member, event))
 
     def _is_routine(self, member: int, event: TraceEvent) -> bool:
+        if self.world.load.interval_ms and KINDS[type(event)] in WRITE_KINDS:
+            request_id = getattr(event, "request_id", 0)
+            if not any(
+                record.request_id == request_id if request_id else record.outcome == "pending"
+                for record in self.world.clients.latest(RECENT_REQUESTS)
+                if record.client != load.CLIENT
+            ):
+                return True
         match event:
             case log.EntriesAccepted():
                 return event.last < event.first or bool(event.already_there)

@@ -184,6 +184,9 @@ class BrowserBridge:
 
     def display_state(self) -> dict[str, object]:
         """Return everything that the browser needs to display this step."""
+        if self.controller.on_call:  # it has no view Inspect, whose panes would take long to render
+            step = self.controller.session.view().step
+            return {"stage": self.stage.script(), "responds_to": self.responds_to, "step": step}
         state = self.controller.view_state()
         bodies = panes.render_panes(state, self.render_prompt())
         return {

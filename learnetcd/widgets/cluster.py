@@ -100,6 +100,8 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
     ) -> tuple[dict[str, object], dict[str, object]] | None:
         """Add an image and its text as fallbacks for viewers without a kernel."""
         data, metadata = super()._repr_mimebundle_(**kwargs) or ({}, {})
+        if self.session.history.is_incident:  # a picture would show the cause
+            return data, metadata
         with self.lock:
             figure = draw_current_step(self.session)
             # If steps lie ahead, show readers without a kernel where they lead.
@@ -108,6 +110,8 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
 
     def __repr__(self) -> str:
         """Describe the cluster's state as text."""
+        if (scene := self.session.history.origin.scene) and scene.incident:
+            return scene.summary
         return draw_current_step(self.session).text
 
 

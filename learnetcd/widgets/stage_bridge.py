@@ -10,6 +10,7 @@
     {"do": "predict", "words": "B"}
     {"do": "undo"}                                        return to the run before the last change
     {"do": "run", "words": "etcdctl put x 1"}             a line at the prompt; also complete
+    {"do": "hint"}                                        in an incident; also reveal and start_over
     {"do": "play", "words": "split"}                      open a scene, with its run ahead
 
 It shares its controller with the view Inspect, so both show the same run at the same step.
@@ -20,12 +21,14 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any
 
+from learnetcd.controller import on_call
 from learnetcd.controller.controller import NEW_BRANCH, Controller
 from learnetcd.controller.target import Target
 from learnetcd.errors import UserError
 from learnetcd.session.views import BranchView
 from learnetcd.stage import Stage, scripts
 from learnetcd.widgets.prompt_bridge import PromptBridge
+from learnetcd.widgets.stage_page import build_film_script
 from learnetcd.widgets.stage_script import build_script
 
 PRELOADED_BEATS = 8
@@ -67,6 +70,8 @@ class StageBridge:
         controller.notice, self._has_explanation = "", False
         try:
             match command:
+                case {"do": str(action)} if controller.on_call and action in on_call.ACTIONS:
+                    controller.on_call.do(action)
                 case {"do": "next"}:
                     self._next()
                 case {"do": "seek", "step": int(step)}:
@@ -96,6 +101,8 @@ class StageBridge:
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
         controller = self.controller
+        if controller.on_call:
+            return self._incident_script(controller.on_call)
         card, explanation = controller.card, controller.explanation
         scene = controller.session.view().scene if self.offers_next_scene else ""
         is_hidden = controller.notice in (self._greeting, NEW_BRANCH)  # Undo replaces the latter
@@ -117,6 +124,23 @@ class StageBridge:
     def _code(self) -> dict[str, Any]:
         beat = self.stage.view().beat
         return {"step": beat.last, "view": asdict(self.stage.code(beat))}
+
+    def _incident_script(self, attempt: on_call.OnCall) -> dict[str, Any]:
+        view, notice, film = attempt.view(), self.controller.notice, None
+        if view.is_revealed:
+            title, beats = "Your repair" if view.is_solved else "Inside the cluster", attempt.film()
+            number = 0 if view.is_solved else len(beats) - 1
+            film = build_film_script(title, beats) | {"number": number, "counts_from": 1}
+        prompt = self.prompt.state()
+        if not view.can_undo:  # a first look, which gives nothing away
+            prompt |= {"commands": [on_call.FIRST_COMMAND], "is_next_ready": True}
+        return {
+            "incident": asdict(view) | {"film": film},
+            "interactive": True,
+            "prompt": prompt
+            | {"lines": [{"kind": "hint", "text": on_call.WELCOME}, *prompt["lines"]]},
+            "notice": "" if notice == self._greeting else notice,
+        }
 
     def _diverged_branch(self) -> BranchView | None:
         """The current branch, if it has replaced the future of another one."""

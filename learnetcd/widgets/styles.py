@@ -28,6 +28,6 @@ def style_sheet() -> str:
         f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
         for name in COLOURS
     )
-    names = ("stage", "goals", "code", "prompt", "raft_editor", "client_graph")
+    names = ("stage", "goals", "code", "prompt", "raft_editor", "client_graph", "on_call")
     stage_sheets = (source_of(f"stage/{name}.css") for name in names)
     return "\n".join([*themes, color_rules, SHEET.read_text("utf-8"), *stage_sheets])

@@ -13,6 +13,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from learnetcd.bench import site as bench
 from learnetcd.playground.sliders import open_cluster
+from learnetcd.session.session import Session
 from learnetcd_book import code_editor, frames, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
 from learnetcd_book.playground_page import playground_element
@@ -27,6 +28,8 @@ from tests.lab.test_lab import save_screenshot
 
 PYTHON_MS = 120_000
 """Python's start takes some seconds, and more on a busy machine."""
+
+INCIDENT = "on-call-slow-disk"
 
 GET_TEXT = "node => ace.edit(node).getValue()"
 SET_TEXT = "(node, text) => { ace.edit(node).setValue(text) }"
@@ -55,6 +58,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "scene.html": frames.stage_element("first-leader"),
         "start.html": frames.stage_element("first-leader", "Crash the leader"),
         "editor.html": RAFT_EDITOR,
+        "incident.html": frames.stage_element(INCIDENT),
         "run.html": SHARED_RUN_STEPPER,
         "playground.html": playground_element(),
         "transcript.html": '<div class="transcript" data-name="reads"><pre>As printed</pre></div>',
@@ -63,6 +67,8 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     _, reads, *_ = transcripts(chapter_by_number(10)).values()
     script = frames.transcript_script("reads", reads)
     (folder / "_static" / "runs" / "reads.js").write_text(script, encoding="utf-8")
+    script = frames.incident_script(INCIDENT, Session.open(INCIDENT), "")
+    (folder / "_static" / "runs" / f"{INCIDENT}.js").write_text(script, encoding="utf-8")
     python_runtime.install_runtime(folder / "_static" / "python")
     code_editor.install_editor(folder / "_static" / "editor")
     cells = [
@@ -391,6 +397,21 @@ def test_a_shared_playground_says_that_it_is_loading(site: str, page: Page):
     expect(page.get_by_text("Starting Python in your browser")).to_be_visible()
     expect(page.get_by_label("fsync time")).to_be_hidden()
     save_screenshot(page, "playground loading")
+
+
+def test_an_incident_is_repaired_on_a_phone_and_ends_with_its_film(site: str, page: Page):
+    page.set_viewport_size({"width": 390, "height": 800})
+    page.goto(f"{site}/incident.html")
+    expect(page.locator(".alarm")).to_contain_text("Writes take half a second")
+    expect(page.locator(".film")).to_be_hidden()
+    prompt = page.get_by_role("textbox", name="etcdctl command")
+    prompt.fill("etcdctl move-leader 2")
+    prompt.press("Enter")
+    page.get_by_role("button", name="Watch your repair").click(timeout=PYTHON_MS)
+    expect(page.locator(".film .member.leader")).to_be_visible(timeout=PYTHON_MS)
+    expect(page.locator(".notes .helped")).to_contain_text("move-leader 2")
+    expect(page.get_by_role("link", name="Next incident")).to_be_visible()
+    assert page.evaluate("document.documentElement.scrollWidth") <= 390
 
 
 def open_editor(page: Page, site: str) -> Locator:

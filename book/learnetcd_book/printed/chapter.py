@@ -128,6 +128,9 @@ class ChapterPrinter:
     def scene(self, part: lesson.ScenePart) -> str:
         """Return a scene's figure: its decisive frame, or its strip."""
         scene = self.chapter.scene(part.scene)
+        if scene.incident:  # a picture would show the cause
+            text = inline(f"{scene.summary} To repair it, run ")
+            return call("aside", f'{text}{self.scene_command(part.scene)}#"."')
         if part.in_strip:
             svg = cells.picture_of_scene(self.chapter, part).svg
         else:

@@ -98,6 +98,7 @@ function load(name) {
 
 async function unfold(details) {
   const model = HAS_PYTHON ? await live(details) : recorded(await load(details.dataset.run));
+  if (HAS_PYTHON) details.dataset.scenes = new URL("../scenes/", here);
   widget.initialize({ model });
   widget.render({ model, el: details });
 }

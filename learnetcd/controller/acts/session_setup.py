@@ -24,6 +24,9 @@ def play(controller: Controller, text: str) -> None:
     If `text` is empty, the open scene is used. The user's own run is kept as a branch.
     """
     session = Session.open(text, api=SCENE_API) if text else controller.session
+    if text and session.full().history.is_incident:  # the user writes its script
+        controller.switch_run(session.full())
+        return
     script = session.script()
     if not script:
         raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")

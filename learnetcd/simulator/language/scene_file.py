@@ -162,6 +162,12 @@ class Scene:
     incident: Incident | None = None
 
     @property
+    def summary(self) -> str:
+        """What a reader may know in advance: the claim, or only the alert of an incident."""
+        incident = self.incident
+        return f"{ALERT}{incident.alert_title}. {incident.alert_text}" if incident else self.claim
+
+    @property
     def commands(self) -> tuple[SceneCommand, ...]:
         """The body's commands, in order."""
         return tuple(line.command for line in self.body if line.command is not None)

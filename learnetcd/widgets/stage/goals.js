@@ -15,8 +15,8 @@ export class Goals {
   );
   #shown = "";
 
-  /** @param {Goal[]} goals */
-  show(goals) {
+  /** @param {Goal[]} goals @param {string} [label] */
+  show(goals, label) {
     const shown = JSON.stringify(goals);
     if (shown === this.#shown) return;
     this.#shown = shown;
@@ -24,7 +24,7 @@ export class Goals {
     const isDone = goals.every((goal) => goal.is_reached);
     this.element.hidden = !goals.length;
     this.element.classList.toggle("done", isDone);
-    this.#label.textContent = isDone ? "Done" : note ? "Goal" : "Try it";
+    this.#label.textContent = label ?? (isDone ? "Done" : note ? "Goal" : "Try it");
     this.#note.replaceChildren(...withCode(note));
     this.#note.title = this.#note.textContent ?? "";
     // An item keeps its element, so that only a new tick is animated.

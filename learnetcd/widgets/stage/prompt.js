@@ -185,7 +185,9 @@ export class Prompt {
     if (!text && next === "") this.#ghost.textContent = EMPTY_LINE;
     this.#input.placeholder = next === undefined ? invitation : `Enter runs: ${next || EMPTY_LINE}`;
     this.#run.textContent =
-      text || next === undefined ? "Run" : `Run ${this.#position + 1} of ${commands.length}`;
+      text || next === undefined || commands.length === 1
+        ? "Run"
+        : `Run ${this.#position + 1} of ${commands.length}`;
     this.#run.classList.toggle("ready", Boolean(text) || next !== undefined);
     this.#drawOptions();
   }

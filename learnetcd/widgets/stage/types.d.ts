@@ -231,12 +231,30 @@ interface Script {
   /** While the user has the code open: the code of the beat that ends at this step. */
   code?: { step: number; view: CodeView } | null;
   contrast?: Contrast | null;
+  /** The script of an incident has no beats of its own. */
+  incident?: Incident;
   goals?: Goal[];
   /** Without it, the stage offers no prompt. */
   prompt?: Partial<PromptState> | null;
   notice?: string;
   answer?: { title: string; lines: [sign: string, sentence: string, citation: string][] } | null;
   question?: { text: string; options: string[]; verdict: string } | null;
+}
+
+/** `OnCallView` of `learnetcd/controller/on_call.py`. */
+interface Incident {
+  heading: string;
+  clock: string;
+  title: string;
+  text: string;
+  graph: ClientGraph;
+  goals: Goal[];
+  notes: [kind: string, label: string, text: string][];
+  hint_label: string;
+  is_solved: boolean;
+  can_undo: boolean;
+  following: string;
+  film: Script | null;
 }
 
 /** Something that the reader is asked to do; `learnetcd/stage/goals.py` tracks it. */

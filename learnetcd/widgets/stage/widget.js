@@ -5,6 +5,7 @@ import inspector from "../cluster.js";
 import { followInspect } from "./code.js";
 import { bypassLoadTimeout } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
+import { OnCall } from "./on_call.js";
 import { contrast } from "./popups.js";
 import { button, html } from "./shapes.js";
 import { Stage } from "./stage.js";
@@ -23,7 +24,9 @@ function render({ model, el }) {
   /** The id of the last command, until Python has responded to it. Earlier responses are out of date. */
   let awaited = "";
   let alarm = 0;
-  const reportSilence = () => stage.notify(model.busyNotice ?? SILENT);
+  const reportSilence = () => (onCall ?? stage).notify(model.busyNotice ?? SILENT);
+  /** It replaces the stage if the run is an incident. @type {OnCall | undefined} */
+  let onCall;
   /** @param {object} message */
   const send = (message) => {
     if (!model.get("shown").stage?.interactive) return model.send({ ...message, id: "" });
@@ -82,7 +85,12 @@ function render({ model, el }) {
     }
     if (awaited && id === awaited && prompts) turn(true);
     awaited = "";
-    if (script) stage.show(isResponse ? script : { ...script, answer: null });
+    if (script?.incident) {
+      const { scenes } = el.dataset;
+      onCall ??= new OnCall({ send: (command) => send({ stage: command }), scenes });
+      if (!onCall.element.isConnected) stage.element.replaceWith(onCall.element);
+      onCall.show(script, script.incident);
+    } else if (script) stage.show(isResponse ? script : { ...script, answer: null });
     else stage.notify(model.get("shown").said);
   };
   model.on("change:shown", show);
@@ -92,6 +100,7 @@ function render({ model, el }) {
     model.off("change:shown", show);
     clearTimeout(alarm);
     stage.close();
+    onCall?.close();
     closeInspector?.();
   };
 }

@@ -151,6 +151,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield code_cell(f'lesson.source("{symbol}")', placeholder)
         case lesson.Source(symbol):
             yield markdown_cell(cells.Listing(symbol).markdown)
+        case lesson.ScenePart(name) if (scene := chapter.scene(name)).incident:
+            yield code_cell(f'lesson.scene("{name}")', {"text/plain": [scene.summary]})
         case lesson.ScenePart(name):
             scene = chapter.scene(name)
             figure = (

@@ -312,7 +312,9 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
                 return f"    {hidden_code_placeholder(chapter, exercise, symbol)}"
             return f"{symbol}\n\n{indent(lesson.source_text(symbol))}"
         case lesson.ScenePart(scene):
-            return scene_text(chapter.scene(scene).claim, open_scene_command(chapter, scene, here))
+            return scene_text(
+                chapter.scene(scene).summary, open_scene_command(chapter, scene, here)
+            )
         case lesson.StatementPart(text, scene):
             return f"{wrap_prose(f'- {text}')}\n    {open_scene_command(chapter, scene, here)}"
         case lesson.QuizPart(name):

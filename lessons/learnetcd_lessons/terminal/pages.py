@@ -48,6 +48,7 @@ from learnetcd_lessons.terminal.messages import part_text, title_with_note
 from learnetcd_tui.guide import AnswerResult, Guide, Page
 
 STEP_HINT = " Press → to step through it."
+REPAIR_IT = "Press Enter to type commands, and Esc to return to the lesson."
 NO_FOLDER = "Not saved: to keep your work, run `learnetcd lesson start DIR` and continue in DIR."
 
 
@@ -151,7 +152,9 @@ def pages(chapter: Chapter, notebook: WorkSaver) -> Iterator[Page]:
                     title, texts = paragraph.lstrip("# "), []
             case lesson.ScenePart(name):
                 scene = chapter.scene(name)
-                texts.append(f"{scene.claim} Press → to step through it.")
+                texts.append(
+                    REPAIR_IT if scene.incident else f"{scene.claim} Press → to step through it."
+                )
                 yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
                 texts = []
             case lesson.QuizPart(name):

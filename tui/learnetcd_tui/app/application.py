@@ -24,7 +24,7 @@ from learnetcd.controller.keys import KEYS_BY_NAME, SAVE_PROMPT_KEY
 from learnetcd.session.session import Session
 from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.pane_screen import PaneScreen
-from learnetcd_tui.app.stage_input import StageInput
+from learnetcd_tui.app.stage_input import ON_CALL_KEYS, StageInput
 from learnetcd_tui.app.state import UiState
 from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson, no_lessons, no_search
 from learnetcd_tui.pane import Pane
@@ -180,7 +180,9 @@ class Application(App[int]):
                 return
             ui.overlay = None
             ui.prompt.close()
-        if is_typing:
+        if pressed in ON_CALL_KEYS and self.controller.on_call and ui.overlay is None:
+            self.stage_input.handle_key(pressed)
+        elif is_typing:
             self.stage_input.handle_console_key(pressed, character)
         elif ui.overlay is not None:
             if ended := ui.overlay.handle_key(pressed, character):

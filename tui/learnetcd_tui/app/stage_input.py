@@ -7,8 +7,10 @@ from functools import partial
 
 from learnetcd.controller.keys import KEYS_BY_NAME
 from learnetcd.controller.lists import Row, scene_rows
+from learnetcd.controller.on_call import OnCall
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.session.session import Session
+from learnetcd.simulator.language.library import INCIDENTS, load_scene
 from learnetcd.simulator.setup import V3
 from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.state import UiState
@@ -25,6 +27,9 @@ PICTURE_SCENES = {
     "v3-watch-compacted": "A watch asks for history that has been compacted.",
 }
 """Scenes that introduce the pictures of clients and the store."""
+
+ON_CALL_KEYS = {"f2": "hint", "f3": "undo", "f4": "reveal"}
+"""The keys of an incident, which also work while the user is typing."""
 
 
 class StageInput:
@@ -44,6 +49,9 @@ class StageInput:
 
     def handle_key(self, pressed: str) -> None:
         """Handle a key while the stage is shown."""
+        if (on_call := self.controller.on_call) and pressed not in ("f1", "q", "s", "w", "x"):
+            self._handle_on_call_key(on_call, pressed)
+            return
         player, pressed = self.ui.player, self._normalize_key_case(pressed)
         if player.is_touring and self._visible_hint() == tour.FINISHED:
             self._end_tour()
@@ -90,6 +98,8 @@ class StageInput:
         player = self.ui.player
         self.ui.focus_state.send_to_back("explain")
         match target.kind:
+            case _ if self.controller.on_call:
+                self.handle_key(target.name if target.kind == "press" else "")
             case "member" | "flight":
                 player.select(target)
             case "link":
@@ -105,6 +115,21 @@ class StageInput:
             case _:
                 self.controller.select(target)
                 self.commands.do_why()
+
+    def _handle_on_call_key(self, on_call: OnCall, pressed: str) -> None:
+        player, view = self.ui.player, on_call.view()
+        if pressed == "f2" and view.is_solved and view.following:
+            self.controller.do("play", view.following)
+        elif pressed in ON_CALL_KEYS or (pressed == "escape" and view.is_revealed):
+            self.ui.prefers_stage, self.ui.is_peeking = True, False
+            player.move(lambda: on_call.do(ON_CALL_KEYS.get(pressed, "reveal")))
+            player.film_position = 0 if view.is_solved else len(on_call.film())
+        elif view.is_revealed and pressed == "I":
+            self.ui.switch_view()
+        elif view.is_revealed:
+            player.film_position += {"left": -1, "right": 1, "space": 1, "enter": 1}.get(pressed, 0)
+        elif pressed in ("enter", "dollar_sign"):
+            self.commands.open_console()
 
     def _normalize_key_case(self, pressed: str) -> str:
         """An offered letter works without Shift, except in lessons, which use both cases."""
@@ -138,6 +163,10 @@ class StageInput:
             Row(name, "", text, keywords=scenes[name].keywords if name in scenes else ())
             for name, text in summaries.items()
         ]
+        incidents = [
+            Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
+        ]
+        rows.append(Row(INCIDENTS[0], "", "On call: repair a broken cluster at the prompt."))
         rows.append(Row(TOUR, "", "An election, a write and a crash, in two minutes."))
 
         def open_selected_scene(name: str) -> None:
@@ -152,6 +181,9 @@ class StageInput:
                 self.controller.notice = ""
 
         listed = ListOverlay(
-            "Scenes and lessons", rows, open_selected_scene, more_rows=[*scenes.values()]
+            "Scenes and lessons",
+            rows,
+            open_selected_scene,
+            more_rows=[*scenes.values(), *incidents],
         )
         self.ui.overlay = self.commands.with_search(listed, is_list_first=False)

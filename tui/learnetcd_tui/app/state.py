@@ -46,6 +46,8 @@ class UiState:
     @property
     def is_stage_shown(self) -> bool:
         """Whether the stage is shown, and not Inspect."""
+        if (on_call := self.controller.on_call) and not on_call.is_revealed:
+            return True  # Inspect would give the cause away
         return self.prefers_stage and not self.is_peeking
 
     @property

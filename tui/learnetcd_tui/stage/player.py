@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING
 from learnetcd.controller.acts import prediction
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.controller.on_call import OnCall
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Member, Stage, StageView
+from learnetcd.stage import Beat, Member, Stage, StageView, Stop
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.code import scrolled
@@ -71,12 +72,16 @@ class Player:
         self._replay: list[Beat] = []
         """The beats of the latest command that remain to be shown before its last one."""
         self._animates_next = False
+        self._on_call: OnCall | None = None
+        self.film_position = 0
+        """In an incident: the beat of its film."""
 
     @property
     def open_console(self) -> Console | None:
         """The etcdctl prompt, if it is open."""
-        console = self.console
-        return console if console and console.is_open and self._has_prompt else None
+        console, on_call = self.console, self.controller.on_call
+        is_possible = self._has_prompt and not (on_call and on_call.is_revealed)
+        return console if console and console.is_open and is_possible else None
 
     @property
     def _has_prompt(self) -> bool:
@@ -98,6 +103,8 @@ class Player:
 
         `is_guided`: a lesson or a lecture gives the instructions, and may ask what comes next.
         """
+        if on_call := self.controller.on_call:
+            return self._on_call_state(on_call, is_guided=is_guided)
         view, last_view = self.stage.view(), self._last_view
         if self._replay:
             view = replace(view, beat=self._replay[0])
@@ -126,6 +133,21 @@ class Player:
             step = view.beat.last if self._replay else None
             state = replace(state, console=console.state(self.controller.prompt, step))
         return self.animated_state(replace(state, is_read_only=not isinstance(session, Session)))
+
+    def _on_call_state(self, on_call: OnCall, *, is_guided: bool) -> StageState:
+        """An incident starts at the prompt, unless that would take the keys from a lesson."""
+        from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
+
+        if self.console is None or on_call is not self._on_call:
+            self.console, self._on_call = Console(), on_call
+            self.console.is_open = not is_guided
+        beats = on_call.film()
+        number = self.film_position = max(0, min(self.film_position, len(beats) - 1))
+        stops = tuple(Stop(beat.last, beat.label) for beat in beats)
+        view = StageView("", ("timers", "logs"), beats[number], number, stops, False, False)
+        console = self.console.state(self.controller.prompt, None)
+        is_typing = self.console.is_open
+        return StageState(view, console=console, has_prompt=is_typing, on_call=on_call.view())
 
     def animated_state(self, state: StageState) -> StageState:
         """The same state at the current instant."""
@@ -243,7 +265,7 @@ class Player:
         """Type a line at the prompt. If it waits for a second or more, replay that wait."""
         timeline = self.controller.session.full().history.timeline
         step, started_at = timeline.step, timeline.world.now
-        if not self.move(lambda: self.controller.prompt.enter(line)):
+        if not self.move(lambda: self.controller.prompt.enter(line)) or self.controller.on_call:
             return
         view = self.stage.view()
         self.is_touring, self._animates_next = False, view.beat.first > step

@@ -39,6 +39,10 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     state = picture.stage
     if state is None:
         return []
+    if state.on_call:
+        from learnetcd_tui.stage.on_call import draw_on_call  # lazy: it needs `ctl`
+
+        return draw_on_call(picture, state, width, height)
     room = min(width - 2 * MARGIN, MAX_TEXT_WIDTH)
     goals = [] if _has_goals_as_title(state) else _draw_goals(state, width)
     top = [_draw_title(picture, state, width), *goals, *[Line()] * (height >= 30)]
@@ -56,7 +60,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     rows = height - len(top) - len(text) - len(bottom)
     return [
         *top,
-        *_draw_picture(state, width, rows),
+        *draw_picture(state, width, rows),
         *(Line(" " * ((width - room) // 2)).append(line) for line in text),
         *bottom,
     ]
@@ -75,7 +79,7 @@ def draw_film(state: StageState, width: int, height: int) -> list[Line]:
     text.append(draw_key_hints("", film_keys(state), room))
     return [
         title,
-        *_draw_picture(state, width, max(MIN_PICTURE_ROWS, height - 1 - len(text))),
+        *draw_picture(state, width, max(MIN_PICTURE_ROWS, height - 1 - len(text))),
         *(Line(" " * ((width - room) // 2)).append(line) for line in text),
     ]
 
@@ -124,7 +128,7 @@ def _draw_goals(state: StageState, width: int) -> list[Line]:
     return [line]
 
 
-def _draw_picture(state: StageState, width: int, height: int) -> list[Line]:
+def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
     """The picture, and any code: beside the members and logs, or else in their place."""
     if not (state.shows_code or state.view.beat.code):
         return _draw_cluster(state, width, height)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from learnetcd.controller.on_call import OnCallView
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Beat, Frame, Member, StageView
@@ -60,6 +61,8 @@ class StageState:
     """Whether the cluster takes etcdctl commands."""
     console: ConsoleState | None = None
     """The etcdctl prompt, while it is open."""
+    on_call: OnCallView | None = None
+    """In an incident, `view` is its film."""
 
     @property
     def message_travel_fraction(self) -> float | None:

@@ -1,0 +1,166 @@
+"""On call: what the reader of an incident may see so far, and what they can ask for.
+
+They start with the symptoms. The hints come one at a time, followed by a repair that works. The
+cause appears when they ask what is really happening, or once they have solved the incident.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.playground.graph import ClientGraph, Mark, client_graph
+from learnetcd.session.session import Session
+from learnetcd.session.views.run import GoalStatus
+from learnetcd.stage import Beat
+from learnetcd.stage.incident import INCIDENTS, IncidentView, ReviewedCommand, incident_view
+from learnetcd.stage.repair_film import Shot, build_film
+
+ACTIONS = ("hint", "undo", "reveal", "start_over")
+
+WELCOME = (
+    "S1 listens on 127.0.0.1:2379, S2 on 2381, and so on. "
+    "Look around with `etcdctl`, `curl` and `logs S1`; `help` lists everything. "
+    "Time passes only when you run a command, such as `sleep 5`."
+)
+FIRST_COMMAND = "etcdctl endpoint status --cluster -w table"
+
+SPANS_MS = (10_000, 20_000, 30_000, 60_000)
+"""The graph has the first of these that covers the whole run."""
+
+SYMBOLS = {"helped": "✓", "harmed": "✗"}
+
+
+class Note(NamedTuple):
+    """A hint or a finding."""
+
+    kind: str
+    label: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class OnCallView:
+    """Everything that a view of an incident shows, apart from the prompt and the film."""
+
+    heading: str
+    clock: str
+    title: str
+    text: str
+    graph: ClientGraph
+    goals: tuple[GoalStatus, ...]
+    notes: tuple[Note, ...]
+    hint_label: str
+    """What the next request for a hint gives; empty if there is nothing left."""
+    is_solved: bool
+    is_revealed: bool
+    can_undo: bool
+    following: str
+    """The name of the next incident, if any."""
+
+
+class OnCall:
+    """One reader's attempt at the incident of a session."""
+
+    def __init__(self, session: Session) -> None:
+        """Start with nothing given away."""
+        self.session, self.history = session, session.history
+        self.is_revealed = False
+        self._hint_count = 0
+        self._film: tuple[tuple[object, ...], list[Beat]] = ((), [])
+
+    def do(self, action: str) -> None:
+        """Perform one of `ACTIONS`."""
+        incident = self._incident()
+        if action == "hint":
+            self._hint_count += 1
+        elif action == "reveal":
+            self.is_revealed = not self.is_revealed
+        elif self.history.timeline.step <= incident.opening_step:
+            raise UserError("There is nothing to undo.")
+        elif action == "undo" and incident.review:
+            self.session.seek(incident.review[-1].step - 1)
+        else:
+            self.session.seek(incident.opening_step)
+
+    def view(self) -> OnCallView:
+        """The incident at the session's current step."""
+        incident, world = self._incident(), self.history.timeline.world
+        number = INCIDENTS.index(incident.name) + 1 if incident.name in INCIDENTS else 0
+        minutes, seconds = divmod((world.now - self._alert_ms(incident)) // 1000, 60)
+        is_solved = incident.is_solved
+        span_ms = next((span for span in SPANS_MS if span >= world.now), SPANS_MS[-1])
+        marks = [Mark(one.at_ms, _label(one)) for one in self._findings(incident)]
+        return OnCallView(
+            heading=f"Incident {number} of {len(INCIDENTS)}" if number else "On call",
+            clock=f"{minutes:02}:{seconds:02}",
+            title=f"Resolved: {incident.alert_title}" if is_solved else incident.alert_title,
+            text="" if is_solved else incident.alert_text,
+            graph=client_graph(world, span_ms, marks),
+            goals=incident.goals,
+            notes=tuple(self._notes(incident)),
+            hint_label="" if is_solved else self._hint_label(len(incident.hints)),
+            is_solved=is_solved,
+            is_revealed=self.is_revealed,
+            can_undo=world.step > incident.opening_step,
+            following=INCIDENTS[number] if 0 < number < len(INCIDENTS) else "",
+        )
+
+    def film(self) -> list[Beat]:
+        """The cluster at the alert, after each command that helped or harmed, and now."""
+        incident, timeline = self._incident(), self.history.timeline
+        shots = [Shot(incident.opening_step, incident.cause, "alert")]
+        ends = [*(command.step - 1 for command in incident.review), timeline.step][1:]
+        for command, end in zip(incident.review, ends, strict=True):
+            if command.effect != "none":
+                shots.append(Shot(end, command.sentence, _label(command), f"$ {command.line}"))
+        if incident.is_solved:
+            shots.append(Shot(timeline.step, incident.prevention, "resolved"))
+        elif shots[-1].step < timeline.step:
+            missing = next(goal.text for goal in incident.goals if not goal.is_reached)
+            shots.append(Shot(timeline.step, f"The cluster now. Open goal: {missing}.", "now"))
+        if (key := (timeline.branch, *shots)) != self._film[0]:
+            self._film = key, build_film(self.history, shots)
+        return self._film[1]
+
+    def _incident(self) -> IncidentView:
+        incident = incident_view(self.session)
+        assert incident is not None
+        return incident
+
+    def _alert_ms(self, incident: IncidentView) -> int:
+        return min(self.history.time_of(incident.opening_step), self.history.timeline.world.now)
+
+    def _hint_label(self, hints: int) -> str:
+        if self._hint_count < hints:
+            return "Next hint" if self._hint_count else "Hint"
+        return "Show a repair" if self._hint_count == hints else ""
+
+    def _findings(self, incident: IncidentView) -> list[ReviewedCommand]:
+        """The commands that helped or harmed. Knowing which would give the cause away."""
+        is_known = incident.is_solved or self.is_revealed
+        return [command for command in incident.review if is_known and command.effect != "none"]
+
+    def _notes(self, incident: IncidentView) -> Iterator[Note]:
+        if not incident.is_solved:
+            for number, hint in enumerate(incident.hints[: self._hint_count], 1):
+                yield Note("", f"Hint {number}.", hint)
+            if self._hint_count > len(incident.hints):
+                lines = "".join(f"\n`{line}`" for line in incident.repair)
+                yield Note("", "One repair, from the start:", lines)
+        if incident.is_solved or self.is_revealed:
+            yield Note("cause", "The cause.", incident.cause)
+        for command in self._findings(incident):
+            label = f"{SYMBOLS[command.effect]} {command.effect.capitalize()}:"
+            yield Note(command.effect, label, f"`{command.line}`\n{command.sentence}")
+        if incident.is_solved:
+            yield Note("", "Next time.", incident.prevention)
+
+
+def _label(command: ReviewedCommand) -> str:
+    """`etcdctl --endpoints=... alarm disarm` becomes `✓ alarm disarm`."""
+    words = command.line.partition("$(")[0].split()
+    words = [word for word in words if word[0].isalpha() and not word.startswith("etcd")] or words
+    return f"{SYMBOLS[command.effect]} {' '.join(words[:2])}"

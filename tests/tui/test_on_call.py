@@ -1,0 +1,31 @@
+"""An incident in the TUI."""
+
+import pytest
+from screen_helpers import NAMED_KEYS, play
+
+from learnetcd.controller.controller import Controller
+from learnetcd.session.session import Session
+from learnetcd_tui.app import Application
+
+
+def open_app(*, stage=True):
+    return Application(Controller(Session.open("on-call-slow-disk")), stage=stage, animates=False)
+
+
+@pytest.mark.parametrize("size", [(60, 16), (120, 40)])
+def test_an_incident_opens_on_its_symptoms_even_if_the_user_prefers_inspect(size):
+    text = play(open_app(stage=False), "e", size=size)
+    assert "Writes take half a second" in text
+    assert "○ Writes are fast again" in text
+    assert "$ e▏" in text
+    assert "leader" not in text.lower()
+
+
+def test_a_repair_can_be_watched_and_undone():
+    app = open_app()
+    keys = [NAMED_KEYS.get(character, character) for character in "move-leader 2↵"]
+    assert "2 of 3: ✓ move-leader" in play(app, *keys, "f4", "right")
+    app = Application(app.controller, stage=True, animates=False)
+    text = play(app, "escape", "f3", "f2")
+    assert "○ Writes are fast again" in text
+    assert "Hint 1." in text
