@@ -18,7 +18,7 @@ from typing import Any
 
 from learnetcd.figures.figure import Figure
 from learnetcd.source_lookup import source_of
-from learnetcd_book import evening, frames
+from learnetcd_book import evening, frames, listing_runs
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -85,14 +85,16 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.FormPart(name):
             return configurations.examples_table(name)
         case lesson.Source(symbol):
-            exercise = chapter.exercise_solved_by(symbol)
+            exercise, listing = chapter.exercise_solved_by(symbol), source_block(symbol)
+            if run := listing_runs.run_element(chapter, symbol):
+                listing += f"\n\n{raw_html(run)}"
             if exercise is None:
-                return source_block(symbol)
+                return listing
             summary = (
                 f"The reference implementation. Solve exercise {chapter.label_of(exercise)} first."
             )
             opening = raw_html(f'<details class="later"><summary>{summary}</summary>')
-            return f"{opening}\n\n{source_block(symbol)}\n\n{raw_html('</details>')}"
+            return f"{opening}\n\n{listing}\n\n{raw_html('</details>')}"
         case lesson.ScenePart(name) if chapter.scene(name).incident:
             return raw_html(frames.stage_element(name))
         case lesson.ScenePart(name):

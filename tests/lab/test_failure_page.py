@@ -21,6 +21,7 @@ def test_nothing_covers_the_failure_and_its_traceback_keeps_its_lines(page: Page
     last = len(recorded.beats) - 1
     expect(page.locator(".position")).to_have_text(f"{last} of {last}")
     expect(page.locator(".violation")).to_have_text("AttributeError")
+    expect(page.locator(".code-line.decisive")).to_contain_text("votes.append(voter)")
     page.keyboard.press("ArrowRight")
     expect(page.locator(".ending")).to_have_count(0)
     page.get_by_role("button", name="Why?").click()

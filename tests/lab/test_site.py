@@ -14,7 +14,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from learnetcd.bench import site as bench
 from learnetcd.playground.sliders import open_cluster
 from learnetcd.session.session import Session
-from learnetcd_book import code_editor, frames, notebook_lab, python_runtime
+from learnetcd_book import code_editor, frames, listing_runs, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
@@ -31,6 +31,7 @@ PYTHON_MS = 120_000
 
 INCIDENT = "on-call-slow-disk"
 
+GRANT_VOTE = "learnetcd.core.raft.rules:GRANT_VOTE"
 GET_TEXT = "node => ace.edit(node).getValue()"
 SET_TEXT = "(node, text) => { ace.edit(node).setValue(text) }"
 
@@ -57,6 +58,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "index.html": "".join([frames.collapsible_stepper("first-leader"), *work]),
         "scene.html": frames.stage_element("first-leader"),
         "start.html": frames.stage_element("first-leader", "Crash the leader"),
+        "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
         "editor.html": RAFT_EDITOR,
         "incident.html": frames.stage_element(INCIDENT),
         "run.html": SHARED_RUN_STEPPER,
@@ -112,6 +114,7 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     page.get_by_role("button", name="Run the tests").click()
     expect(outcome).to_contain_text("Election Safety is violated", timeout=PYTHON_MS)
     page.locator(".le-stage").press("End")
+    expect(page.locator(".code-line.decisive")).to_contain_text("can_vote = True")
     expect(page.locator(".member.leader")).to_have_count(2)
 
     endless = editor.evaluate(GET_TEXT).replace("can_vote = True", "while True: pass")
@@ -121,6 +124,13 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     page.reload()
     page.get_by_text("Edit the code").click()
     assert editor.evaluate(GET_TEXT) == endless
+    assert PAGE_ERRORS == []
+
+
+def test_a_listing_opens_a_beat_in_which_it_runs(site: str, page: Page):
+    page.goto(f"{site}/listing.html")
+    page.get_by_text("Watch it run").click()
+    expect(page.locator(".code-title")).to_contain_text("handle_vote_request")
     assert PAGE_ERRORS == []
 
 

@@ -128,6 +128,15 @@ const nearby = new IntersectionObserver((entries) => {
   }
 }, { rootMargin: "300px" });
 
+for (const details of document.querySelectorAll("details.listing-run")) {
+  details.addEventListener("toggle", async () => {
+    const stage = new Stage();
+    details.append(stage.element);
+    stage.show(await unpack(details.dataset.script));
+    details.scrollIntoView({ block: "nearest" });
+  }, { once: true });
+}
+
 for (const details of document.querySelectorAll("details.frames")) {
   if (details.open) nearby.observe(details);
   else details.addEventListener("toggle", async () => {

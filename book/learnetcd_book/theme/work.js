@@ -160,7 +160,7 @@ for (const details of document.querySelectorAll("details[data-writes]")) {
 for (const details of document.querySelectorAll("details.raft-editor")) {
   const host = {
     ask: (request) => ask(request, request.raft === "run" ? LONGEST_MS : Infinity),
-    makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, {}),
+    makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, { fontSize: 13 }),
     onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(details) : unsaved.delete(details)),
   };
   details.addEventListener("toggle", () => openRaftEditor(details, host), { once: true });

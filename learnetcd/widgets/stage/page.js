@@ -2,7 +2,8 @@
 
 import { Predictions } from "./prediction.js";
 import { openRaftEditor } from "./raft_editor.js";
+import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 import widget from "./widget.js";
 
-export default { widget, Predictions, makeTextArea, openRaftEditor };
+export default { widget, Predictions, Stage, makeTextArea, openRaftEditor };
