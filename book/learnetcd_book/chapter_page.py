@@ -32,7 +32,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Wrong,
 )
-from learnetcd_lessons.content import editor, lesson, worked
+from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, explanations
@@ -114,12 +114,19 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return f"**{text}**\n\n{raw_html(frames.collapsible_stepper(name))}"
         case lesson.QuizPart(name):
             return quiz_block(chapter, chapter.quiz(name))
+        case lesson.WalkPart():
+            return walk_block()
         case lesson.WorkedPart(name):
             summary = f"<summary>{worked.warning(chapter, name)}</summary>"
             opening = raw_html(f'<details class="later">{summary}')
             return f"{opening}\n\n{worked.markdown(chapter, name)}\n\n{raw_html('</details>')}"
         case lesson.ExercisePart(name):
             return exercise_block(chapter, chapter.exercise(name))
+
+
+def walk_block() -> str:
+    """Return the stage that plays the guided walk, with no need for Python (`theme/book.js`)."""
+    return raw_html(f'<div class="walk" data-script="{frames.pack_run(walk.script())}"></div>')
 
 
 def terminal_block(chapter: Chapter, part: lesson.TerminalPart) -> str:

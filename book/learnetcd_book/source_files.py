@@ -22,7 +22,7 @@ from learnetcd_book import (
     playground_page,
     scene_pages,
 )
-from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name
+from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name, walk_block
 from learnetcd_book.manual import command_reference
 from learnetcd_book.manual.contents import find_root
 from learnetcd_book.manual.pages import manual_pages
@@ -66,8 +66,10 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
 
     links = evening.invitation() + playground_page.INVITATION * has_python
     links += on_call_pages.INVITATION * has_python
+    links += evening.link("walk.html", "Walk through the code")
     texts = {
         **indexes.lists(),
+        "lists/walk.md": walk_block(),
         "lists/evening.md": raw_html(evening.excerpt_list()),
         "lists/election.md": scene_pages.OPENING + raw_html(f'<p class="invitations">{links}</p>'),
         **({"playground.md": playground_page.page()} if has_python else {}),

@@ -18,7 +18,7 @@ from learnetcd.stage.frames import (
 )
 from learnetcd.stage.labels import clip, short_text
 from learnetcd.stage.memory import Memory
-from learnetcd.stage.model import CLIENT, Beat, Fate, Flight, Frame, Message
+from learnetcd.stage.model import CLIENT, Beat, Client, Fate, Flight, Frame, Message
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
 
@@ -150,7 +150,9 @@ def _build_flights(span: Span, before: Frame, after: Frame) -> tuple[Flight, ...
     hidden = _earlier_heartbeats(span)
     for step in span.steps:
         if isinstance(step.decision, Submit):
-            request = _client_message(span.after.clients[step.decision.request_id], "request")
+            request = client_message(
+                client_from_record(span.after.clients[step.decision.request_id]), "request"
+            )
             legs[request.id] = _UntimedFlight(request, 0, 0.0, 1.0, "arrives")
             next_wave[request.receiver] = 1
         if step.packet and (leg := legs.get(message_from_packet(step.packet, step.at_ms).id)):
@@ -164,7 +166,7 @@ def _build_flights(span: Span, before: Frame, after: Frame) -> tuple[Flight, ...
                 wave = next_wave.get(packet.sender, 0) if wave is None else wave
                 legs[message.id] = _UntimedFlight(message, wave, 0.0, 0.0)
         for record in (record for number, record in responses if number == step.number):
-            response = _client_message(record, "response")
+            response = client_message(client_from_record(record), "response")
             wave = next_wave.get(record.member, 0)
             fate: Fate = "lost" if record.outcome == "unknown" else "arrives"
             legs[response.id] = _UntimedFlight(
@@ -197,8 +199,8 @@ def _earlier_heartbeats(span: Span) -> set[str]:
     return {message.id for message in routine} - set(last.values())
 
 
-def _client_message(record: ClientRecord, kind: str) -> Message:
-    client = client_from_record(record)
+def client_message(client: Client, kind: str) -> Message:
+    """A client's "request", or the "response" to it."""
     name = f"{kind}-{client.id}"
     if kind == "request":
         label = clip(short_text(client.request))

@@ -35,7 +35,7 @@ stage.element.classList.add("fills");
 document.body.append(stage.element);
 stage.show({script});
 stage.element.focus({{ focusVisible: false }});
-stage.autoplay();
+if (!stage.script.is_guided) stage.autoplay();
 </script>
 </body>
 </html>
@@ -52,12 +52,12 @@ def render_stage_page(
     script = build_switchable_script(stage, MAX_BEATS, start, last or session.view().length)
     if (end := script["stops"][-1]["step"]) < (last or session.view().length):
         script["notice"] = f"The run is longer: this page ends at step {end}."
-    return _render_page(script, light=light)
+    return render_page(script, light=light)
 
 
 def render_beats_page(title: str, beats: list[Beat]) -> str:
     """Build the page for a run that has no session, such as a run of the tiny edition."""
-    return _render_page(build_film_script(title, beats), light=False)
+    return render_page(build_film_script(title, beats), light=False)
 
 
 def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
@@ -74,7 +74,8 @@ def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
     }
 
 
-def _render_page(script: dict[str, Any], *, light: bool) -> str:
+def render_page(script: dict[str, Any], *, light: bool) -> str:
+    """Build the page that plays a script."""
     return PAGE.format(
         title=html.escape(script["title"]),
         style=scripts.source_of("stage/stage.css") + scripts.source_of("stage/code.css"),

@@ -54,6 +54,8 @@ class Page:
     """Called after each action; returns a verdict on the run so far."""
     check_answer: Callable[[str], AnswerResult] | None = None
     """Returns the verdict on an answer."""
+    command: str = ""
+    """A `learnetcd` command that needs the whole terminal, and that → runs."""
 
 
 @fast_dataclass(frozen=True, slots=True)

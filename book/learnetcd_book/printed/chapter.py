@@ -20,7 +20,7 @@ from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right
-from learnetcd_lessons.content import editor, lesson, worked
+from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.folder import open_scene_command
@@ -92,6 +92,8 @@ class ChapterPrinter:
                 return self.quiz(self.chapter.quiz(name))
             case lesson.ExercisePart(name):
                 return self.exercise(self.chapter.exercise(name))
+            case lesson.WalkPart():
+                return blocks(f"To step through it, run `{walk.COMMAND}`.\n\n{walk.markdown()}")
             case lesson.WorkedPart(name):
                 return self.worked_version(name)
             case _:

@@ -120,6 +120,12 @@ async function predict(place) {
 
 for (const place of document.querySelectorAll(".predictions")) predict(place);
 
+for (const place of document.querySelectorAll(".walk")) {
+  const stage = new Stage();
+  place.append(stage.element);
+  unpack(place.dataset.script).then((script) => stage.show(script));
+}
+
 // An open stage is loaded when the reader scrolls near it.
 const nearby = new IntersectionObserver((entries) => {
   for (const { target } of entries.filter((entry) => entry.isIntersecting)) {

@@ -194,4 +194,4 @@ def command_text(command: object) -> str:
         [_, _, key, value, *_] = json.loads(str(command))
     except (ValueError, TypeError):
         return str(command or "no-op")
-    return f"{key}={value}"
+    return f"{key}={value}".removeprefix("/")

@@ -148,11 +148,16 @@ class Recorder:
             *(raft.name, role, raft.term, raft.voted_for, raft.log, raft.commit_index),
             is_saved=lambda entry: disk.term_at(entry.index) == entry.term,
         )
-        if role in ("down", "leader"):
-            return member
-        ticks_left = raft.election_timeout - raft.election_elapsed
-        ms_left = round(ticks_left * 1000 * self.cluster.edition.member.TICK_SECONDS)
-        return replace(member, timer=ticks_left / raft.election_timeout, timer_ms=ms_left)
+        return with_timer(member, raft, self.cluster.edition.member.TICK_SECONDS)
+
+
+def with_timer(member: stage.Member, raft: Raft, tick_s: float) -> stage.Member:
+    """Add a member's election timer, if it has one."""
+    if member.role in ("down", "leader"):
+        return member
+    ticks_left = raft.election_timeout - raft.election_elapsed
+    ms_left = round(ticks_left * 1000 * tick_s)
+    return replace(member, timer=ticks_left / raft.election_timeout, timer_ms=ms_left)
 
 
 def meter(raft: Raft, ids: dict[str, int]) -> stage.Meter:

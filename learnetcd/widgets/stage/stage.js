@@ -70,6 +70,7 @@ export class Stage {
   #title = html("strong", { className: "heading" });
   #hint = html("span", { className: "hint" });
   #caption = html("p", { ariaHidden: "true" });
+  #reason = html("p", { className: "reason", ariaHidden: "true" });
   #spoken = html("p", { className: "spoken", role: "status" });
   #notice = html("p", { className: "banner", role: "alert" });
   #why = button("Why?", () => this.#explain(), "plain");
@@ -124,7 +125,7 @@ export class Stage {
       this.#invitation,
       this.#popup.element,
     ),
-    html("div", { className: "sentence" }, this.#caption, this.#why, this.#spoken),
+    html("div", { className: "sentence" }, this.#caption, this.#reason, this.#why, this.#spoken),
     html("div", { className: "controls" }, this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
     this.#code.element,
@@ -171,6 +172,7 @@ export class Stage {
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
     if (old?.title !== script.title) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
+    this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
     this.#picture.title = script.title;
     this.#picture.boards = script.beats.flatMap(({ board }) => board ?? []);
@@ -318,7 +320,8 @@ export class Stage {
     this.#seen = Math.max(this.#seen, number);
     this.#hasEnded = false;
     this.#invitation.hidden = true;
-    this.#spoken.textContent = beat.caption;
+    this.#reason.textContent = this.script?.is_guided ? beat.why : "";
+    this.#spoken.textContent = `${beat.caption} ${this.#reason.textContent}`.trimEnd();
     this.#caption.className = "past";
     const onEffect = () => {
       Object.assign(this.#caption, { textContent: beat.caption, className: "" });
@@ -340,7 +343,7 @@ export class Stage {
   /** The picture has come to rest: decide what follows. */
   #settle() {
     clearTimeout(this.#timer);
-    const reading = READING_MS + READING_MS_PER_WORD * (this.beat?.caption.split(" ").length ?? 0);
+    const reading = READING_MS + READING_MS_PER_WORD * (this.#spoken.textContent ?? "").split(" ").length;
     if (this.#behind) {
       const delay = this.#prompt.hasFocus ? COMMAND_READING_MS : reading;
       this.#timer = setTimeout(() => this.#enter(this.number + 1, true, this.#behind - 1), delay);
@@ -409,7 +412,7 @@ export class Stage {
     const offersStartOver = Boolean(this.script.prompt?.is_exercise) && !this.#hostStartsOver;
     this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
     this.#undo.hidden = offersStartOver || !this.script.can_undo;
-    this.#why.hidden = !this.beat?.why;
+    this.#why.hidden = !this.beat?.why || Boolean(this.script.is_guided);
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : isOver ? "Again" : "Play";
     const isPending = this.#caption.className === "past" && this.#seen === this.number;
     this.#scrubber.show(this.script, this.number, this.#seen - Number(isPending));

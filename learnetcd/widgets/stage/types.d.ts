@@ -208,6 +208,8 @@ interface Script {
   beats: Beat[];
   /** Live members cannot go back. */
   is_live: boolean;
+  /** Each beat's reason is shown below its caption, and the reader sets the pace. */
+  is_guided?: boolean;
   /** The name of the picture, such as `raft` or `store`. */
   picture?: string;
   /** The button that shows the same run in another picture. */

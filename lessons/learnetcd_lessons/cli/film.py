@@ -1,4 +1,4 @@
-"""`learnetcd lesson film`: step through the run in which a stage of the Raft lab fails."""
+"""`learnetcd lesson film`: step through a failing run of the Raft lab, or the guided walk."""
 
 from __future__ import annotations
 
@@ -10,13 +10,17 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.exercise import LabStage
+from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 
 def run_film(args: Namespace) -> int:
     """Show the first failure of one stage, or of any. Without a terminal, print its beats."""
+    if args.id == "walk":
+        return play_walk(light=args.light)
     from learnetcd_lessons.checks.lab import film_failure
 
     lessons_dir = folder.find(Path())
@@ -39,7 +43,7 @@ def run_film(args: Namespace) -> int:
         print("The tests pass, so there is no failure to show.")
         return 0
     _, film = found
-    if not all(stream.isatty() for stream in (sys.stdin, sys.stdout)):
+    if not has_terminal():
         for number, beat in enumerate(film.beats):
             print(wrap_feedback(f"{number}. {beat.caption}\n    {beat.why}".rstrip()))
         return 0
@@ -47,3 +51,21 @@ def run_film(args: Namespace) -> int:
 
     FilmApplication(film.title, film.beats, light=args.light).run()
     return 0
+
+
+def play_walk(*, light: bool) -> int:
+    """Show the guided walk through the tiny edition. Without a terminal, print it."""
+    if not has_terminal():
+        print(walk_text())
+        return 0
+    from learnetcd_tui.stage.film import FilmApplication
+
+    application = FilmApplication(walk.TITLE, walk.beats(), light=light)
+    application.shows_why = True
+    application.run()
+    return 0
+
+
+def has_terminal() -> bool:
+    """Whether a person can press keys and see the result."""
+    return sys.stdin.isatty() and sys.stdout.isatty()

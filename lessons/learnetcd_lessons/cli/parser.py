@@ -117,8 +117,8 @@ def build_parser() -> argparse.ArgumentParser:
 
     command("assemble", "combine your solutions into one member, raft.py", exercises.run_assemble)
 
-    add = command("film", "step through a failing test of the Raft lab", run_film)
-    add("id", nargs="?", metavar="N", help="such as 18.a (default: the first to fail)")
+    add = command("film", "step through a failing Raft lab test, or the walk", run_film)
+    add("id", nargs="?", metavar="N", help="such as 18.a, or walk (default: the first to fail)")
     add("--light", action="store_true", help="use a light color scheme")
 
     add = command("search", "find a section, a scene or a glossary term", run_search)

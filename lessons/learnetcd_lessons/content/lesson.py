@@ -10,6 +10,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{quiz} who_is_needed
     ```{exercise} grant_vote
     ```{worked} elections            the way to a lab stage's worked version, behind a warning
+    ```{walk} tiny                   the guided walk through the tiny edition
     ```{terminal} alone v3           commands and their output, with the cluster and the API used
     ```{form} hosts                  a form for the configurations of three hosts
     ```{editor} raft                 the tiny edition's Raft, to edit and run again
@@ -47,7 +48,7 @@ APIS = {
 """How to recognize the API that a shell command uses."""
 
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
-EMPHASIS = re.compile(r"(^    .*$|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
+EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
 """Matches either code, in which asterisks are literal, or emphasized text."""
 LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
 """Matches either code or a link."""
@@ -108,6 +109,13 @@ class WorkedPart:
 
 
 @dataclass(frozen=True, slots=True)
+class WalkPart:
+    """The guided walk through the tiny edition."""
+
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
 class FormPart:
     """A form for the reader's own configurations, shown as a table in static formats."""
 
@@ -157,6 +165,7 @@ Part = (
     | QuizPart
     | ExercisePart
     | WorkedPart
+    | WalkPart
     | TerminalPart
     | FormPart
     | EditorPart
@@ -176,6 +185,7 @@ KINDS: dict[str, Callable[[str], Part]] = {
     "strip": partial(ScenePart, in_strip=True),
     "quiz": QuizPart,
     "exercise": ExercisePart,
+    "walk": WalkPart,
     "worked": WorkedPart,
     "form": FormPart,
     "editor": EditorPart,

@@ -34,6 +34,7 @@ from learnetcd.figures.cluster_map import cluster_map
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.space_time import space_time
 from learnetcd.session.session import Session
+from learnetcd.widgets.stage_page import render_page
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -46,7 +47,7 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import editor, lesson, worked
+from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations, folder, member_file
@@ -92,7 +93,7 @@ class CellOutput:
         paragraph = f'<p style="white-space: pre-wrap">{html.escape(self.text)}</p>'
         picture = self.figure.svg if self.figure else ""
         if self.page:
-            style = "width: 100%; height: 34em; border: 0"
+            style = "width: 100%; height: 620px; border: 0"
             picture += f'<iframe style="{style}" srcdoc="{html.escape(self.page)}"></iframe>'
         return {"text/html": paragraph + picture, "text/plain": repr(self)}
 
@@ -198,6 +199,15 @@ class Lesson:
         if name in (stages := worked.stages(self.chapter)):
             return WorkedVersion(self.chapter, name)
         return CellOutput(f"Stages with a worked version: {', '.join(stages) or 'none'}.")
+
+    def walk(self) -> CellOutput:
+        """The guided walk through the tiny edition, on the stage."""
+        try:
+            return CellOutput(
+                "Press Next for each step.", page=render_page(walk.script(), light=False)
+            )
+        except ImportError:
+            return CellOutput("The walk can't run in a browser. Open it on the chapter's web page.")
 
     def open(self, name: str) -> object:
         """An exercise's cluster. It shows its goal, and saves the run that reaches it."""

@@ -36,7 +36,7 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
 )
-from learnetcd_lessons.content import editor, lesson, worked
+from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.grading import answer_sheet, folder
@@ -50,6 +50,7 @@ CALL = re.compile(r"lesson\.(\w+)\(.*\)")
 CAPTIONS = {
     "scene": "Run this cell to step through the scene.",
     "transcript": "Run this cell to try the commands.",
+    "walk": "Run this cell to step through the walk.",
     "quiz": "Run this cell to answer the question.",
     "predict": "Run this cell to make your prediction.",
     "form": "Run this cell to edit the configurations.",
@@ -172,6 +173,9 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.QuizPart(name):
             page = pages.quiz_page(chapter, chapter.quiz(name), pages.WorkSaver(chapter, None))
             yield code_cell(f'lesson.quiz("{name}")', question_output(f"**Quiz.** {page.text}"))
+        case lesson.WalkPart():
+            outline = walk.markdown(runs=False)
+            yield code_cell("lesson.walk()", {"text/markdown": split_lines(outline)})
         case lesson.WorkedPart(name):  # not a code cell, which "Run All" would open
             how = f'To read it anyway, run `lesson.worked("{name}")` in a new cell.'
             yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")

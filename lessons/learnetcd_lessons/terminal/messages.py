@@ -26,7 +26,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import claims, editor, lesson, worked
+from learnetcd_lessons.content import claims, editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
@@ -324,6 +324,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             number = chapter.quizzes.index(quiz) + 1
             how = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
             return format_aside(f"Quiz: {quiz.question}\n\n{options}\n\n{how}")
+        case lesson.WalkPart():
+            return f"    Watch it: {walk.COMMAND}\n\n{walk_text()}"
         case lesson.WorkedPart(name):
             warning = wrap_prose(f"{worked.warning(chapter, name)} To read it anyway, run:")
             return f"{warning}\n\n    {worked.command(chapter, name)}"
@@ -340,6 +342,11 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return format_aside(
                 f"Exercise {label}: {title_with_note(task_exercise)}\n\n{task}\n\n{how}"
             )
+
+
+def walk_text() -> str:
+    """Render the guided walk through the tiny edition."""
+    return wrap_prose(lesson.format_for_terminal(walk.markdown(), WIDTH))
 
 
 def worked_text(chapter: Chapter, stage: str) -> str:

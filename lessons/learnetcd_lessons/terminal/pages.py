@@ -37,7 +37,7 @@ from learnetcd_lessons.checks.exercise import (
     Round,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import lesson, walk
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_id, exercise_by_id
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.command_summary import summarize_commands
@@ -156,6 +156,10 @@ def pages(chapter: Chapter, notebook: WorkSaver) -> Iterator[Page]:
                     REPAIR_IT if scene.incident else f"{scene.claim} Press → to step through it."
                 )
                 yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
+                texts = []
+            case lesson.WalkPart():
+                texts.insert(1, "Press → to start the walk, and q to come back here.")
+                yield Page(title, "\n\n".join(texts), command=walk.COMMAND)
                 texts = []
             case lesson.QuizPart(name):
                 yield from [Page(title, "\n\n".join(texts))] if texts else []

@@ -46,7 +46,7 @@ def open_section(chapter: Chapter, heading: str, lessons_dir: Path | None) -> tu
     earlier = known[: known.index(heading) + 1] if heading else []
     position = next((titles.index(name) for name in reversed(earlier) if name in titles), 0)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
-    if position and not pages[position].open_session:
+    if position and not (pages[position].open_session or pages[position].command):
         page = replace(pages[position], text=f"{OTHER_SCENE}\n\n{pages[position].text}")
         pages = (*pages[:position], page, *pages[position + 1 :])
     if position and openers:

@@ -9,6 +9,8 @@ import asyncio
 import os
 import re
 import signal
+import subprocess
+import sys
 from collections.abc import Callable, Sequence
 from functools import cache
 from importlib import import_module
@@ -195,6 +197,8 @@ class Application(App[int]):
             self.controller.do("predict", pressed)
         elif ui.guide is not None and pressed in GUIDE_KEYS:
             self.commands.turn_page(GUIDE_KEYS[pressed])
+        elif ui.guide is not None and ui.guide.page.command and pressed in ("right", "n"):
+            self.run_command(ui.guide.page.command)
         elif ui.is_stage_shown and pressed not in QUIT_KEYS:
             self.stage_input.handle_key(pressed)
         elif pressed == "I" or (pressed == "escape" and self.has_nothing_to_close):
@@ -264,6 +268,15 @@ class Application(App[int]):
         self.draw()
 
     # --- suspending and exiting -----------------------------------------------------------------
+
+    def run_command(self, command: str) -> None:
+        """Lend the terminal to another `learnetcd` command until it ends."""
+        try:
+            with self.suspend():
+                options = ["--light"] * self.ui.light
+                subprocess.run([sys.executable, "-m", *command.split(), *options], check=False)
+        except SuspendNotSupported:
+            self.controller.notice = f"Run `{command}` in a terminal."
 
     def suspend_job(self) -> None:
         """Return to the shell until `fg`.

@@ -103,9 +103,10 @@ class FilmApplication(App[None]):
     def redraw(self) -> None:
         """Draw the current beat. The last one always shows its reason."""
         at_end, (width, height) = self.number == len(self.beats) - 1, self.size
+        has_client = any(beat.after.clients for beat in self.beats)
         view = StageView(
             title=self.film_title,
-            layers=("votes", "logs"),
+            layers=("votes", "logs", "client") if has_client else ("votes", "logs"),
             beat=self.beats[self.number],
             number=self.number,
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats),

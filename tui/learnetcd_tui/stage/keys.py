@@ -65,6 +65,8 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
 def film_keys(state: StageState) -> list[KeyHint]:
     """The keys for a run that can only be watched."""
     play = ("space", "space", "pause" if state.is_playing else "play")
+    if state.view.beat.kind == "walk":
+        return [NEXT, ("left", "←", "back"), ("down", "↑↓", "scroll the code"), QUIT]
     details = ("question_mark", "?", "calls and messages")
     return [NEXT, ("left", "←", "back"), play, ("end", "End", "the failure"), details, QUIT]
 

@@ -1,0 +1,79 @@
+"""A guided walk as a film: each step runs some actions, and shows one line of the code that ran."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import trio
+from trio.testing import MockClock
+
+from learnetcd import code_view, stage
+from learnetcd.stage.beats import client_message
+from learnetcd.tiny.member import TICK_SECONDS
+from learnetcd.verification.tiny.drawing import Animation, arrival, departure
+from learnetcd.verification.tiny.editions import FOLDER
+from learnetcd.verification.tiny.scripted import NAMES, ScriptedCluster
+from learnetcd.verification.tiny.stage import with_timer
+
+
+def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
+    """Run the steps of a walk, and return a beat for each."""
+    animation = Animation(NAMES)
+
+    async def main() -> None:
+        async with trio.open_nursery() as nursery:
+            cluster = ScriptedCluster(Path(directory), seed, nursery, calls)
+            for step in steps:
+                for action in filter(None, step.get("do", "").split(";")):
+                    verb, *arguments = action.split()
+                    await getattr(cluster, verb)(*arguments)
+                add_beat(animation, cluster, step)
+            nursery.cancel_scope.cancel()
+
+    with TemporaryDirectory() as directory, code_view.record([FOLDER]) as calls:
+        trio.run(main, clock=MockClock())
+    return animation.beats
+
+
+def add_beat(animation: Animation, cluster: ScriptedCluster, step: Mapping[str, str]) -> None:
+    """Show the cluster as it is now, beside the last call in which a member ran the step's line."""
+    name, line, frame = step["member"], step["line"], draw(animation, cluster)
+    calls = [call for call in cluster.calls[name] if call.has_run(line)]
+    assert calls, f"{name} has not run `{line}`"
+    moves = flights(animation.beats[-1].after, frame) if animation.beats else ()
+    label = step.get("label", "")
+    animation.add("walk", step["caption"], frame, *moves, why=step["why"], label=label, focus=name)
+    code = code_view.view_of(calls[-1], name, line)
+    animation.beats[-1] = replace(animation.beats[-1], code=code)
+
+
+def draw(animation: Animation, cluster: ScriptedCluster) -> stage.Frame:
+    """The cluster as it is now."""
+    members = []
+    for name in NAMES:
+        raft, synced = cluster.members[name].raft, cluster.synced_index[name]
+        role = raft.role if name in cluster.running else "down"
+        member = animation.member(
+            *(name, role, raft.term, raft.voted_for, raft.log, raft.commit_index),
+            is_saved=lambda entry, synced=synced: entry.index <= synced,  # type: ignore[misc]
+        )
+        members.append(with_timer(member, raft, TICK_SECONDS))
+    messages = [animation.message(one, str(number)) for number, one in cluster.messages.items()]
+    frame = animation.frame(members, messages, now_ms=cluster.now_ms)
+    links = tuple(
+        stage.Link(link.a, link.b, False, False)
+        if {frame.name(link.a), frame.name(link.b)} in cluster.cut_links
+        else link
+        for link in frame.links
+    )
+    return replace(frame, links=links, clients=tuple(cluster.clients))
+
+
+def flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
+    """The messages that arrive between two frames, and then those that leave."""
+    yield from (arrival(one, 0.5) for one in before.messages if one not in after.messages)
+    yield from (departure(one, False, 0.5) for one in after.messages if one not in before.messages)
+    for client in {*after.clients} - {*before.clients}:
+        message = client_message(client, "request" if client.state == "waiting" else "response")
+        yield stage.Flight(message, 0, 1, 0, 1, "arrives")

@@ -1,0 +1,63 @@
+"""The guided walk through the tiny edition, whose steps are in its chapter's `walk.toml`."""
+
+from __future__ import annotations
+
+import tomllib
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+from learnetcd_lessons.content.chapter import chapter_by_number
+
+if TYPE_CHECKING:
+    from learnetcd.stage import Beat
+
+CHAPTER = 18
+TITLE = "An election, a write, a crash and a snapshot"
+COMMAND = "learnetcd lesson film walk"
+
+
+@cache
+def storyboard() -> dict[str, Any]:
+    """Return the seed and the steps."""
+    return tomllib.loads(chapter_by_number(CHAPTER).text("walk.toml"))
+
+
+@cache
+def beats() -> list[Beat]:
+    """Run the walk. This needs trio, so it is impossible in a browser."""
+    from learnetcd.verification.tiny.walk import record
+
+    return record(storyboard()["steps"], storyboard()["seed"])
+
+
+def script() -> dict[str, Any]:
+    """Return what the browser's stage needs to play the walk."""
+    from learnetcd.widgets.stage_page import build_film_script
+
+    layers = ["timers", "logs", "disks", "client"]
+    return build_film_script(TITLE, beats()) | {"layers": layers, "is_guided": True}
+
+
+def markdown(*, runs: bool = True) -> str:
+    """Return the walk as text. Unless it `runs`, each step shows only its one line of code."""
+    texts = []
+    for number, step in enumerate(storyboard()["steps"]):
+        code = listing(beats()[number]) if runs else step["line"]
+        texts += [f"### {step['part']}"] if "part" in step else []
+        texts += [f"**{step['caption']}** {step['why']}", f"```python\n{code}\n```"]
+    return "\n\n".join(texts)
+
+
+def listing(beat: Beat) -> str:
+    """Return the lines that ran, and point at the one that the beat is about."""
+    assert beat.code
+    rows = [f"# {beat.code.member}, {beat.code.path}"]
+    for line in beat.code.lines:
+        indent = line.text.removesuffix(line.text.lstrip())
+        if line.ran:
+            rows.append(line.text)
+        elif line.text and not line.text.lstrip().startswith("#") and rows[-1].strip() != "...":
+            rows.append(f"{indent}...")
+        if line.is_decisive:
+            rows.append(f"{indent}# ^^^ {line.value or 'this line'}")
+    return "\n".join(rows)

@@ -1,0 +1,23 @@
+"""The guided walk in a page that has no Python."""
+
+import pytest
+from playwright.sync_api import expect
+
+from learnetcd_book.chapter_page import walk_block
+from learnetcd_lessons.content import walk
+from tests.lab.conftest import PAGE_ERRORS
+from tests.lab.pages import write_pages
+
+
+@pytest.mark.parametrize("width", [390, 1200])
+def test_each_step_shows_its_line_and_its_reason(width, page, tmp_path):
+    write_pages(tmp_path, {"walk.html": walk_block().split("\n")[1]}, has_python=False)
+    page.set_viewport_size({"width": width, "height": 1300})
+    page.emulate_media(reduced_motion="reduce")
+    page.goto((tmp_path / "walk.html").as_uri())
+    for step in walk.storyboard()["steps"]:
+        expect(page.locator(".reason")).to_have_text(step["why"])
+        expect(page.locator(".decisive")).to_contain_text(step["line"])
+        expect(page.locator(".decisive")).to_be_in_viewport()
+        page.locator(".le-stage").press("ArrowRight")
+    assert PAGE_ERRORS == []
