@@ -36,8 +36,14 @@ WRITES = (
     *(f"cluster/member/{verb}" for verb in ("add", "remove", "update", "promote")),
     *("auth/enable", "auth/disable", "auth/user/changepw", "auth/user/grant", "auth/role/grant"),
 )
-"""Sent at most once, like `gateway.NOT_IDEMPOTENT`. A simulated cluster retries these, because
-recordings contain the retries."""
+"""Sent at most once, like `gateway.NOT_IDEMPOTENT`. A simulated cluster retries these unless it
+has `strict_reconfig_check`, because recordings contain the retries."""
+
+
+def without_retries(request: Request) -> Request:
+    """Mark a write as not repeatable. One with a time limit is a session's, which may repeat it."""
+    is_write = request.path.removeprefix("/v3/") in WRITES and not request.limit_s
+    return replace(request, is_repeatable=False) if is_write else request
 
 
 class BalancingClient(EndpointClient):
@@ -49,10 +55,8 @@ class BalancingClient(EndpointClient):
         self._responded_at: dict[Endpoint, float] = {}
 
     def send_request(self, request: Request) -> Response:
-        """Send a request. One with its own time limit belongs to a session, which may repeat it."""
-        if request.path.removeprefix("/v3/") in WRITES and not request.limit_s:
-            request = replace(request, is_repeatable=False)
-        return super().send_request(request)
+        """Send a request, and a write at most once."""
+        return super().send_request(without_retries(request))
 
     def _candidates(self, request: Request) -> Iterator[int]:
         order, total_s = self._endpoint_order(), self.settings.total_timeout

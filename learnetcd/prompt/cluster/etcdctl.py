@@ -21,11 +21,12 @@ from learnetcd.core.wire.rpcpb.lease import (
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.endpoints import Endpoint
-from learnetcd.ctl.exchange import Request, StreamedResponse
+from learnetcd.ctl.exchange import Request, Response, StreamedResponse
 from learnetcd.ctl.failures import CommandEnded, RequestError
 from learnetcd.ctl.host import CURRENT_HOST, Host, MessageT
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3 import line
+from learnetcd.ctl.v3.balancer import without_retries
 from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, ETCDUTL, Program
 from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
@@ -377,6 +378,10 @@ class _SimulatedClient(EndpointClient):
     def __init__(self, settings: Settings, host: SimulatedHost) -> None:
         super().__init__(settings)
         self._host = host
+
+    def send_request(self, request: Request) -> Response:
+        is_strict = self._host.connection.world.setup.is_strict
+        return super().send_request(without_retries(request) if is_strict else request)
 
     def _deadline(self, request: Request) -> float | None:
         if request.waits and not request.limit_s:

@@ -16,6 +16,7 @@ from learnetcd.prompt.shell import hints
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Pipe, Reader
 from learnetcd.prompt.shell.syntax import NAME, UnsupportedError
+from learnetcd.simulator.files import Backup, find, paths
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 if TYPE_CHECKING:
@@ -74,6 +75,8 @@ def open_input(context: Context, name: str, files: Sequence[str]) -> Reader:
     if not files:
         context.hint(hints.READS_INPUT if context.stdin.is_terminal else "")
         return context.stdin
+    if files[0] in paths(context.scheduler.world):
+        raise UnsupportedError(f"reading {files[0]} as text", "Try `etcdutl snapshot status FILE`.")
     if files[0] not in (*context.files, "/dev/null"):
         context.hint(hints.NO_SYSTEM_FILES if files[0].startswith(("/etc/", "/var/log/")) else "")
         exit_code = 2 if name in ("grep", "sort") else 1
@@ -191,6 +194,8 @@ def _test(context: Context, arguments: list[str]) -> int:
             is_true = COMPARISONS[relation](int(left), int(right))
         case ["!", *rest] if len(rest) <= 3:
             is_true = bool(_test(context, rest))
+        case ["-e" | "-f" | "-s", name] if found := find(context.scheduler.world, name):
+            is_true = arguments[0] != "-f" or isinstance(found, Backup)
         case ["-e" | "-f" | "-s" as kind, name]:
             is_true = name in context.files and (kind != "-s" or bool(context.files[name].text))
         case ["-z" | "-n" as kind, text]:

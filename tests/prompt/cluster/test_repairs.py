@@ -89,6 +89,7 @@ def test_a_member_keeps_its_flags(operator):
         ("start S2", "already running"),
         ("stop S7", "no member S7"),
         ("systemctl stop etcd", "expected a member"),
+        ("snapshot save x.db && test -f x.db && cat x.db", "snapshot status"),
         ("rm S2.etcd", "Is a directory"),
         ("mv S2.etcd S1.etcd", "cannot overwrite"),
         ("snapshot save S2.etcd", "not a regular file"),
@@ -114,6 +115,12 @@ def test_a_member_without_its_disk_must_be_removed_before_it_is_added(operator):
     assert "--initial-cluster-state existing" in operator.types("start S2")
     operator.succeeds("start S2 --initial-cluster-state existing", "stop S1")
     assert operator.value_on(2) == "1"
+
+
+@pytest.mark.parametrize("lost", [2, 3])
+def test_a_rejected_change_is_not_retried_at_other_endpoints(operator, lost):
+    printed = operator.types(f"lose machine S{lost}", f"member add S4 --peer-urls={PEERS[4]}")
+    assert printed == "Error: etcdserver: unhealthy cluster"
 
 
 def test_a_member_that_rejoins_without_its_data_panics(operator):
