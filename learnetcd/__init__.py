@@ -11,7 +11,7 @@
 | stepping | `simulator/` | a deterministic cluster, its invariants, scenes and their language |
 | | `session/` | one run that a user steps, rewinds and queries |
 | | `prompt/` | typed `etcdctl` and `kubectl` lines, on a simulated cluster |
-| views | `stage/`, `playground/` | a run as pictures with captions; a cluster with sliders |
+| views | `stage/`, `playground/` | a run as pictures with captions; a cluster under load |
 | | `controller/` | the keys and actions that the terminal and the browser share |
 | | `widgets/`, `figures/` | the views in a browser or a notebook; SVG and text figures |
 | | `data_files/` | `replay`'s report on a real member's files |

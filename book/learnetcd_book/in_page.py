@@ -3,6 +3,7 @@
     {"cluster": 1, "code": "LE1-...", "step": 4, "title": "split"}    open the run of a share code
     {"cluster": 1, "tries": "3.2", "code": "", "step": 0}     open the cluster of an exercise
     {"cluster": 1, "playground": true, "code": "", "step": 0}    open the playground's cluster
+    {"cluster": 1, "sandbox": {"do": "undo"}}                 a command for that cluster
     {"cluster": 1, "transcript": {"title": ..., "commands": [...]}}    open a chapter's transcript
     {"cluster": 1, "hears": {"key": "n"}}                     the reader pressed a key
     {"exercise": "3.3"}                                       a draft (`exercises_in_page`)
@@ -17,7 +18,7 @@ import json
 from dataclasses import replace
 
 from learnetcd.errors import UserError
-from learnetcd.playground.sliders import open_cluster, open_shared_cluster
+from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.share import read_code
 from learnetcd.widgets.browser_bridge import BrowserBridge
@@ -27,6 +28,7 @@ from learnetcd_book.storyboards import storyboard_from_json
 
 clusters: dict[int, BrowserBridge] = {}
 """The clusters of the page, by the numbers that the page gives them."""
+sandboxes: dict[int, PlaygroundBridge] = {}
 
 
 def reply(request: str) -> str:
@@ -69,9 +71,10 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             if isinstance(picture := request.get("picture"), str):
                 clusters[number].controller.stage.show(picture)
         case {"cluster": int(number), "playground": True, "code": str(code), "step": int(step)}:
-            session = open_shared_cluster(code) if code else open_cluster()
-            session.seek(min(step, session.view().length))
-            clusters[number] = PlaygroundBridge(session)
+            sandboxes[number] = PlaygroundBridge(Sandbox.open(code, step), code)
+            return sandboxes[number].state()
+        case {"cluster": int(number), "sandbox": dict(command)}:
+            return sandboxes[number].execute(command)
         case {"cluster": int(number), "hears": dict(message)}:
             if not clusters[number].handle_message(message):
                 return {}

@@ -1,4 +1,4 @@
-"""The playground's page: a cluster with sliders, and the "break it" exercises as levels.
+"""The playground's page: a running cluster, and the "break it" exercises as levels.
 
 The page holds the first picture and its graph, so it is complete before Python has started.
 `theme/playground.js` brings it to life.
@@ -9,12 +9,10 @@ from __future__ import annotations
 import html
 import re
 from collections.abc import Iterator
-from dataclasses import asdict
 from textwrap import dedent
-from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.playground.sliders import SLIDERS, open_cluster
+from learnetcd.playground.sandbox import Sandbox
 from learnetcd.simulator.language import scene_commands
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 from learnetcd_book import frames
@@ -25,6 +23,9 @@ from learnetcd_lessons.content.chapter import chapters, exercise_names_in_text
 INVITATION = '<a href="playground.html">Open the playground</a>'
 """For the start page."""
 
+EASIEST_FIRST = ("21.2", "3.4", "6.2", "9.3", "7.4", "14.1", "8.4", "16.3")
+"""The order of the levels, by the IDs of their exercises."""
+
 
 def page() -> str:
     """The page's Markdown."""
@@ -33,14 +34,9 @@ def page() -> str:
 
 def playground_element() -> str:
     """The element that the script fills, with everything that it needs."""
-    bridge = PlaygroundBridge(open_cluster())
-    run: dict[str, Any] = frames.record_stage(bridge.stage.stage, "", frames.PaneTexts())
-    run["stage"]["prompt"] = {"is_open": True}
     data = {
-        "run": run,
-        "panel": bridge.panel(),
-        "sliders": [asdict(slider) for slider in SLIDERS],
-        "levels": list(levels()),
+        "first": PlaygroundBridge(Sandbox.open()).state(),
+        "levels": sorted(levels(), key=lambda level: EASIEST_FIRST.index(level["id"])),
     }
     return f'<div class="playground" data-playground="{frames.pack_run(data)}"></div>'
 

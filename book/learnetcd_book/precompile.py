@@ -20,8 +20,8 @@ UNCHECKED_HASH, CHECKED_HASH = 0b01, 0b11
 
 COMMON_REQUESTS: tuple[dict[str, object], ...] = (
     {"playground": True, "code": "", "step": 0},
-    {"hears": {"stage": {"do": "next"}}},
     {"transcript": {"title": "Rehearsal", "commands": [], "members": 3}},
+    {"hears": {"stage": {"do": "next"}}},
     {"hears": {"stage": {"do": "run", "words": "etcdctl put x 1"}}},
     {"hears": {"stage": {"do": "run", "words": "etcdctl get x"}}},
     {"hears": {"stage": {"do": "show", "picture": "raft"}}},

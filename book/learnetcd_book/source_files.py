@@ -142,9 +142,10 @@ def bundle_script(*, has_python: bool) -> str:
     constant.
     """
     exports = "widget, Predictions, Stage, makeTextArea, openRaftEditor"
+    exports += ", Sandbox, drawClientGraph, duration" * has_python
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
     names = ["excerpt.js", *(["python.js", "work.js"] if has_python else []), "book.js"]
-    names += ["load_graph.js", "playground.js"] if has_python else []
+    names += ["playground.js"] if has_python else []
     theme_scripts = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]
     return "(() => {\n" + "\n".join([widget, flag, *theme_scripts]) + "})();\n"

@@ -1,10 +1,9 @@
-"""The playground: a cluster with sliders, and what a steady load of writes would experience on it.
+"""The playground: a cluster under a steady load, whose disks and distances the reader changes.
 
-    session = open_cluster()
-    session = move_slider(session, "fsync_ms", 200)
-    world = session.history.timeline.world
-    result = run_load_test(world)                # result.median_ms: 211
-    explain(world, result)                       # "Each commit waits for an fsync ..."
+    sandbox = Sandbox.open()
+    sandbox.change("disk", 500, member=1)
+    sandbox.advance(3000)
+    sandbox.timings.latest.parts          # waiting for S1's disk, the network, ...
 
-Modules, in reading order: `sliders`, `load_test`, `explanation`, `graph`.
+Modules, in reading order: `settings`, `graph`, `timings`, `goals`, `sandbox`.
 """

@@ -174,6 +174,13 @@ class Clients(Mapping[int, ClientRecord]):
             if self._records[position].member == member:
                 self.abandon(request_id, now, step)
 
+    def forget(self, before_ms: int) -> None:
+        """Discard the requests that were sent before a time, up to the first one still open."""
+        records = self._records
+        keep = min((*self._pending.values(), *self._watching.values(), records.end - 1))
+        while records.start < keep and records[records.start].asked_at < before_ms:
+            records.drop_before(records.start + 1)
+
     def fork(self) -> Clients:
         """Return a cheap copy."""
         copy = Clients.__new__(Clients)

@@ -1,65 +1,121 @@
-"""The playground's bridge: a cluster in a browser, plus its sliders and its graph.
+"""The playground's bridge: executes the commands of `stage/sandbox.js`, and reports the state.
 
-{"slider": "fsync_ms", "value": 200}        the reader has moved a slider
-bridge.display_state()["playground"]        the settings, and a load test with its explanation
+{"do": "advance", "value": 50}                   let 50 ms pass
+{"do": "disk", "member": 2, "value": 500}        also the other names in `settings.VALUES`
+{"do": "crash", "member": 2}                     also restart
+{"do": "toggle", "member": 1, "value": 3}        cut or heal one link
+{"do": "run", "words": "etcdctl put x 1"}        a line at the prompt; also complete
+{"do": "undo"}
 """
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import replace
 from typing import Any
 
-from learnetcd.playground.explanation import explain
-from learnetcd.playground.load_test import DURATION_MS, run_load_test
-from learnetcd.playground.sliders import Settings, move_slider
-from learnetcd.session.session import Session
+from learnetcd.errors import UserError
+from learnetcd.playground.goals import GOALS
+from learnetcd.playground.graph import client_graph
+from learnetcd.playground.sandbox import Sandbox
+from learnetcd.playground.settings import VALUES, MemberSettings, title
+from learnetcd.prompt import completion
+from learnetcd.prompt.tables import fit_tables
 from learnetcd.simulator import world_queries
-from learnetcd.widgets.browser_bridge import BrowserBridge
+from learnetcd.stage.frames import frame_from_world
+from learnetcd.stage.model import to_json
+from learnetcd.widgets.prompt_bridge import MAX_LINES, line_state
+
+GRAPH_MS = 10_000
+OLD_LINK = "In this older link, members keep working during an fsync. Start over to change that."
 
 
-class PlaygroundBridge(BrowserBridge):
-    """Connects a browser to a playground's cluster."""
+class PlaygroundBridge:
+    """Connects a browser to a sandbox."""
 
-    def __init__(self, session: Session) -> None:
-        """Show a session from `open_cluster` or `open_shared_cluster`."""
-        super().__init__(session)
-        self.stage.prompt.is_open = True
-        self._situation: object = None
-        self._panel: dict[str, object] = {}
+    def __init__(self, sandbox: Sandbox, code: str = "") -> None:
+        """Show a sandbox. `code` is the share code that it was opened from."""
+        self.sandbox = sandbox
+        self._shared = (sandbox.settings, code)
+        self._history: list[str] = []
+        self._completions: tuple[str, ...] = ()
+        if not code:
+            sandbox.advance(3000)  # so that the graph has a past
 
-    def handle_message(self, message: dict[str, Any]) -> bool:
-        """Handle a slider, or anything that another cluster handles."""
-        match message:
-            case {"slider": str(name), "value": int(value)}:
-                session = self.controller.session.full()
-                if (changed := move_slider(session, name, value)) is not session:
-                    self.controller.set_session(changed)
-                self.controller.notice = ""
-                return True
-            case _:
-                return super().handle_message(message)
+    def execute(self, command: dict[str, Any]) -> dict[str, Any]:
+        """Execute a command, and return the new state."""
+        sandbox, notice = self.sandbox, ""
+        try:
+            match command:
+                case {"do": "advance", "value": int(ms)}:
+                    sandbox.advance(ms)
+                case {"do": "crash" | "restart" as verb, "member": int(member)}:
+                    sandbox.act(f"{verb} S{member}")
+                case {"do": "toggle", "member": int(a), "value": int(b)}:
+                    sandbox.toggle_link(a, b)
+                case {"do": "run", "words": str(line)}:
+                    self._history = [*self._history[-MAX_LINES:], line]
+                    sandbox.type(line)
+                case {"do": "complete", "words": str(text)}:
+                    self._completions = tuple(completion.complete(text, sandbox.world))
+                case {"do": "undo"}:
+                    sandbox.undo()
+                case {"do": str(name), "value": int(value)}:
+                    sandbox.change(name, value, command.get("member", 0))
+        except UserError as error:
+            notice = str(error)
+        return self.state() | {"notice": notice}
 
-    def display_state(self) -> dict[str, object]:
-        """Return what the browser needs to display the cluster and the panel beside it."""
-        return super().display_state() | {"playground": self.panel()}
+    def state(self) -> dict[str, Any]:
+        """What the browser draws (`SandboxState` in `stage/types.d.ts`)."""
+        sandbox, world, settings = self.sandbox, self.sandbox.world, self.sandbox.settings
+        if settings != self._shared[0]:
+            self._shared = (settings, sandbox.share_code())
+        frame = frame_from_world(world)
+        members = tuple(replace(member, log=()) for member in frame.members)
+        flights, shell = list(sandbox.flights), sandbox.shell
+        sandbox.flights.clear()
+        lines = shell.transcript.up_to(2**62)[-MAX_LINES:]
+        return {
+            "title": title(world),
+            "code": self._shared[1],
+            "frame": to_json(replace(frame, members=members, messages=(), clients=())),
+            "machines": [self._machine(member) for member in settings.members],
+            "flights": to_json(flights),
+            "timing": to_json(sandbox.timings.latest),
+            "trouble": self._trouble(),
+            "graph": to_json(client_graph(world, GRAPH_MS, sandbox.marks)),
+            "goals": [{"text": one.text, "is_reached": one in sandbox.reached} for one in GOALS],
+            "explanation": sandbox.reached[-1].explanation if sandbox.reached else "",
+            "values": VALUES,
+            "sliders": {
+                "loss": settings.loss_percent,
+                "election": settings.election_ms,
+                "members": len(members),
+            },
+            "can_undo": bool(sandbox.undo_stack),
+            "warning": "" if world.config(members[0].id).wait_for_disk else OLD_LINK,
+            "prompt": {
+                "lines": [line_state(line) for line in fit_tables(lines)],
+                "ps1": shell.ps1_at(2**62),
+                "history": self._history,
+                "received": sandbox.lines_run,
+                "completions": self._completions,
+            },
+        }
 
-    def panel(self) -> dict[str, object]:
-        """The settings and the graph, which changes only with settings, faults and the leader."""
-        world = self.controller.session.full().history.timeline.world
-        settings, leader = Settings.of(world), world_queries.leader_of_latest_term(world)
-        running = [
-            (member, world.machine(member).disk_ms, world.member(member).raft.configuration)
-            for member in world.alive_ids
-            if not world.paused(member)
-        ]
-        situation = (settings, leader, running, world.cuts)
-        if situation != self._situation:
-            result = run_load_test(world)
-            self._situation = situation
-            self._panel = asdict(result) | {
-                "settings": asdict(settings),
-                "duration_ms": DURATION_MS,
-                "median_ms": result.median_ms,
-                "explanation": explain(world, result),
-            }
-        return self._panel
+    def _machine(self, member: MemberSettings) -> dict[str, Any]:
+        """A member's settings, the entries that wait for its disk, and the end of its fsync."""
+        world = self.sandbox.world
+        log = world.member(member.id).raft.log if member.is_up else None
+        sync = world.machine(member.id).sync
+        queue = max(0, log.last_index - log.durable_index) if log else 0
+        return {**to_json(member), "queue": queue, "busy_until_ms": sync.due if sync else 0}
+
+    def _trouble(self) -> str:
+        """Why no write can succeed now, if that is so."""
+        world = self.sandbox.world
+        if world_queries.can_commit(world):
+            return ""
+        if world_queries.can_elect(world):
+            return "No leader reaches a majority. Writes wait for an election."
+        return "No majority is connected, so nothing commits. Restart a member, or heal a link."

@@ -75,7 +75,7 @@ class PromptBridge:
         commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
         return {
             "is_open": self.is_open,
-            "lines": [_line_state(line) for line in fit_tables(lines[-MAX_LINES:])],
+            "lines": [line_state(line) for line in fit_tables(lines[-MAX_LINES:])],
             "ps1": prompt.ps1,
             "history": self._history[-MAX_LINES:],
             "is_exercise": self._controller.session.full().history.check_goal is not None,
@@ -104,6 +104,7 @@ class PromptBridge:
         return bool(COMMAND.match(line)) or line.startswith(INPUT) == is_reading
 
 
-def _line_state(line: PromptLine) -> dict[str, str]:
+def line_state(line: PromptLine) -> dict[str, str]:
+    """One line, as `stage/prompt.js` takes it."""
     label = {"label": line.label} if line.label else {}
     return {"kind": line.kind, "text": line.ps1 + line.text, **label}

@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from learnetcd.bench import site as bench
-from learnetcd.playground.sliders import open_cluster
+from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session
 from learnetcd_book import code_editor, frames, listing_runs, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
@@ -370,20 +370,23 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 def test_the_playground_measures_a_shared_cluster_and_ticks_a_level(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")  # the cluster does not run by itself
     page.goto(f"{site}/playground.html")
-    median, prompt = page.locator(".latency b"), page.get_by_label("etcdctl command")
-    expect(median).to_have_text("13 ms")
-    page.get_by_label("fsync time").fill("7")
-    expect(median).to_have_text("211 ms", timeout=PYTHON_MS)
+    prompt = page.get_by_label("etcdctl command")
+    expect(page.locator(".took")).to_have_text("13 ms")
+    page.get_by_role("button", name="S1's disk").press("Enter")
+    page.get_by_role("button", name="Slow: 500 ms").press("Enter")
+    expect(page.locator(".tries .reached")).to_contain_text("every write", timeout=PYTHON_MS)
+    expect(page.locator(".disk.slow .speed")).to_have_text("500 ms")
     page.locator(".member.leader").click()
     page.get_by_role("button", name="Crash S1").click()
-    expect(page.locator(".load-graph .won")).to_have_count(1)
+    expect(page.locator(".crashed .name")).to_have_text("S1")
     link = page.url
 
     page.get_by_role("button", name="Break it").click()
+    page.get_by_role("button", name="Level 2:").click()
     goal = page.locator(".goals")
     expect(goal).to_contain_text("Elect two leaders in one term", timeout=PYTHON_MS)
     expect(goal.locator(".reached")).to_have_count(0)
-    expect(page.locator(".le-stage .heading")).to_have_text("Level 1")
+    expect(page.locator(".le-stage .heading")).to_have_text("Level 2")
     chapter, exercise = exercise_by_id("3.4")
     solution = chapter.text(f"{exercise.name}/solution.txt").splitlines()
     prompt.fill("\n".join(line for line in solution if line and not line.startswith("#")))
@@ -395,17 +398,16 @@ def test_the_playground_measures_a_shared_cluster_and_ticks_a_level(site: str, p
 
     page.goto(link)
     expect(page.locator(".crashed .name")).to_have_text("S1")
-    expect(page.get_by_label("fsync time")).to_have_attribute("aria-valuetext", "200 ms")
+    expect(page.locator(".speed").first).to_have_text("500 ms")
     expect(page.locator(".loading")).to_have_count(0)
     assert PAGE_ERRORS == []
 
 
 def test_a_shared_playground_says_that_it_is_loading(site: str, page: Page):
     page.add_init_script("window.Worker = class extends EventTarget { postMessage() {} }")
-    page.goto(f"{site}/playground.html#{open_cluster().share_code()}")
+    page.goto(f"{site}/playground.html#{Sandbox.open().share_code()}")
     expect(page.get_by_text("Loading the shared cluster")).to_be_visible()
-    expect(page.get_by_text("Starting Python in your browser")).to_be_visible()
-    expect(page.get_by_label("fsync time")).to_be_hidden()
+    expect(page.locator(".client-graph")).to_be_hidden()
     save_screenshot(page, "playground loading")
 
 

@@ -71,6 +71,13 @@ def test_the_playgrounds_levels_are_the_break_it_exercises():
     assert {level["id"] for level in levels()} == {id_ for id_ in kinds if kinds[id_] is BreakIt}
 
 
+def test_an_unsolved_level_reports_its_progress_in_plain_words():
+    chapter, exercise = exercise_by_id("3.4")
+    session = pages.open_exercise_session(exercise, pages.WorkSaver(chapter, None))
+    session.crash(1)
+    assert Stage(session).goals()[0].note == "Nothing is broken yet. You have used 1 of 8 commands."
+
+
 def test_a_transcripts_goals_are_not_part_of_its_text():
     (part,) = lesson.parse("```{terminal} alone\ngoal: Write ? request put\n$ etcdctl get x\n```")
     assert part.goals == (Goal("Write", "request put"),)

@@ -1,118 +1,134 @@
-"""The playground's sliders change a real simulated run, and its graph measures that run."""
+"""The playground's picture, graph and goals describe the run that the reader changes."""
 
-from dataclasses import replace
+import gc
 
 import pytest
 
-from learnetcd.errors import UserError
-from learnetcd.playground.explanation import explain
-from learnetcd.playground.load_test import LoadTestResult, run_load_test
-from learnetcd.playground.sliders import (
-    DEFAULTS,
-    SLIDERS,
-    Settings,
-    move_slider,
-    open_cluster,
-    open_shared_cluster,
-)
+from learnetcd.playground import sandbox as sandbox_module
+from learnetcd.playground.goals import GOALS
+from learnetcd.playground.graph import client_graph
+from learnetcd.playground.sandbox import Sandbox
+from learnetcd.playground.settings import VALUES
+from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session
-from learnetcd.stage import Stage
 from learnetcd.widgets.playground_bridge import PlaygroundBridge
 
 
-def measure(session: Session, *commands: str) -> tuple[LoadTestResult, str]:
-    for command in commands:
-        session.act(command)
-    world = session.history.timeline.world
-    result = run_load_test(world)
-    return result, explain(world, result)
+def run(sandbox: Sandbox, *changes: tuple, ms: int = 4000) -> Sandbox:
+    for change in changes:
+        sandbox.change(*change)
+    for _ in range(ms // 100):
+        sandbox.advance(100)
+    return sandbox
+
+
+def printed(sandbox: Sandbox) -> list[str]:
+    return [line.text for line in sandbox.shell.transcript.lines if line.kind == "output"]
 
 
 @pytest.mark.parametrize(
-    ("settings", "cause"),
+    ("changes", "goals", "longest"),
     [
-        (DEFAULTS, "one round trip"),
-        (Settings(latency_ms=50, members=5), "one round trip"),
-        (Settings(fsync_ms=200), "faster than the disks"),
-        (Settings(distance_ms=100), "leader is far"),
+        ([], [], "network"),
+        ([("disk", 500, 2)], [0], "network"),
+        ([("disk", 500, 1)], [1], "S1's disk"),
+        ([("members", 1), ("disk", 500, 1)], [1], "S1's disk"),
+        ([("distance", 400, 3)], [2], "network"),
+        ([("distance", 400, 1)], [], "network"),
+        ([("disk", 500, 2), ("disk", 3000, 3)], [3], "S2's disk"),
+        ([("disk", 3000, 1)], [0, 4], "network"),
     ],
 )
-def test_a_commit_takes_a_round_trip_an_fsync_and_an_apply(settings: Settings, cause: str):
-    result, sentence = measure(open_cluster(settings))
-    expected_ms = 2 * (settings.latency_ms + settings.distance_ms) + settings.fsync_ms + 1
-    assert result.latencies_ms == [expected_ms] * 40
-    assert result.elections == ()
-    assert cause in sentence
+def test_a_change_reaches_its_goals_and_the_bar_names_the_cause(changes, goals, longest):
+    sandbox = run(Sandbox.open(), *changes)
+    write = sandbox.timings.latest
+    assert sorted(map(GOALS.index, sandbox.reached)) == goals
+    assert max(write.parts, key=lambda part: part.ms).text == longest
+    assert sum(part.ms for part in write.parts) == write.latency_ms
+    assert min(part.ms for part in write.parts) > 0
 
 
-def test_a_distant_follower_hurts_only_when_the_majority_needs_it():
-    session = open_cluster(Settings(distance_ms=100))
-    result, sentence = measure(session, "transfer S1 S2", "run 2 s")
-    assert (result.median_ms, "costs nothing" in sentence) == (13, True)
-    result, sentence = measure(session, "crash S3")
-    assert (result.median_ms, "needs the distant S1" in sentence) == (213, True)
+def test_writes_pile_up_at_a_slow_follower_and_the_majority_does_without_it():
+    state = PlaygroundBridge(run(Sandbox.open(), ("disk", 3000, 2))).state()
+    assert [machine["queue"] > 4 for machine in state["machines"]] == [False, True, False]
+    assert state["timing"]["followers"] == [3]
+    assert {one["latency_ms"] for one in state["graph"]["writes"][:-1]} == {13}
 
 
-def test_a_shorter_election_timeout_shortens_the_outage_after_a_crash():
-    session = open_cluster()
-    slow, sentence = measure(session, "crash S1")
-    assert f"S{slow.leader} takes over" in sentence
-    fast, _ = measure(move_slider(session, "election_ms", 300))
-    assert [sum(election.is_won for election in run.elections) for run in (slow, fast)] == [1, 1]
-    assert len(slow.latencies_ms) < len(fast.latencies_ms) < 40
+def test_a_crash_is_no_election_by_disk_and_the_graph_shows_the_outage():
+    sandbox = run(Sandbox.open(), ms=1000)
+    sandbox.act("crash S1")
+    run(sandbox).act(f"crash S{sandbox.settings.leader}")
+    graph = client_graph(run(sandbox, ms=6000).world, 12_000, sandbox.marks)
+    assert [mark.text[3:] for mark in graph.marks] == ["crashes", "leads", "crashes"]
+    assert {write.outcome for write in graph.writes} == {"done", "failed", "pending"}
+    assert sandbox.reached == []
+    assert "No majority" in PlaygroundBridge(sandbox).state()["trouble"]
+
+
+@pytest.mark.parametrize("change", [("disk", 500, 1), ("members", 5), ("loss", 30)])
+def test_undo_returns_to_the_moment_before_a_change(change):
+    sandbox = run(Sandbox.open(), ms=500)
+    before = sandbox.world.digest()
+    run(sandbox, change, ms=500).undo()
+    assert sandbox.world.digest() == before
+
+
+@pytest.mark.parametrize("members", [2, 5])
+def test_a_link_holds_the_settings_and_the_faults(members):
+    sandbox = Sandbox.open()
+    run(sandbox, ("members", members), ("election", 2000), ("loss", 5), ms=0)
+    run(sandbox, ("distance", 25, 1), ("distance", 400, 2), ("disk", 500, 2), ms=0)
+    sandbox.toggle_link(1, 2)
+    sandbox.act("crash S2")
+    assert [one.distance_ms for one in sandbox.settings.members[:2]] == [25, 400]
+    assert Sandbox.open(sandbox.share_code()).settings == sandbox.settings
+
+
+def test_a_link_to_a_whole_run_opens_with_its_keys_and_its_transcript():
+    session = Session.open(profile="etcd-3.5", api="v3")
+    Prompt(session).run("put x 1")
+    step = session.view().step
+    Prompt(session).run("put x 2")
+    sandbox = Sandbox.open(session.share_code(), step)
+    sandbox.type("get x")
+    assert printed(run(sandbox, ms=1000)) == ["OK", "x", "1"]
+    assert "older link" in PlaygroundBridge(sandbox).state()["warning"]
+
+
+def test_memory_stops_growing_and_the_readers_keys_stay(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(sandbox_module, "MEMORY_MS", 2000)
+    sandbox = Sandbox.open()
+    for line in ("put x 1", "load 50 counter"):
+        sandbox.type(line)
+
+    def peak_size(seconds: int) -> int:
+        sizes = []
+        for _ in range(seconds // 2):
+            run(sandbox, ms=2000)
+            seen, frontier = set(), [sandbox]
+            while frontier:
+                found = {id(one): one for one in gc.get_referents(*frontier)}
+                frontier = [o for key, o in found.items() if key not in seen and not callable(o)]
+                seen |= found.keys()
+            sizes.append(len(seen))
+        return max(sizes)
+
+    early = peak_size(16)
+    assert peak_size(16) < 1.15 * early
+    sandbox.type("get x")
+    assert printed(run(sandbox, ms=500)) == ["OK", "x", "1"]
 
 
 @pytest.mark.parametrize(
-    ("settings", "commands", "cause"),
+    ("command", "notice"),
     [
-        (DEFAULTS, ("crash S1", "crash S2"), "No majority"),
-        (Settings(members=1), ("crash S1",), "No majority"),
-        (Settings(fsync_ms=2000), ("crash S1",), "a candidate gives up"),
-        (Settings(loss_percent=70), (), "heartbeats are lost"),
+        ({"do": "members", "value": 9}, "must be one of 1, 2"),
+        ({"do": "dsik", "value": VALUES["disk"][0]}, "disk"),
+        ({"do": "restart", "member": 1}, "S1"),
     ],
 )
-def test_an_outage_is_explained_by_its_cause(settings: Settings, commands: tuple[str], cause: str):
-    result, sentence = measure(open_cluster(settings), *commands)
-    assert result.median_ms is None
-    assert cause in sentence
-
-
-def test_a_load_test_leaves_the_run_unchanged():
-    session = open_cluster()
-    before = session.history.timeline.world.digest()
-    measure(session)
-    assert session.history.timeline.world.digest() == before
-
-
-@pytest.mark.parametrize("members", [1, 2, 5])
-def test_a_share_code_holds_every_slider_and_gives_the_same_graph(members: int):
-    bridge, expected = PlaygroundBridge(open_cluster()), DEFAULTS
-    for slider in SLIDERS:
-        value = members if slider.name == "members" else slider.values[-3]
-        bridge.handle_message({"slider": slider.name, "value": value})
-        expected = replace(expected, **{slider.name: value})
-    shared = PlaygroundBridge(open_shared_cluster(bridge.controller.session.full().share_code()))
-    assert Settings.of(shared.controller.session.full().history.timeline.world) == expected
-    assert shared.panel() == bridge.panel()
-    assert len(shared.stage.script()["stops"]) == 1
-
-
-def test_a_slider_keeps_the_clusters_keys_and_gets_no_beats():
-    bridge = PlaygroundBridge(open_cluster())
-    session = bridge.controller.session.full()
-    for command in ("v3 put S1 x=1", "settle"):
-        session.act(command)
-    bridge.display_state()
-    bridge.handle_message({"slider": "fsync_ms", "value": 50})
-    assert bridge.controller.session.full().holds("S2 applied v3 x=1")
-    captions = [beat["caption"] for beat in bridge.stage.script()["beats"]]
-    assert captions == ["Every fsync now takes 50 ms."]
-
-
-def test_a_value_that_no_slider_has_is_rejected():
-    with pytest.raises(UserError, match=r"Members must be one of 1, .* not 9"):
-        move_slider(open_cluster(), "members", 9)
-
-
-def test_the_title_states_no_size_that_a_membership_change_would_outdate():
-    assert "member" not in Stage(open_cluster()).view().title
+def test_an_impossible_command_changes_nothing(command, notice):
+    state = PlaygroundBridge(Sandbox.open()).execute(command)
+    assert notice in state["notice"]
+    assert not state["can_undo"]

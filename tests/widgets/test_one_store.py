@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.controller.controller import Controller
 from learnetcd.errors import UserError
-from learnetcd.playground.sliders import open_cluster, open_shared_cluster
+from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 
@@ -29,8 +29,7 @@ def press(controller, action, text):
         Session.open,
         lambda: Session.open(api="v3"),
         lambda: Session.of(Session.open(api="v3").recording()),
-        open_cluster,
-        lambda: open_shared_cluster(open_cluster().share_code()),
+        lambda: Session.load(Sandbox.open().share_code()),
     ],
 )
 def test_etcdctl_reads_what_a_click_wrote(open_session):

@@ -1,8 +1,13 @@
-// The playground (`playground_page.py`): a stage, and beside it either the sliders or a level.
+// The playground (`playground_page.py`): the sandbox with its graph and goals, or a stage with a level.
 // The address always describes what is shown:
 //
-//     playground.html#LE1-...@12          a cluster with its sliders, at a step
+//     playground.html#LE1-...@12          the sandbox, which runs on from that step; the step is optional
 //     playground.html#3.4:LE1-...@12      the level of exercise 3.4; the run is optional
+
+/** The number of the sandbox's cluster in Python. */
+const SANDBOX = -1;
+/** A goal of the sandbox stays reached when its cluster starts over. */
+const reachedGoals = new Set();
 
 /** @returns {PlaygroundAddress} */
 function readAddress() {
@@ -16,116 +21,111 @@ const action = (label, onclick, className = "") =>
 
 /**
  * Shows a model on a new stage. If Python can't open it, the stage's place says why.
- * @param {Model} model @param {...Node} recovery
+ * @param {Model} model
  */
-function mountStage(model, ...recovery) {
+function mountStage(model) {
   const place = element("div", { className: "cluster" });
   place.dataset.startsOver = ""; // the bar has that button
   widget.initialize({ model });
   const close = widget.render({ model, el: place });
   model.started.catch(({ message }) =>
-    place.prepend(element("p", { className: "problem", role: "alert" }, message, " ", ...recovery)),
+    place.prepend(element("p", { className: "problem", role: "alert" }, message)),
   );
   return { place, close };
 }
 
-// --- sliders --------------------------------------------------------------------------------------
+// --- the sandbox ----------------------------------------------------------------------------------
 
-/** @param {Slider} slider @param {(name: string, value: number) => void} onMove */
-function sliderRow({ name, label, unit, values }, onMove) {
-  const output = element("span", { className: "value", ariaHidden: "true" });
-  const input = element("input", { type: "range", min: 0, max: values.length - 1, ariaLabel: label });
-  /** @param {number} value */
-  const describe = (value) => {
-    output.textContent = input.ariaValueText = unit === "ms" ? duration(value) : `${value}${unit}`;
+/** @type {[string, string, (value: number) => string][]} */
+const SLIDERS = [
+  ["members", "Members", String],
+  ["election", "Election timeout", duration],
+  ["loss", "Message loss", (percent) => `${percent}%`],
+];
+
+/** @param {SandboxState} first @param {(command: {do: string, value: number}) => void} send */
+function sliders(first, send) {
+  const rows = SLIDERS.map(([name, label, format]) => {
+    const values = first.values[name];
+    const output = element("span", { className: "value", ariaHidden: "true" });
+    const input = element("input", { type: "range", min: 0, max: values.length - 1, ariaLabel: label });
+    /** @param {number} value */
+    const describe = (value) => (output.textContent = input.ariaValueText = format(value));
+    input.oninput = () => describe(values[input.valueAsNumber]);
+    input.onchange = () => send({ do: name, value: values[input.valueAsNumber] });
+    let shown = -1;
+    /** @param {SandboxState} state */
+    const show = ({ sliders: { [name]: value } }) => {
+      if (value === shown) return; // the reader may be dragging it
+      input.valueAsNumber = values.findLastIndex((candidate, index) => candidate <= value || !index);
+      describe(value);
+      shown = value;
+    };
+    return { show, element: element("label", {}, element("span", {}, label), input, output) };
+  });
+  const summary = element("summary", {}, "More settings");
+  return {
+    rows,
+    element: element("details", { className: "sliders" }, summary, ...rows.map((row) => row.element)),
   };
-  input.oninput = () => {
-    describe(values[input.valueAsNumber]);
-    onMove(name, values[input.valueAsNumber]);
-  };
-  /** @param {number} value */
-  const show = (value) => {
-    input.valueAsNumber = values.findLastIndex((candidate, index) => candidate <= value || !index);
-    describe(value);
-  };
-  return { name, show, element: element("label", {}, element("span", {}, label), input, output) };
 }
 
-/**
- * @param {PlaygroundData} data @param {PlaygroundAddress} address
- * @param {(address: string) => void} onChange @param {() => void} startOver
- */
-function sandboxView({ run, panel, sliders }, { code, step }, onChange, startOver) {
-  const graph = loadGraph();
-  const moved = new Map(); // the latest position of each slider that Python has not applied yet
-  /** @param {Panel} state */
-  const show = (state) => {
-    graph.show(state);
-    invitation.hidden ||= state.explanation !== panel.explanation; // a longer sentence needs its room
-    for (const row of rows) if (!moved.has(row.name)) row.show(state.settings[row.name]);
-  };
-  const first = code ? saying(STARTS) : recorded(run);
-  const model = alive(
-    first,
-    () => ({ playground: true, code, step }),
-    (reply) => {
-      show(reply.shown.playground);
-      onChange(`${reply.code}@${reply.shown.step}`);
-    },
-  );
-  // One request at a time, so that a drag skips the positions that Python has no time for.
-  const applyMoves = async () => {
-    side.ariaBusy = "true";
-    try {
-      await model.started;
-      while (moved.size) {
-        const [[slider, value]] = moved;
-        await model.send({ slider, value });
-        if (moved.get(slider) === value) moved.delete(slider);
-      }
-    } finally {
-      side.ariaBusy = "false";
-    }
-  };
-  const rows = sliders.map((slider) =>
-    sliderRow(slider, (name, value) => {
-      invitation.hidden = true;
-      moved.set(name, value);
-      if (side.ariaBusy !== "true") applyMoves().catch(() => {}); // `mountStage` reports the failure
-    }),
-  );
-  const invitation = element(
+/** @param {SandboxState} first @param {PlaygroundAddress} address @param {(address: string) => void} onChange */
+function sandboxView(first, { code, step }, onChange) {
+  const graph = element("div", { className: "client-graph" });
+  const goals = first.goals.map(({ text }) => element("li", {}, text));
+  const explanation = element("p", { className: "explanation", role: "status" });
+  const settings = sliders(first, (command) => sandbox.send(command));
+  const loading = element(
     "p",
-    { className: "drag", hidden: Boolean(code) },
-    "Drag to slow the disks down",
+    { className: "loading", role: "status" },
+    code ? "Loading the shared cluster…" : STARTS,
+  );
+  const opened = ask({ cluster: SANDBOX, playground: true, code, step });
+  let shownCode = code;
+  /** @param {SandboxState} state */
+  const show = (state) => {
+    drawClientGraph(graph, state.graph);
+    for (const [index, { is_reached }] of state.goals.entries()) {
+      if (is_reached) reachedGoals.add(index);
+      goals[index].className = reachedGoals.has(index) ? "reached" : "";
+    }
+    if (explanation.textContent !== state.explanation) explanation.textContent = state.explanation;
+    for (const row of settings.rows) row.show(state);
+    if (state.code && state.code !== shownCode) onChange(state.code);
+    shownCode = state.code || shownCode;
+  };
+  const sandbox = new Sandbox(
+    first,
+    (command) => opened.then(() => ask({ cluster: SANDBOX, sandbox: command })),
+    show,
+  );
+  const place = element(
+    "div",
+    { className: "cluster", ariaBusy: String(Boolean(code)) },
+    loading,
+    sandbox.element,
+  );
+  opened.then(
+    (state) => {
+      sandbox.show(state);
+      place.ariaBusy = "false";
+      loading.remove();
+    },
+    ({ message }) => Object.assign(loading, { className: "problem", role: "alert", textContent: message }),
   );
   const side = element(
     "aside",
-    { className: "side sandbox", ariaLabel: "Sliders and their effect" },
-    graph.element,
-    element("div", { className: "sliders" }, invitation, ...rows.map((row) => row.element)),
+    { className: "side sandbox", ariaLabel: "The graph and the goals" },
+    element("h2", {}, "How long each write took"),
+    graph,
+    element("h2", {}, "Try to"),
+    element("ol", { className: "tries", ariaLive: "polite" }, ...goals),
+    explanation,
+    settings.element,
   );
-  show(panel);
-  const { place, close } = mountStage(model, action("Start over", startOver));
-  if (code) {
-    const loading = element("p", { className: "loading", role: "status" }, "Loading the shared cluster…");
-    const remove = () => loading.remove();
-    side.prepend(loading);
-    model.started.then(remove, remove);
-  }
-
-  // The cluster runs by itself until the reader touches the stage.
-  let isUntouched = !code && !matchMedia("(prefers-reduced-motion: reduce)").matches;
-  const noteTouch = () => {
-    isUntouched = false;
-  };
-  for (const type of ["pointerdown", "keydown"]) place.addEventListener(type, noteTouch, true);
-  const play = () => /** @type {HTMLElement} */ (place.querySelector(".play")).click();
-  model.started.then(
-    () => isUntouched && play(),
-    () => {},
-  );
-  return { parts: [place, side], close };
+  requestAnimationFrame(() => graph.clientWidth && drawClientGraph(graph, first.graph)); // it now has its size
+  return { parts: [place, side], close: () => sandbox.close() };
 }
 
 // --- levels ---------------------------------------------------------------------------------------
@@ -231,7 +231,7 @@ async function playground(root) {
     };
     const opened = current
       ? levelView(levels, solved, where, onChange, open)
-      : sandboxView(data, where, onChange, startOver);
+      : sandboxView(data.first, where, onChange);
     view = opened;
     if (!where.code) history.replaceState(null, "", current ? `#${current}` : location.pathname);
     if (current) loadProgress();

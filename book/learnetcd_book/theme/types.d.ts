@@ -4,7 +4,7 @@
 
 interface Reply {
   code: string;
-  shown: { step: number; playground: Panel; stage: { goals: { is_reached: boolean }[] } };
+  shown: { step: number; stage: { goals: { is_reached: boolean }[] } };
 }
 interface Model {
   started: Promise<void>;
@@ -19,7 +19,10 @@ declare const widget: {
 };
 declare function alive(first: object, request: () => object, onReply: (reply: Reply) => void): Model;
 declare function ask(request: { solved: string[] }): Promise<{ solved: string[] }>;
-declare function recorded(run: object): object;
+declare function ask(request: { cluster: number } & Record<string, unknown>): Promise<SandboxState>;
+declare const Sandbox: typeof import("../../../learnetcd/widgets/stage/sandbox.js").Sandbox;
+declare function drawClientGraph(element: HTMLElement, graph: ClientGraph): void;
+declare function duration(ms: number): string;
 declare function saying(sentence: string): object;
 declare function unpack(packed?: string): Promise<PlaygroundData>;
 declare function element<Name extends keyof HTMLElementTagNameMap>(
@@ -30,25 +33,9 @@ declare function element<Name extends keyof HTMLElementTagNameMap>(
 
 // --- `playground_page.py` ---------------------------------------------------------------------------
 
-interface Panel {
-  writes: { sent_ms: number; latency_ms: number | null }[];
-  elections: { started_ms: number; member: number; is_won: boolean }[];
-  duration_ms: number;
-  median_ms: number | null;
-  explanation: string;
-  settings: Record<string, number>;
-}
-interface Slider {
-  name: string;
-  label: string;
-  unit: string;
-  values: number[];
-}
 type Level = Record<"id" | "title" | "task" | "hints" | "address" | "chapter", string>;
 interface PlaygroundData {
-  run: object;
-  panel: Panel;
-  sliders: Slider[];
+  first: SandboxState;
   levels: Level[];
 }
 interface PlaygroundAddress {

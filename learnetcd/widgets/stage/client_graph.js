@@ -29,7 +29,10 @@ export function drawClientGraph(element, { span_ms, now_ms, writes, marks }) {
     line({ x: LEFT - 4, y: at }, { x: right, y: at }, "grid"),
     text(LEFT - 9, at, label, "end"),
   ];
-  const dots = writes.map(({ sent_ms, latency_ms, outcome }) => {
+  // A pending write says something only once it has taken longer than the latest successful one.
+  const usual = Math.max(SLOW_MS, writes.findLast(({ outcome }) => outcome === "done")?.latency_ms ?? 0);
+  const shown = writes.filter(({ outcome, latency_ms }) => outcome !== "pending" || latency_ms > usual);
+  const dots = shown.map(({ sent_ms, latency_ms, outcome }) => {
     if (outcome === "failed") return cross({ x: x(sent_ms), y: FAILED }, 2.5);
     const look = `${outcome}${latency_ms >= SLOW_MS ? " slow" : ""}`;
     return shape("circle", { class: look, cx: x(sent_ms), cy: y(latency_ms), r: 2.8 });

@@ -1,9 +1,20 @@
-// What a page of the book needs: the widget, the predictions and the editors.
+// What a page of the book needs: the widget, the predictions, the editors and the sandbox.
 
+import { drawClientGraph, duration } from "./client_graph.js";
 import { Predictions } from "./prediction.js";
 import { openRaftEditor } from "./raft_editor.js";
+import { Sandbox } from "./sandbox.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 import widget from "./widget.js";
 
-export default { widget, Predictions, Stage, makeTextArea, openRaftEditor };
+export default {
+  widget,
+  Predictions,
+  Stage,
+  makeTextArea,
+  openRaftEditor,
+  Sandbox,
+  drawClientGraph,
+  duration,
+};

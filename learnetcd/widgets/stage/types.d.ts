@@ -468,3 +468,49 @@ interface ClientGraph {
   writes: { sent_ms: number; latency_ms: number; outcome: "done" | "pending" | "failed" }[];
   marks: { at_ms: number; text: string }[];
 }
+
+// What `playground_bridge.py` reports.
+
+interface SandboxMachine {
+  id: number;
+  disk_ms: number;
+  distance_ms: number;
+  is_up: boolean;
+  queue: number;
+  busy_until_ms: number;
+}
+
+interface SandboxFlight {
+  kind: string;
+  sender: number;
+  receiver: number;
+  sent_ms: number;
+  arrives_ms: number;
+  is_lost: boolean;
+}
+
+interface SandboxState {
+  title: string;
+  code: string;
+  frame: Frame;
+  machines: SandboxMachine[];
+  flights: SandboxFlight[];
+  timing: {
+    latency_ms: number;
+    leader: number;
+    followers: number[];
+    parts: { text: string; ms: number; disk: number }[];
+  } | null;
+  trouble: string;
+  graph: ClientGraph;
+  goals: Goal[];
+  explanation: string;
+  values: Record<string, number[]>;
+  sliders: Record<string, number>;
+  can_undo: boolean;
+  notice?: string;
+  warning: string;
+  prompt: Partial<PromptState>;
+}
+
+type SandboxLayout = ReturnType<typeof import("./sandbox_picture.js").layOutSandbox>;

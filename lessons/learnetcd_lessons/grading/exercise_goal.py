@@ -43,5 +43,13 @@ class ExerciseGoal:
             warning = self._save(result, self._session)
             self._status = GoalStatus(title, True, f"{result.sentence} {warning}".strip())
         elif self._status is None or self._best is None:
-            self._status = GoalStatus(title, False, result.sentence)
+            self._status = GoalStatus(title, False, self._progress(result))
         return self._status
+
+    def _progress(self, result: ExerciseResult) -> str:
+        """The grader's feedback, or plainer words while there is no violation to discuss."""
+        if isinstance(self._exercise, BreakIt) and " still hold" in result.sentence:
+            limit, is_broken = self._exercise.max_commands, self._run.violated_invariants()
+            state = "Something broke, but not this" if is_broken else "Nothing is broken yet"
+            return f"{state}. You have used {result.acts or 0} of {limit} commands."
+        return result.sentence

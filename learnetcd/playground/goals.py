@@ -1,0 +1,79 @@
+"""The playground's goals, easiest first. Each is explained once the reader has caused it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from learnetcd.playground.settings import SLOW_MS, Settings
+from learnetcd.playground.timings import Timing
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """A write that was sent after the settings had been in effect for a while."""
+
+    settings: Settings
+    write: Timing
+    deposed: int
+    """The previous leader, if it lost its leadership although nothing but disks had changed."""
+
+    @property
+    def slow_disks(self) -> set[int]:
+        """The running members whose disks are slow."""
+        return {one.id for one in self.settings.members if one.is_up and one.disk_ms >= SLOW_MS}
+
+    @property
+    def delaying_disks(self) -> set[int]:
+        """The members whose disks made the write slow."""
+        return {part.disk for part in self.write.parts if part.disk and part.ms >= SLOW_MS}
+
+    @property
+    def is_fast(self) -> bool:
+        """Whether the write took little longer than in a healthy cluster."""
+        return self.write.latency_ms < SLOW_MS // 2
+
+
+@dataclass(frozen=True, slots=True)
+class Goal:
+    """Something to try, and what it shows."""
+
+    text: str
+    explanation: str
+    is_reached: Callable[[Outcome], bool]
+
+
+GOALS = (
+    Goal(
+        "Slow a disk without slowing writes",
+        "A write needs only a majority of the members. The fast ones are enough, so nobody waits "
+        "for the slow follower.",
+        lambda outcome: bool(outcome.slow_disks) and outcome.is_fast,
+    ),
+    Goal(
+        "Slow every write with one disk",
+        "Every write passes through the leader, which sends nothing and responds to nobody "
+        "while it waits for its disk.",
+        lambda outcome: outcome.write.leader in outcome.delaying_disks,
+    ),
+    Goal(
+        "Drag a member far away at no cost",
+        "Distance is like a slow disk: it costs nothing while the nearby members are a majority. "
+        "What if one of them crashes?",
+        lambda outcome: (
+            outcome.is_fast
+            and any(one.is_up and one.distance_ms >= SLOW_MS for one in outcome.settings.members)
+        ),
+    ),
+    Goal(
+        "Make writes wait for a follower's disk",
+        "Too few fast members are left for a majority, so the leader needs a slow one.",
+        lambda outcome: bool(outcome.delaying_disks - {outcome.write.leader}),
+    ),
+    Goal(
+        "Cause an election with one disk",
+        "The leader sent no heartbeat during its fsync, so the followers' timers ran out. "
+        "As a follower, the same slow member is harmless.",
+        lambda outcome: outcome.deposed in outcome.slow_disks,
+    ),
+)

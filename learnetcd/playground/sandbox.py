@@ -1,0 +1,242 @@
+"""The sandbox: a cluster that runs for as long as the reader watches.
+
+Unlike a session, it keeps no list of its decisions, and so its memory does not grow. Undo returns
+to a copy of the world, and a link holds the settings instead of the run. The members take
+snapshots and their store is compacted, as in production.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import deque
+from dataclasses import dataclass, replace
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.raft import messages
+from learnetcd.core.wire.rpcpb.kv import CompactionRequest
+from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.playground.goals import GOALS, Goal, Outcome
+from learnetcd.playground.graph import Mark
+from learnetcd.playground.settings import LOAD, VALUES, MemberSettings, Settings
+from learnetcd.playground.timings import Timings
+from learnetcd.prompt import is_scene_command
+from learnetcd.prompt.shell.shell import PS1, Shell
+from learnetcd.simulator import calls, world_queries
+from learnetcd.simulator.decisions import Cut, Decision, Drop, Heal, TypeLine
+from learnetcd.simulator.language import scene_commands
+from learnetcd.simulator.network import Packet
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.share import make_share_code, read_code
+from learnetcd.simulator.world import World
+
+MEMORY_MS = 60_000
+"""Requests and revisions are kept for at least this long."""
+STEADY_MS = 1000
+"""How long the settings must be in effect before a write counts for a goal."""
+MAX_STEPS = 20_000
+"""The limit for one call of `advance`, because a shell loop can act without letting time pass."""
+
+KINDS: dict[type[messages.Message], str] = {
+    messages.Heartbeat: "heartbeat",
+    messages.InstallSnapshot: "entry",
+    **dict.fromkeys((messages.RequestVote, messages.RequestPreVote), "vote"),
+    **dict.fromkeys((messages.RequestVoteReply, messages.RequestPreVoteReply), "ballot"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Flight:
+    """A message that is worth drawing."""
+
+    kind: str
+    sender: int
+    receiver: int
+    sent_ms: int
+    arrives_ms: int
+    is_lost: bool
+
+
+class Sandbox:
+    """A running cluster, with its prompt and the reader's goals."""
+
+    def __init__(self, setup: Setup, decisions: list[Decision]) -> None:
+        """Continue a run under a steady load."""
+        self.reached: list[Goal] = []
+        """The goals that have been reached, in that order."""
+        self.undo_stack: deque[tuple[World, tuple[Mark, ...]]] = deque(maxlen=20)
+        self.shell = Shell()
+        self.lines_run = 0
+        self._typed: deque[str] = deque()
+        self._start(setup, decisions)
+
+    @staticmethod
+    def open(code: str = "", step: int | None = None) -> Sandbox:
+        """Open a share code at a step, or else a healthy cluster."""
+        if code:
+            recording = read_code(code).play_until_divergence()[0]
+            return Sandbox(recording.setup, recording.decisions()[:step])
+        timeline = Settings().start()
+        return Sandbox(timeline.setup, timeline.decisions())
+
+    def share_code(self) -> str:
+        """The code of a new cluster that has the present settings."""
+        timeline = self.settings.start()
+        return make_share_code(timeline.setup, timeline.decisions())
+
+    # -- what the reader does ---------------------------------------------------------------------
+
+    def change(self, name: str, value: int, member: int = 0) -> None:
+        """Set one of `VALUES`. The election timeout and the size need a new cluster."""
+        if name not in VALUES:
+            raise unknown_name_error("setting", name, VALUES)
+        if value not in VALUES[name]:
+            allowed = ", ".join(map(str, VALUES[name]))
+            raise UserError(f"The setting {name} must be one of {allowed}, not {value}.")
+        settings, members = self.settings, self.settings.members
+        if name == "loss":
+            settings = replace(settings, loss_percent=value)
+        elif name == "election":
+            settings = replace(settings, election_ms=value)
+        elif name == "members":
+            known = {one.id: one for one in members}
+            members = tuple(known.get(id_, MemberSettings(id_)) for id_ in range(1, value + 1))
+        else:
+            change = {f"{name}_ms": value}
+            members = tuple(replace(one, **change) if one.id == member else one for one in members)  # type: ignore[arg-type]
+        settings = replace(settings, members=members)
+        if name in ("election", "members"):
+            self._remember()
+            timeline = settings.start()
+            self._start(timeline.setup, timeline.decisions())
+        else:
+            self._perform(list(settings.decisions()))
+
+    def act(self, line: str) -> None:
+        """Run a scene command, such as `crash S1`."""
+        self._perform(scene_commands.parse(line).plan(self.world))
+
+    def toggle_link(self, a: int, b: int) -> None:
+        """Cut the link between two members, or heal it if it is cut."""
+        link, cuts = {(a, b), (b, a)}, self.world.cuts
+        cuts = cuts - link if cuts & link else cuts | link
+        self._perform([Cut(tuple(sorted(cuts))) if cuts else Heal()])
+
+    def type(self, line: str) -> None:
+        """Type a line at the prompt. It runs after the earlier ones, while time passes."""
+        self._typed.append(line)
+        self.advance(50)
+
+    def undo(self) -> None:
+        """Go back to the moment before the last change. Commands that are still running end."""
+        if self.undo_stack:
+            self._enter(*self.undo_stack.pop())
+
+    # -- running ----------------------------------------------------------------------------------
+
+    def advance(self, ms: int) -> None:
+        """Let the cluster run."""
+        end = self.world.now + ms
+        for _ in range(MAX_STEPS):
+            shell, world = self.shell, self.world
+            if self._typed and (not shell.is_running_line or self._typed[0] in ("^C", "^Z")):
+                self._run_line(self._typed.popleft())
+            elif decision := shell.scheduler.wanted_decision():
+                self._decide(decision)
+            elif world.now < end:
+                deadline = min(end, max(world.now + 1, shell.wake_at() or end))
+                self._decide(calls.next_decision(world, deadline))
+            else:
+                break
+        self._update()
+        self.timings.forget(self.world)
+        if self.world.now >= self._forgotten[0] + MEMORY_MS:
+            self._forget()
+
+    def _start(self, setup: Setup, decisions: list[Decision]) -> None:
+        self._enter(World(setup), ())
+        for decision in decisions:
+            self._decide(decision)
+        if not self.world.load.interval_ms:
+            self._decide(LOAD)
+        self.settings = Settings.of(self.world)
+        self._changed_at = self.world.now
+
+    def _enter(self, world: World, marks: tuple[Mark, ...]) -> None:
+        transcript, self.shell = self.shell.transcript, Shell()
+        self.shell.transcript = transcript
+        self.world, self.marks = world, marks
+        self.timings = world.observer = Timings()
+        self.flights: deque[Flight] = deque(maxlen=200)
+        self.settings = Settings.of(world)
+        self._changed_at, self._deposed, self._last_leader = world.now, 0, self.settings.leader
+        self._forgotten = (world.now, 0)
+        """When the past was last forgotten, and the revision at that time."""
+
+    def _remember(self) -> None:
+        self.undo_stack.append((self.world.fork(), self.marks))
+
+    def _perform(self, decisions: list[Decision]) -> None:
+        trial = self.world.fork()
+        for decision in decisions:
+            trial.decide(decision)  # fail before changing anything
+        self._remember()
+        for decision in decisions:
+            self._decide(decision)
+        self._update()
+
+    def _run_line(self, line: str) -> None:
+        self.lines_run += 1
+        if self.shell.is_reading or not is_scene_command(line):
+            self._remember()
+            self._decide(TypeLine(json.dumps(line)))
+            return
+        self.shell.transcript.add("command", line, PS1)
+        try:
+            self.act(line)
+        except UserError as error:
+            self.shell.transcript.add("error", str(error))
+
+    def _decide(self, decision: Decision) -> None:
+        world, shell = self.world, self.shell
+        world.decide(decision)
+        if shell.scheduler.tasks or shell.is_running_line or isinstance(decision, TypeLine):
+            shell.observe(decision, world)
+        for packet in world.network.packets.values():
+            if packet.sent_in == world.step and (kind := self._kind(packet)):
+                is_lost = isinstance(world.arrival(packet), Drop)
+                self.flights.append(
+                    Flight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
+                )
+
+    def _kind(self, packet: Packet) -> str:
+        message = packet.message
+        if isinstance(message, messages.AppendEntries) and message.entries:
+            return "entry"
+        return "ack" if message in self.timings.acks else KINDS.get(message.__class__, "")
+
+    def _update(self) -> None:
+        """Mark what has changed, and test the goals."""
+        old, new, now = self.settings, Settings.of(self.world), self.world.now
+        if new != old:
+            marks = [Mark(now, text) for text in new.changes_since(old)]
+            self.settings, self.marks, self._changed_at = new, (*self.marks, *marks)[-20:], now
+            if new.leader not in (0, self._last_leader):
+                is_disk = any(
+                    one.id == self._last_leader and one.is_up and one.disk_ms >= new.election_ms
+                    for one in new.members
+                )
+                self._deposed = self._last_leader if is_disk and not new.cuts else 0
+                self._last_leader = new.leader
+        write = self.timings.latest
+        if write and write.sent_ms >= self._changed_at + STEADY_MS:
+            outcome = Outcome(new, write, self._deposed)
+            self.reached += [g for g in GOALS if g not in self.reached and g.is_reached(outcome)]
+
+    def _forget(self) -> None:
+        """Discard the requests and the revisions that are older than `MEMORY_MS`."""
+        world, (_, revision), leader = self.world, self._forgotten, self.settings.leader
+        if not self.shell.scheduler.tasks:  # a command may still need its response
+            world.clients.forget(world.now - MEMORY_MS)
+        if leader and revision and calls.is_up(world, leader):
+            self._decide(calls.submit(world, leader, V3Request(CompactionRequest(revision))))
+        self._forgotten = (world.now, world_queries.revision(world, leader) if leader else 0)

@@ -1,0 +1,130 @@
+"""Where a write's time went, measured on the messages that carried it.
+
+    request    entry sent    stored by S2    ack back     response
+       |  leader's disk  | network | S2's disk | network | leader's disk |
+
+A write needs acknowledgments from only the fastest followers. The trip that counts is the one that
+completed the majority, so a slower follower does not appear at all.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from learnetcd.core.member.api_v3.v3_request import V3Command
+from learnetcd.core.member.command import decode_command
+from learnetcd.core.member.effects import Effect, Reply, SendMessage
+from learnetcd.core.member.inputs import Input, MessageReceived
+from learnetcd.core.raft.messages import AppendEntries, AppendEntriesReply, Message
+from learnetcd.core.raft.quorum import majority
+from learnetcd.simulator import load
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.world import World
+
+SENT, RECEIVED, ACKNOWLEDGED, RETURNED = range(4)
+"""The stages of an entry's trip to a follower and back."""
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A share of a write's latency."""
+
+    text: str
+    ms: int
+    disk: int = 0
+    """The member whose disk took this time, or 0."""
+
+
+@dataclass(frozen=True, slots=True)
+class Timing:
+    """A successful write."""
+
+    sent_ms: int
+    latency_ms: int
+    leader: int
+    followers: tuple[int, ...]
+    """The followers whose acknowledgments made the majority."""
+    parts: tuple[Part, ...]
+
+
+@dataclass(slots=True)
+class Replication:
+    """A pending write's entry, and the time of each stage that it has reached, by follower."""
+
+    leader: int
+    index: int
+    trips: dict[int, list[int]] = field(default_factory=dict)
+
+
+class Timings:
+    """An observer of a world (`World.observer`) that times each write."""
+
+    def __init__(self) -> None:
+        """Start without any writes."""
+        self.latest: Timing | None = None
+        self.acks: list[Message] = []
+        """The latest step's acknowledgments of new entries. Others only confirm a commit index."""
+        self._pending: dict[int, Replication] = {}
+
+    def __call__(self, world: World, member: int, input: Input, effects: list[Effect]) -> None:
+        """Note what a member has received and sent."""
+        self.acks = []
+        if isinstance(input, MessageReceived):
+            self._note(world, input.message, RECEIVED, RETURNED)
+        for effect in effects:
+            if isinstance(effect, SendMessage):
+                self._note(world, effect.message, SENT, ACKNOWLEDGED)
+            elif isinstance(effect, Reply):
+                record = world.clients.get(effect.request_id)
+                if record and record.client == load.CLIENT and record.outcome == "done":
+                    alone = Replication(member, 0)  # a single member sends no entries
+                    self.latest = _timing(
+                        world, record, self._pending.get(record.request_id, alone)
+                    )
+
+    def forget(self, world: World, count: int = 50) -> None:
+        """Keep only the latest writes, whose acknowledgments may still be on their way."""
+        oldest = min(world.clients.pending, default=world.clients.last_id) - count
+        self._pending = {id_: one for id_, one in self._pending.items() if id_ > oldest}
+
+    def _note(self, world: World, message: Message, entry_stage: int, ack_stage: int) -> None:
+        if isinstance(message, AppendEntries):
+            for entry in message.entries:
+                payload = entry.payload
+                command = payload and isinstance(payload, bytes) and decode_command(payload)
+                if isinstance(command, V3Command):
+                    known = self._pending.get(command.request_id)
+                    if known is None or known.leader != message.sender:
+                        known = Replication(message.sender, entry.index)
+                    self._pending[command.request_id] = known
+                    trip = known.trips.setdefault(message.receiver, [])
+                    trip += [world.now] * (len(trip) == entry_stage)
+        elif isinstance(message, AppendEntriesReply) and not message.rejected:
+            for known in self._pending.values():
+                trip = known.trips.get(message.sender, [])
+                if len(trip) == ack_stage and known.index <= message.index:
+                    trip.append(world.now)
+                    self.acks.append(message)
+
+
+def _timing(world: World, record: ClientRecord, replication: Replication) -> Timing:
+    leader, start, end = replication.leader, record.asked_at, record.answered_at
+    needed = majority(len(world.member(record.member).raft.configuration.voters)) - 1
+    complete = {id_: trip for id_, trip in replication.trips.items() if len(trip) > RETURNED}
+    followers = sorted(complete, key=lambda id_: complete[id_][RETURNED])[:needed]
+    last = followers[-1] if followers else leader
+    sent, received, acknowledged, returned = complete.get(last, [start] * 4)
+    fsync_ms, apply_ms = world.machine(leader).disk_ms[1], world.machine(leader).apply_ms[1]
+
+    def at_leader(text: str, ms: int) -> Part:
+        """The leader's disk can explain a wait of a few fsyncs, but not a longer one."""
+        is_disk = apply_ms < ms <= 3 * fsync_ms
+        return Part(text, ms, leader) if is_disk else Part("other", ms)
+
+    parts = (
+        at_leader(f"queue at S{leader}'s disk", sent - start),
+        Part("network", received - sent + returned - acknowledged),
+        Part(f"S{last}'s disk", acknowledged - received, last),
+        at_leader(f"S{leader}'s disk", end - returned),
+    )
+    return Timing(start, end - start, leader, tuple(followers), tuple(p for p in parts if p.ms))
