@@ -169,8 +169,8 @@ def error_to_report(failure: AllEndpointsFailedError) -> RequestError:
     last = failure.errors[-1]
     if isinstance(last, DeadlineExceededError):
         return last
-    if last.body:
-        return parse_error(last.body)
+    if bodies := [error.body for error in failure.errors if error.body]:
+        return parse_error(bodies[-1])  # a member's own answer says more than a refused connection
     return ClusterUnreachableError(failure.detail) if last.is_connection_error else last
 
 

@@ -136,13 +136,18 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         group, _, word = name.rpartition(" ")
         return did_you_mean(word, ETCDCTL.subcommands(group)) or "Type `help`."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
-        return _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
+        hint = _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
+        is_local_possible = name in ("get", "member list") and "reach a majority" in hint
+        return hint + " `--consistency=s` reads its own copy." * is_local_possible
     if "etcdserver: unhealthy cluster" in error or "not enough started members" in error:
         return RECONFIGURATION
+    if "unhealthy cluster" in error and name != "endpoint health":
+        return "etcd rejects a change that endangers the quorum while a member is down or new."
     if "unhealthy cluster" in error:
         down = [member_name(one) for one in world.member_ids if not world.alive(one)]
         cause = f" Down: {', '.join(down)}." if down else ""
-        return f"One unhealthy endpoint fails the check, even if a majority still works.{cause}"
+        advice = f"One unhealthy endpoint fails the check, even if a majority still works.{cause}"
+        return advice if down or world.cuts else ""
     if (
         name in ("compact", "compaction")
         and len(re.findall(r"(?<!\S)\d+", " ".join(arguments))) > 1

@@ -156,7 +156,7 @@ class Monitor:
             message, leader = describe_leader_change(process.leader, member.raft.leader)
             self._log(me, "I", message, leader=leader, term=member.raft.term)
             process.leader = member.raft.leader
-            process.meters.refresh_leader(member)
+            process.meters.leader_changes += bool(process.leader)
         if member.v3.store.alarms != process.alarms:
             self._log_alarms(process, member)
         interval = member.config.heartbeat_ticks * member.config.tick_ms
@@ -228,7 +228,7 @@ def _describe(me: int, event: TraceEvent) -> tuple[str, str] | None:
     match event:
         case elections.ElectionStarted(pre_vote=True):
             return "I", f"{me} became pre-candidate"
-        case elections.BecameCandidate():
+        case elections.ElectionStarted():
             return "I", f"{me} became candidate at term {event.term}"
         case elections.VoteGranted(pre_vote=False):
             return "I", f"{me} cast MsgVote for {event.candidate} at term {event.term}"

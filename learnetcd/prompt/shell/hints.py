@@ -31,11 +31,11 @@ NO_CONTAINERS = "There are no containers here, so the command runs directly."
 GOING_BACK = "To try again, go back to an earlier step and type a different command there."
 SHELL_BUILTINS = re.compile(
     r"\.|(un)?alias|break|builtin|cd|command|continue|declare|eval|exec|exit|getopts|let|local"
-    r"|mapfile|read|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
+    r"|mapfile|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
 )
 ADVICE = {
     "awk|yq|sed|tr|tee|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
-    "xargs|read": "Use a loop, as in `for key in $(COMMAND); do get $key; done`.",
+    "xargs": "Use a loop, as in `COMMAND | while read key; do get $key; done`.",
     "vim?|nano": "Members have only flags. `ps` shows them, and `restart S1 FLAGS` sets them.",
     "wget|nc|telnet|http": "Type `curl 127.0.0.1:2379/health`.",
     "df|du": "`endpoint status -w table` shows the size of each member's database, and its quota.",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import re
 from typing import TYPE_CHECKING
@@ -20,24 +21,36 @@ def run(context: Context, arguments: list[str]) -> Steps[int]:
     """Print what a path selects in each JSON value of the input."""
     options, rest = parse_options("jq", arguments, "rc")
     path, *files = rest or ["."]
-    if not all(re.fullmatch(rf"\.|(?=\.)({STEP})+", part.strip()) for part in path.split("|")):
-        raise UnsupportedError(
-            "this filter for `jq`", "It has paths, such as '.[0].Status.leader'."
-        )
-    text, values = (yield from open_input(context, "jq", files).read_all()), list[object]()
-    try:
-        while text := text.lstrip():
-            value, end = json.JSONDecoder().raw_decode(text)
-            values, text = [*values, value], text[end:]
-    except (ValueError, RecursionError):
-        raise UsageError("parse error: the input is not JSON. Give etcdctl `-w json`.") from None
-    for name, index in re.findall(STEP, path):
-        values = [selected for value in values for selected in _select(value, name, index)]
+    path, _, decodes = re.sub(r"\s*\|\s*", "|", path).partition("|@")
+    is_path = all(re.fullmatch(rf"\.|(?=\.)({STEP})+", part.strip()) for part in path.split("|"))
+    if not is_path or decodes not in ("", "base64d"):
+        advice = "It has paths, such as '.[0].Status.leader' or '.kvs[].key | @base64d'."
+        raise UnsupportedError("this filter for `jq`", advice)
+    reader, text = open_input(context, "jq", files), ""
     indent, colon = (None, ":") if "c" in options else (2, ": ")
-    for value in values:
-        text = json.dumps(value, ensure_ascii=False, indent=indent, separators=(",", colon))
-        context.stdout.write(f"{value if 'r' in options and isinstance(value, str) else text}\n")
+    while line := (yield from reader.read_line()):
+        text += line
+        try:
+            values, text = [json.loads(text)], ""
+        except (ValueError, RecursionError):
+            continue  # the value may go on in the next line
+        for name, index in re.findall(STEP, path):
+            values = [selected for value in values for selected in _select(value, name, index)]
+        for value in map(_decode, values) if decodes else values:
+            shown = json.dumps(value, ensure_ascii=False, indent=indent, separators=(",", colon))
+            context.stdout.write(
+                f"{value if 'r' in options and isinstance(value, str) else shown}\n"
+            )
+    if text.strip():
+        raise UsageError("parse error: the input is not JSON. Give etcdctl `-w json`.")
     return 0
+
+
+def _decode(value: object) -> str:
+    try:
+        return base64.b64decode(str(value), validate=True).decode(errors="replace")
+    except ValueError:
+        raise UsageError(f"error: {value!r} is not valid base64 data", 5) from None
 
 
 def _select(value: object, name: str, index: str) -> list[object]:

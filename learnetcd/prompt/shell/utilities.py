@@ -162,6 +162,18 @@ def _export(context: Context, arguments: list[str]) -> int:
     return 0
 
 
+def _read(context: Context, arguments: list[str]) -> Steps[int]:
+    options, names = parse_options("read", arguments, "r")
+    line = yield from open_input(context, "read", []).read_line()
+    if not names or not all(map(str.isidentifier, names)) or ("\\" in line and not options):
+        raise UnsupportedError("this form of `read`", "Use `read -r NAME`.")
+    words = re.findall(r"[^ \t\n]+[ \t]*", line)
+    for number, name in enumerate(names):  # the last name gets the rest of the line
+        end = None if number == len(names) - 1 else number + 1
+        context.assign(name, "".join(words[number:end]).rstrip(" \t"))
+    return 0 if line.endswith("\n") else 1
+
+
 def _unset(context: Context, arguments: list[str]) -> int:
     options, names = parse_options("unset", arguments, "f")
     for name in filter(str.isidentifier, names):
@@ -233,6 +245,7 @@ COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     "printf": _printf,
     "seq": _seq,
     "export": _export,
+    "read": _read,
     "unset": _unset,
     "touch": _touch,
     "test": _test,

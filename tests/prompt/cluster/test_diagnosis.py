@@ -110,6 +110,23 @@ def test_the_log_says_why_a_member_is_down(cluster):
     assert "no route to host" in run(prompt, "sleep 6; logs | less")
 
 
+def test_deleted_keys_can_be_found_in_the_history_and_copied_back():
+    prompt = Prompt(Session.open())
+    run(prompt, "put c/a 'one  two'; put c/b 2; del c/ --prefix")
+    revisions = run(prompt, "watch c/ --prefix --rev=1 -w json | jq '.Events[].kv.mod_revision'")
+    assert revisions.split() == ["2", "3", "4", "4"]
+    run(prompt, "^C")
+    run(prompt, 'get c/ --prefix --rev=3 | while read k; do read -r v; put $k "$v"; done')
+    values = run(prompt, "get c/ --prefix -w json | jq . | jq -r '.kvs[] | .value | @base64d'")
+    assert values == "one  two\n2"
+
+
+def test_a_members_rejection_is_reported_although_the_last_endpoint_is_down():
+    prompt = Prompt(Session.open("on-call-lost-member", api="scene"))
+    line = "member add S4 --peer-urls=http://127.0.0.1:2386 --endpoints=S1,S2,S3"
+    assert run(prompt, line) == "Error: etcdserver: unhealthy cluster"
+
+
 def test_completion_knows_members_addresses_and_files():
     prompt = Prompt(Session.open())
     assert prompt.complete("logs S2") == ("logs S2",)
