@@ -107,7 +107,8 @@ def _parse_cancel(match: re.Match[str]) -> Plan:
 
 
 def _parse_load(match: re.Match[str]) -> Plan:
-    return lambda world: [SetLoad(limits.LOAD.parse(match["number"]), match["key"] or "load")]
+    decision = SetLoad(limits.LOAD.parse(match["number"]), match["key"] or "load")
+    return lambda world: [decision]
 
 
 def _path(match: re.Match[str]) -> str:
