@@ -69,7 +69,7 @@ def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") ->
     emphasized = own_lines(deciding[-1]) if deciding else range(0)
     clauses = {
         own_lines(node)[-1]: tuple(
-            (holds, f"{clause.name}: {reason}")
+            (holds, f"{clause.name}: {reason}" if holds else reason)
             for verdict in verdicts
             for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True)
         )
@@ -156,8 +156,9 @@ def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
     texts = {node: note.text for node, note in _notes(call).items()}
     for node, text in list(texts.items()):
         is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
-        if (is_evident and node not in deciding[-1:]) or node in call.verdicts:
-            del texts[node]  # the marked lines or the clauses already show it
+        is_clutter = is_evident or text == "()" or text.endswith(", …)")
+        if (is_clutter and node not in deciding[-1:]) or node in call.verdicts:
+            del texts[node]  # the marked lines or the clauses say more
         elif isinstance(node, ast.Assign) and node not in deciding[-1:] and is_comparison(node):
             texts[node] = text.rpartition(" ")[2]
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]

@@ -23,6 +23,8 @@ export class CodePane {
   /** A film's code is always open. Other code is open while Python sends it. @param {Script} script @param {Beat} beat */
   show(script, beat) {
     const { code: sent } = script;
+    if (sent && this.element.hidden)
+      requestAnimationFrame(() => this.element.scrollIntoView({ block: "nearest" }));
     this.element.hidden = !sent && !script.beats.some(({ code }) => code);
     this.#closer.hidden = !sent;
     this.element.ariaBusy = String(Boolean(sent && sent.step !== beat.last));

@@ -7,14 +7,21 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import PurePath
-from textwrap import wrap as wrap_code
+from textwrap import TextWrapper
 
 from learnetcd.code_view import CodeLine, CodeView
 from learnetcd_tui.canvas import Line, width_of, wrap
 
 GUTTER = 6
 SCROLL_ROWS = 4
+
+
+class CodeWrapper(TextWrapper):
+    """Breaks a line at spaces, and after an opening parenthesis."""
+
+    wordsep_re = re.compile(r"(\s+|(?<=\()(?!\)))")
 
 
 def draw_code(view: CodeView | None, width: int, height: int, scroll: int = 0) -> list[Line]:
@@ -36,7 +43,8 @@ def draw_code(view: CodeView | None, width: int, height: int, scroll: int = 0) -
         rows += _draw_line(line, width)
         focus = len(rows) if line in ran else focus
     hidden = max(0, len(rows) - room)
-    first = max(0, min(max(0, focus - room * 3 // 4) + scroll, hidden))
+    start = 0 if focus < room else min(focus - room * 3 // 4, hidden)
+    first = max(0, min(start + scroll, hidden))
     more = " ".join(["↑"] * (first > 0) + ["↓"] * (first < hidden))
     return [heading.right(more, width - 1, "key"), *rows[first : first + room]]
 
@@ -54,7 +62,7 @@ def _draw_line(line: CodeLine, width: int) -> list[Line]:
     room = max(10, width - GUTTER - len(indent))
     style = "here" if line.is_decisive else "" if line.ran else "dim"
     mark = ("▶", "key") if line.is_decisive else ("┃" if line.ran else " ", "entry")
-    texts = wrap_code(code, room, subsequent_indent="   ", break_on_hyphens=False) or [""]
+    texts = CodeWrapper(room, subsequent_indent="   ").wrap(code) or [""]
     rows = [
         Line(*mark).add(f"{'' if index else line.number:>4} ", "dim").add(indent).add(text, style)
         for index, text in enumerate(texts)
