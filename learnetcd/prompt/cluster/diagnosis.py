@@ -127,6 +127,7 @@ def logs(context: Context, arguments: list[str]) -> int:
         for at, member, line in sorted(entries, key=lambda entry: entry[:2])
         if at >= since and not ("-p" in options and " I | " in line)
     ]
+    context.hint("" if entries else "The log is empty, because the member has never started.")
     count = len(lines)
     if wanted := options.get("-n") or options.get("--lines") or options.get("--tail"):
         count = parse_number("logs", wanted, "[0-9]{1,9}")
