@@ -29,7 +29,7 @@ def pages() -> dict[str, str]:
         element(
             "a",
             element("strong", f"{number}. {incident.alert_title}"),
-            element("span", incident.alert_text.replace("`", "")),
+            element("span", incident.alert_text.partition(". ")[0].removesuffix(".") + "."),
             href=f"scenes/{name}.html",
         )
         for number, (name, incident) in enumerate(incidents.items(), 1)

@@ -152,11 +152,11 @@ class OnCall:
                 yield Note("", "One repair, from the start:", lines)
         if incident.is_solved or self.is_revealed:
             yield Note("cause", "The cause.", incident.cause)
+        if incident.is_solved:
+            yield Note("", "Next time.", incident.prevention)
         for command in self._findings(incident):
             label = f"{SYMBOLS[command.effect]} {command.effect.capitalize()}:"
             yield Note(command.effect, label, f"`{command.line}`\n{command.sentence}")
-        if incident.is_solved:
-            yield Note("", "Next time.", incident.prevention)
 
 
 def _label(command: ReviewedCommand) -> str:

@@ -6,7 +6,7 @@ repair. The film is a recording: watching it does not move the session.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -15,8 +15,7 @@ from learnetcd.stage.beats import build_still_beat
 from learnetcd.stage.captions import BeatText
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.model import Beat
-from learnetcd.stage.pictures.catalog import PICTURES
-from learnetcd.stage.pictures.picture import BeatContext
+from learnetcd.stage.pictures import vital_signs
 
 
 class Shot(NamedTuple):
@@ -28,17 +27,14 @@ class Shot(NamedTuple):
     why: str = ""
 
 
-def build_film(history: History, shots: Iterable[Shot]) -> list[Beat]:
-    """Draw each shot in the picture that the incident's scene names."""
-    scene = history.origin.scene
-    name, _, member = (scene.picture if scene else "").partition(" S")
+def build_film(history: History, shots: Sequence[Shot]) -> list[Beat]:
+    """Draw the vital signs that are a problem at the alert, or else the picture of Raft."""
+    worlds = [history.timeline.world_at(shot.step) for shot in shots]
+    labels = vital_signs.problems(worlds[0])
     beats: list[Beat] = []
-    for shot in shots:
-        world = history.timeline.world_at(shot.step)
+    for shot, world in zip(shots, worlds, strict=True):
         text = BeatText("action", shot.caption, shot.label, shot.why, "", ())
         beat = build_still_beat(frame_from_world(world), text)
-        if picture := PICTURES.get(name):
-            board = picture.draw(BeatContext(world, world, (), (), {}, int(member or 0)))
-            beat = replace(beat, board=board, board_before=beats[-1].board if beats else None)
-        beats.append(beat)
+        board = vital_signs.draw(world, labels) if labels else None
+        beats.append(replace(beat, board=board, board_before=beats[-1].board if beats else None))
     return beats

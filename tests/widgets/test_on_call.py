@@ -33,6 +33,10 @@ def test_nothing_names_the_cause_until_the_reader_asks():
     incident = press(cluster.bridge, "reveal")
     assert [text for _, _, text in incident["notes"]] == [SCENE.claim]
     assert incident["film"]["beats"][0]["caption"] == SCENE.claim
+    tiles = incident["film"]["beats"][0]["board"]["tiles"]
+    assert [(tile["id"], tile["text"]) for tile in tiles if tile["tone"] == "bad"] == [
+        ("each fsync 1", "300 ms")
+    ]
     cluster.close()
 
 
@@ -61,7 +65,7 @@ def test_a_repair_ends_with_its_film_and_can_be_shared_and_undone(bridge):
     incident = press(bridge, "reveal")
     labels = [stop["label"] for stop in incident["film"]["stops"]]
     assert labels == ["alert", "✗ stop S3", "✓ move-leader", "resolved"]
-    assert incident["notes"][-1][2] == SCENE.incident.prevention
+    assert incident["notes"][1][2] == SCENE.incident.prevention
 
     shared = BrowserBridge(Session.load(bridge.controller.session.share_code()))
     undone = press(shared, "undo")

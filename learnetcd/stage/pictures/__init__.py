@@ -4,5 +4,5 @@ To add a picture, write a module that defines a `Picture`, and list it in `catal
 to change.
 
 Modules, in reading order: `picture`, `keys`, `store`, `kubernetes`, `calls`, `history`, `contents`,
-`wal`, `disk_captions`, `disk`, `member`, `database`, `catalog`.
+`wal`, `disk_captions`, `disk`, `member`, `database`, `catalog`, `vital_signs` (for incidents).
 """

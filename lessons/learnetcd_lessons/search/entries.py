@@ -38,6 +38,8 @@ def course_index() -> Index:
         )
         for scene in library.scenes()
     ]
+    for name in library.INCIDENTS:
+        scenes.append(Entry("scene", name, "On call", library.load_scene(name).summary, name))
     return Index([*sections, *terms, *scenes])
 
 

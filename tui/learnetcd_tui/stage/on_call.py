@@ -23,11 +23,12 @@ from learnetcd_tui.stage.console import draw_console
 from learnetcd_tui.stage.screen import MIN_PICTURE_ROWS, draw_key_hints, draw_picture
 from learnetcd_tui.stage.state import StageState
 
-BARS = "▁▂▃▄▅▆▇█"
+BARS = "▁▂▃▄▅▆▇"
 SLOWEST_MS = 5000
 SLOW_MS = 100
 NOTE_STYLES = {"helped": "good", "harmed": "wall"}
 MIN_CONSOLE_ROWS = 5
+MAX_GRAPH_COLUMNS = 40
 
 
 def draw_on_call(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
@@ -54,12 +55,13 @@ def draw_on_call(picture: Picture, state: StageState, width: int, height: int) -
         Line(f"{'✓' if goal.is_reached else '○'} {goal.text}", "good" * goal.is_reached)
         for goal in view.goals
     ]
-    left = max(room // 3, room - max((goal.width for goal in goals), default=0) - 3)
+    spare = room - max((goal.width for goal in goals), default=0) - 3
+    left = max(room // 3, min(spare, MAX_GRAPH_COLUMNS))
     graph = _draw_graph(view.graph, left, 2 if height < 30 else 4)
     top += [Line()] * (height >= 20)
     for bars, goal in zip_longest(graph, goals):
         top.append(Line(" ").append(bars or Line()).pad_to(left + 4).append(goal or Line()))
-    notes = view.notes if height >= 30 or (view.is_solved and height >= 20) else view.notes[-1:]
+    notes = view.notes if height >= 36 else view.notes[:2] if view.is_solved else view.notes[-1:]
     for kind, label, text in notes:
         top += _paragraph(label, text, NOTE_STYLES.get(kind, "key"), room)
     if not (footer or state.has_prompt):
@@ -87,7 +89,7 @@ def _draw_film(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def _paragraph(label: str, text: str, style: str, width: int) -> list[Line]:
-    parts = f"{'-' * len(label)} {text.replace('`', '')}".split("\n")
+    parts = f"{'-' * len(label)} {text}".split("\n")
     first, *others = [row for part in parts for row in wrap(part, width)] or [""]
     first_line = Line(" ").add(label, style).add(first[len(label) :])
     return [first_line, *(Line(f" {row}") for row in others)]

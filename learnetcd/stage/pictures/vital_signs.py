@@ -1,0 +1,71 @@
+"""The members side by side, with whatever is wrong with one of them during an incident.
+
+                    S1          S2          S3
+    role        [ leader ] [ follower ] [ follower ]
+    each fsync  [ 300 ms ] [   2 ms   ] [   2 ms   ]
+
+These are true values from the simulator, which an operator has to infer from metrics and logs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from learnetcd.core.tracing import member_name
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.disks.database_file import database_sizes
+from learnetcd.simulator.world import World
+from learnetcd.stage.board import Board, Row, Tile
+from learnetcd.stage.pictures.contents import describe_rows
+from learnetcd.text import count
+
+SLOW_FSYNC_MS = 100
+FULL = 0.8
+"""The part of its quota at which a database is nearly full."""
+
+
+def measure(world: World, id_: int) -> dict[str, tuple[str, bool]]:
+    """A member's signs by their labels, each with its value and whether that is a problem."""
+    if not world.alive(id_):
+        return {}
+    member, config = world.member(id_), world.config(id_)
+    fsync_ms, timeout_ms = world.machine(id_).disk_ms[1], config.election_ticks * config.tick_ms
+    trip_ms = max(sum(world.network.delay((id_, peer))) for peer in world.member_ids)
+    is_hasty = timeout_ms < 2 * trip_ms
+    keys, (size, in_use) = member.v3.store.keys, database_sizes(member)
+    limit = FULL * config.quota_bytes or float("inf")
+    deleted = sum(one.is_tombstone and not keys.get(one.kv.key) for one in keys.changes(0))
+    alarms = member.v3.store.alarms
+    return {
+        "each fsync": (f"{fsync_ms} ms", fsync_ms >= SLOW_FSYNC_MS),
+        "round trip": (f"{trip_ms} ms", is_hasty),
+        "election timeout": (f"{timeout_ms} ms", is_hasty),
+        "keys and history": (f"{in_use // 1000} kB", in_use > limit),
+        "file size": (f"{size // 1000} kB", size > limit),
+        "alarm": ("NOSPACE" if alarms else "none", bool(alarms)),
+        "deleted, but in the history": (count(deleted, "key"), deleted > 0),
+    }
+
+
+def problems(world: World) -> set[str]:
+    """The labels of the signs that are a problem for some member."""
+    signs = (sign for id_ in world.member_ids for sign in measure(world, id_).items())
+    return {label for label, (_, is_bad) in signs if is_bad}
+
+
+def draw(world: World, labels: Collection[str]) -> Board:
+    """Draw each member's role, and its signs with these labels."""
+    tiles = []
+    for column, id_ in enumerate(world.member_ids):
+        role = world_queries.role_name(world, id_) if world.alive(id_) else "down"
+        tiles.append(Tile(f"role {id_}", "role", column, column, role, "plain"))
+        for label, (text, is_bad) in measure(world, id_).items():
+            if label in labels:
+                tile = Tile(f"{label} {id_}", label, column, column, text)
+                tiles.append(replace(tile, tone="bad", style="filled") if is_bad else tile)
+    rows = [Row(label, label) for label in dict.fromkeys(tile.row for tile in tiles)]
+    columns = tuple(map(member_name, world.member_ids))
+    return Board(
+        "member", columns, tuple(rows), tuple(tiles), description=describe_rows(rows, tiles)
+    )
