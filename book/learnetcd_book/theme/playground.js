@@ -265,12 +265,13 @@ async function playground(root) {
   );
   copy.ariaLive = "polite";
   const home = element("a", { className: "home", href: "index.html" }, "‹ How etcd works");
+  const onCall = element("a", { className: "home", href: "on-call.html" }, "On call");
   const bar = element(
     "div",
     { className: "bar" },
     home,
     element("div", { className: "tabs" }, ...tabs),
-    element("div", { className: "tools" }, action("Start over", startOver, "plain"), copy),
+    element("div", { className: "tools" }, onCall, action("Start over", startOver, "plain"), copy),
   );
   root.append(bar, body);
   addEventListener("hashchange", () => {
