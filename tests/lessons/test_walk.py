@@ -12,7 +12,7 @@ from learnetcd_book.printed.chapter import chapter_files
 from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.jupyter.cells import Lesson
-from learnetcd_lessons.terminal import messages, pages
+from learnetcd_lessons.terminal import pages
 
 CHAPTER = chapter_by_number(18)
 KEY_LINES = ("os.fsync(file.fileno())", "up_to_date = (request.last_term")
@@ -73,7 +73,8 @@ def test_the_walk_is_repeatable_and_leaves_nothing_changed():
 def test_every_format_shows_the_key_lines(line, capsys):
     assert main(["lesson", "film", "walk"]) == 0
     assert line in capsys.readouterr().out
-    assert line in messages.chapter_text(CHAPTER, None)
+    assert main(["lesson", "18", "--text", "--section", "A walk"]) == 0
+    assert line in capsys.readouterr().out
     assert line in chapter_files(18)[f"{CHAPTER.slug}.typ"]
     assert line in Lesson(18).walk().page
 

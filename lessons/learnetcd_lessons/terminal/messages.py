@@ -345,8 +345,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
 
 
 def walk_text() -> str:
-    """Render the guided walk through the tiny edition."""
-    return wrap_prose(lesson.format_for_terminal(walk.markdown(), WIDTH))
+    """Render the guided walk, without headings that would end the chapter's section."""
+    return wrap_prose(lesson.format_for_terminal(walk.markdown().replace("### ", ""), WIDTH))
 
 
 def worked_text(chapter: Chapter, stage: str) -> str:
