@@ -216,8 +216,8 @@ DELETE_EVERYTHING = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Read etcd's metrics, and repair a slow disk, a full database, an expired certificate "
-    "and a bad deletion on real servers.",
+    summary="Go on call: repair eight incidents, from a slow disk to a lost quorum, and then "
+    "practice on real servers.",
     exercises=(P99, SLOW_DISK, NO_SPACE, CERTIFICATE, RECOVER),
     quizzes=(ONE_SLOW_FOLLOWER, DELETE_EVERYTHING),
     statements=(
