@@ -141,3 +141,9 @@ def test_waiting_solves_nothing(name):
     view, _ = play(name, ["sleep 12"], seed=2)
     assert not view.is_solved
     assert view.review[0].effect == "none"
+
+
+@pytest.mark.parametrize("line", [f"member add S4 --peer-urls={peer_url(4)}", "member remove 2"])
+def test_a_dead_endpoint_does_not_hide_why_a_change_was_rejected(line):
+    _, transcript = play("on-call-lost-member", [line])
+    assert "Error: etcdserver: unhealthy cluster" in transcript
