@@ -81,7 +81,7 @@ def extract_blocks(chapter: Chapter) -> Iterator[Block]:
                 headings = [line for line in text.split("\n") if line.startswith("#")]
                 heading = headings[-1].lstrip("# ") if headings else heading
                 introduction = adapt_for_speech(text) or introduction
-            case lesson.ScenePart(name):
+            case lesson.ScenePart(name) if not chapter.scene(name).incident:
                 scene = chapter.scene(name)
                 chapter_prefix = f"{chapter.number} " if name in chapter.scene_names() else ""
                 seconds = 2 * CARD_S + COMMAND_S * count_key_presses(scene)
