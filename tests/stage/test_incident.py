@@ -89,7 +89,7 @@ def test_a_share_code_opens_as_the_same_incident():
     [
         (TEXT.replace("| S3 S2", "| S3"), "line 3: Expected names and a value for each"),
         (TEXT.replace("goal:", "helps:"), "An incident needs a line such as 'goal:"),
-        (TEXT.replace("not can commit", "not can commmit"), "line 10: .*Did you mean 'can commit'"),
+        (TEXT.replace("not can commit", "not can kommit"), "line 10: .*Did you mean 'can commit'"),
     ],
 )
 def test_a_mistake_in_an_incident_is_reported_with_its_line(text, message):
