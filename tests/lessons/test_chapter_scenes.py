@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd.stage import Stage
 from learnetcd.stage.model import MAX_CAPTION_WORDS
@@ -23,7 +24,7 @@ SHOWN = {
     part.scene: chapter
     for chapter in chapters()
     for part in lesson.parse(chapter.text("lesson.md"))
-    if isinstance(part, lesson.ScenePart)
+    if isinstance(part, lesson.ScenePart) and part.scene not in INCIDENTS  # these have no beats
 }
 
 
