@@ -77,7 +77,7 @@ function disc(moment, member) {
       ]),
     voted && isElecting
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
-      : member.timer_ms !== null &&
+      : member.timer_ms != null &&
         tag(`${member.timer_ms.toLocaleString("en-US")} ms`, radius + 8, "milliseconds"),
   ]);
 }
@@ -92,7 +92,7 @@ const tag = (words, y, look) =>
 /** The election timer: it drains while the member waits, and a message from the leader refills it.
  * @type {(moment: Moment, member: Member) => Shape | undefined} */
 function timer({ beat, layout, schedule, time, longestTimeout }, member) {
-  if (member.timer === null) return undefined;
+  if (member.timer == null) return undefined; // JupyterLite sends None as undefined
   const [before, ready, after] = [beat.before, beat.ready, beat.after].map(
     (frame) => (find(frame, member.id)?.timer_ms ?? member.timer_ms ?? 0) / longestTimeout,
   );

@@ -25,7 +25,7 @@ export function menu(target, frame, send) {
     field.onkeydown = (event) => event.key === "Enter" && !isShortcut(event) && write();
     return [
       item(`Crash ${member.name}`, "crash"),
-      ...(member.timer === null ? [] : [item("Time out now", "time_out")]),
+      ...(member.timer == null ? [] : [item("Time out now", "time_out")]),
       html("div", { className: "write" }, button("Write", write), field),
       why,
     ];
