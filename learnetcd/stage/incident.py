@@ -1,6 +1,6 @@
 """An incident as its reader sees it: the alert, the goals, and a review of their commands.
 
-    session = Session.open("on-call-slow-disk")
+    session = Session.open("on-call-slow-writes")
     Prompt(session).run("etcdctl move-leader 2")
     incident_view(session).review[0].effect        # "helped"
 

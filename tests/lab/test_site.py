@@ -29,7 +29,7 @@ from tests.lab.test_lab import save_screenshot
 PYTHON_MS = 120_000
 """Python's start takes some seconds, and more on a busy machine."""
 
-INCIDENT = "on-call-slow-disk"
+INCIDENT = "on-call-slow-writes"
 
 GRANT_VOTE = "learnetcd.core.raft.rules:GRANT_VOTE"
 GET_TEXT = "node => ace.edit(node).getValue()"
@@ -420,7 +420,7 @@ def test_an_incident_is_repaired_on_a_phone_and_ends_with_its_film(site: str, pa
     prompt.fill("etcdctl move-leader 2")
     prompt.press("Enter")
     page.get_by_role("button", name="Watch your repair").click(timeout=PYTHON_MS)
-    expect(page.locator(".film .member.leader")).to_be_visible(timeout=PYTHON_MS)
+    expect(page.locator(".film")).to_contain_text("300 ms", timeout=PYTHON_MS)
     expect(page.locator(".notes .helped")).to_contain_text("move-leader 2")
     expect(page.get_by_role("link", name="Next incident")).to_be_visible()
     assert page.evaluate("document.documentElement.scrollWidth") <= 390

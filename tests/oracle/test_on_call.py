@@ -181,9 +181,9 @@ def test_the_reference_repair_works_on_real_processes(name, folder):
 def check_repaired(name, operator):
     last_output, seen_revision = operator.output, operator.last_revision
     statuses = operator.statuses()
-    if name == "on-call-slow-disk":
+    if name == "on-call-slow-writes":
         assert f" to {statuses['S2']['header']['member_id']:x}" in last_output
-    if name == "on-call-restore":
+    if name == "on-call-missing-again":
         del operator.acknowledged["heartbeat"]
         error = "Error: etcdserver: mvcc: required revision has been compacted"
         operator.expect(f"etcdctl get config/ --rev={seen_revision + 1}", error)

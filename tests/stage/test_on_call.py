@@ -52,17 +52,17 @@ SECOND_REPAIRS = {
         f"etcd --name S4 --initial-cluster-state existing --initial-cluster {peers((1, 2, 4))}",
         "etcdctl member promote 4",
     ],
-    "on-call-slow-disk": ["restart S1"],
+    "on-call-slow-writes": ["restart S1"],
     "on-call-leader-changes": [
         "stop S1 S2 S3",
         "start S1 S2 S3 --heartbeat-interval=100 --election-timeout=1000",
         "sleep 3",
     ],
-    "on-call-deleted-keys": [
+    "on-call-missing-keys": [
         "for key in config/database config/replicas; do "
         "etcdctl put $key $(etcdctl get $key --rev=4 --print-value-only); done"
     ],
-    "on-call-restore": [
+    "on-call-missing-again": [
         "stop S2 S3",
         *restore("backup.db", [1], BUMP),
         f"etcdctl member add S4 --peer-urls={peer_url(4)}",
@@ -89,11 +89,11 @@ TRAPS = [
     ),
     ("on-call-lost-member", [f"etcdctl member add S4 --peer-urls={peer_url(4)}"], "survive"),
     ("on-call-lost-member", ["etcdctl member remove 2"], "survive"),
-    ("on-call-slow-disk", [f"restart S2 {SLOW_TIMERS}", f"restart S3 {SLOW_TIMERS}"], "fast"),
-    ("on-call-leader-changes", [f"restart S1 {SLOW_TIMERS}"], "timeout suits"),
-    ("on-call-deleted-keys", restore("backup.db", [1, 2, 3], BUMP), "No order is lost"),
-    ("on-call-restore", restore("backup.db", [2], BUMP, cluster=[1, 2, 3]), "keys are back"),
-    ("on-call-restore", restore("backup.db", [1, 2, 3]), "No watcher"),
+    ("on-call-slow-writes", [f"restart S2 {SLOW_TIMERS}", f"restart S3 {SLOW_TIMERS}"], "fast"),
+    ("on-call-leader-changes", [f"restart S1 {SLOW_TIMERS}"], "disrupt the others"),
+    ("on-call-missing-keys", restore("backup.db", [1, 2, 3], BUMP), "No order is lost"),
+    ("on-call-missing-again", restore("backup.db", [2], BUMP, cluster=[1, 2, 3]), "keys are back"),
+    ("on-call-missing-again", restore("backup.db", [1, 2, 3]), "No watcher"),
     ("on-call-lost-quorum", restore("backup.db", [3, 4, 5], BUMP), "is lost"),
 ]
 """The incident, the lines, and a part of the goal that they miss."""

@@ -9,7 +9,7 @@ from learnetcd_tui.app import Application
 
 
 def open_app(*, stage=True):
-    return Application(Controller(Session.open("on-call-slow-disk")), stage=stage, animates=False)
+    return Application(Controller(Session.open("on-call-slow-writes")), stage=stage, animates=False)
 
 
 @pytest.mark.parametrize("size", [(60, 16), (120, 40)])

@@ -11,7 +11,7 @@ from learnetcd.widgets import Cluster
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd_book import on_call_pages
 
-NAME = "on-call-slow-disk"
+NAME = "on-call-slow-writes"
 SCENE = load_scene(NAME)
 
 

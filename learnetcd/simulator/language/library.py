@@ -32,10 +32,10 @@ INCIDENTS = (
     "on-call-rolling-restart",
     "on-call-no-space",
     "on-call-lost-member",
-    "on-call-slow-disk",
+    "on-call-slow-writes",
     "on-call-leader-changes",
-    "on-call-deleted-keys",
-    "on-call-restore",
+    "on-call-missing-keys",
+    "on-call-missing-again",
     "on-call-lost-quorum",
 )
 """The built-in incidents, easiest first. They have no run to watch, so `scenes` omits them."""

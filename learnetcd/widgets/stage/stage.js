@@ -370,7 +370,7 @@ export class Stage {
   #offerMore() {
     const { script } = this;
     this.#hasEnded = false;
-    if (!script || this.element.matches(".bare, .predicts")) return;
+    if (!script || this.element.matches(".bare, .predicts, .film")) return;
     const again = () => {
       this.#press(() => this.seek(0));
       this.autoplay();

@@ -134,6 +134,7 @@ EVENING_EXCERPTS = (
         ),
         ("which_write",),
     ),
+    Excerpt(19, "Can you repair a full database?", ("02:15: NOSPACE",)),
 )
 
 EVENING = CoursePath(

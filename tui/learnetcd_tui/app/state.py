@@ -65,6 +65,8 @@ class UiState:
         """The name of the pane displayed next to the stage, if any."""
         if self.is_slide_beside_stage():
             return "slide"
+        if self.controller.on_call and self.player.open_console:
+            return ""  # the terminal needs the room
         return "guide" if self.guide is not None else ""
 
     def switch_view(self) -> None:
