@@ -78,7 +78,7 @@ Another client then reads x. What happens to the read?
 REPEAT_741 = BreakIt(
     name="repeat_741",
     number=2,
-    title="Reproduce issue 741",
+    title="Make a read return old data",
     task="""
 The bug is switched on: a leader serves linearizable reads without confirming that it still leads.
 S1 is the leader, and x is `foo`. Using at most 5 commands, make a linearizable read return a stale
