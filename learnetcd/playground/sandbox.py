@@ -19,8 +19,10 @@ from learnetcd.playground.goals import GOALS, Goal, Outcome
 from learnetcd.playground.graph import Mark
 from learnetcd.playground.settings import LOAD, VALUES, MemberSettings, Settings
 from learnetcd.playground.timings import Timings
-from learnetcd.prompt import is_scene_command
+from learnetcd.prompt.cluster.faults import is_scene_command, needs_shell
+from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.shell import PS1, Shell
+from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator import calls, world_queries
 from learnetcd.simulator.decisions import Cut, Decision, Drop, Heal, TypeLine
 from learnetcd.simulator.language import scene_commands
@@ -163,7 +165,7 @@ class Sandbox:
 
     def _enter(self, world: World, marks: tuple[Mark, ...]) -> None:
         transcript, self.shell = self.shell.transcript, Shell()
-        self.shell.transcript = transcript
+        self.shell.transcript, self.shell.scheduler.monitor = transcript, Monitor(_refuse_replay)
         self.world, self.marks = world, marks
         self.timings = world.observer = Timings()
         self.flights: deque[Flight] = deque(maxlen=200)
@@ -186,7 +188,7 @@ class Sandbox:
 
     def _run_line(self, line: str) -> None:
         self.lines_run += 1
-        if self.shell.is_reading or not is_scene_command(line):
+        if self.shell.is_reading or needs_shell(line, self.world) or not is_scene_command(line):
             self._remember()
             self._decide(TypeLine(json.dumps(line)))
             return
@@ -240,3 +242,8 @@ class Sandbox:
         if leader and revision and calls.is_up(world, leader):
             self._decide(calls.submit(world, leader, V3Request(CompactionRequest(revision))))
         self._forgotten = (world.now, world_queries.revision(world, leader) if leader else 0)
+
+
+def _refuse_replay(start: int, end: int) -> list[Decision]:
+    """A `Monitor` gets its figures by replaying the run, which a sandbox does not keep."""
+    raise ShellError("the sandbox keeps no logs or metrics; the on-call incidents have both")

@@ -84,7 +84,7 @@ class Settings:
     def start(self) -> Timeline:
         """A short run that elects the leader, and then gets the other settings and the load."""
         ids = tuple(member.id for member in self.members)
-        knobs = {"election_ticks": self.election_ms // 100, "step_down_on_removal": True}
+        knobs = {"election_ticks": max(2, self.election_ms // 100), "step_down_on_removal": True}
         knobs |= {"wait_for_disk": True, "snapshot_entries": 200, "keep_entries": 100}
         setup = Setup(ids, profile="etcd-3.5", knobs=tuple(knobs.items()), network_ms=(5, 5))
         timeline = Timeline(setup.interactive())

@@ -96,6 +96,13 @@ def test_a_link_to_a_whole_run_opens_with_its_keys_and_its_transcript():
     assert "older link" in PlaygroundBridge(sandbox).state()["warning"]
 
 
+@pytest.mark.parametrize("line", ["logs S1", "curl 127.0.0.1:2379/metrics"])
+def test_a_command_that_needs_the_whole_run_says_so(line):
+    sandbox = Sandbox.open()
+    sandbox.type(line)
+    assert "keeps no logs" in run(sandbox, ms=500).shell.transcript.lines[-1].text
+
+
 def test_memory_stops_growing_and_the_readers_keys_stay(monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(sandbox_module, "MEMORY_MS", 2000)
     sandbox = Sandbox.open()

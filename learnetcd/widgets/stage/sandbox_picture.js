@@ -4,7 +4,7 @@
 import { duration, SLOW_MS } from "./client_graph.js";
 import { CLIENT, layOut, NARROW } from "./layout.js";
 import { links, members, sides } from "./members.js";
-import { between, cross, line, mix, place, rectangle, shape, text, toward } from "./shapes.js";
+import { between, line, mix, place, rectangle, shape, text, toward } from "./shapes.js";
 
 /** Each hop is drawn this much longer than it takes, or else a nearby member's messages would be invisible. */
 export const HOP_MS = 55;
@@ -91,7 +91,7 @@ export function sandboxShapes(state, layout, flights, now) {
     sides(moment),
     leader ? [wire(CLIENT, leader, tone), ...route.map((id) => wire(leader, id, toneOf(id)))] : [],
     links(moment),
-    [...(flights.length ? calls : []), ...flights].flatMap((flight) => token(flight, layout, now)),
+    padded([...(flights.length ? calls : []), ...flights].flatMap((flight) => token(flight, layout, now))),
     latencies(state, layout, leader),
     [clients(state, layout, waiting.length, tone)],
     machines.map((machine) => {
@@ -132,17 +132,24 @@ function token({ kind, sender, receiver, sent_ms, arrives_ms, is_lost }, layout,
   const [from, to] = [layout.at(sender), layout.at(receiver)];
   const ends = /** @type {const} */ ([toward(from, to, layout.radius), toward(to, from, layout.radius)]);
   const at = between(...ends, is_lost ? Math.min(part, 0.5) : part);
-  if (is_lost && part > 0.5) return kind === "heartbeat" ? [] : [cross(at, 5)];
-  const body =
-    hops < 2 && kind !== "heartbeat" ? rectangle(16, 16, 3) : shape("circle", { r: hops < 2 ? 3 : 7 });
-  return [shape("g", { class: `token ${kind}`, transform: place(at) }, [body])];
+  const size = kind === "heartbeat" ? 6 : 16;
+  const look = `token ${is_lost && part > 0.5 ? "lost" : kind}`;
+  return [tile(at, look, size, kind === "entry" || kind === "request" ? 3 : size)];
 }
+
+/** @type {(at: Point, look: string, size?: number, rx?: number) => Shape} */
+const tile = ({ x, y }, look, size = 16, rx = 3) =>
+  shape("rect", { class: look, x: x - size / 2, y: y - size / 2, width: size, height: size, rx });
+
+/** Spare elements are kept, because adding one makes the browser restyle the whole stage.
+ * @type {(tokens: Shape[]) => Shape[]} */
+const padded = (tokens) => [...tokens, ...Array(32 - (tokens.length % 32)).fill(shape("rect", {}))];
 
 /** Waiting writes, in rows of four that grow in a direction. @type {(count: number, at: Point, x: number, y: number) => Shape[]} */
 const tiles = (count, at, x, y) =>
   Array.from({ length: Math.min(count, MAX_TILES) }, (_, index) => {
     const offset = { x: at.x + x * 19 * (index % 4), y: at.y + y * 19 * Math.floor(index / 4) };
-    return shape("g", { class: "token entry", transform: place(offset) }, [rectangle(16, 16, 3)]);
+    return tile(offset, "token entry");
   });
 
 /** @type {(state: SandboxState, layout: SandboxLayout, waiting: number, tone: string) => Shape} */
