@@ -29,3 +29,8 @@ def test_a_repair_can_be_watched_and_undone():
     text = play(app, "escape", "f3", "f2")
     assert "○ Writes are fast again" in text
     assert "Hint 1." in text
+
+
+def test_the_list_of_scenes_leads_to_the_first_incident():
+    app = Application(Controller(Session.open(api="v3")), stage=True)
+    assert "Incident 1 of" in play(app, "s", *["down"] * 10, "enter")

@@ -64,7 +64,6 @@ export class OnCall {
   constructor({ send, scenes }) {
     this.#send = send;
     this.#scenes = scenes;
-    this.#prompt.element.hidden = false;
     this.#stage.element.classList.add("film");
     this.#observer.observe(this.#graph);
   }
@@ -92,7 +91,7 @@ export class OnCall {
     this.#following.hidden = !(isSolved && following && this.#scenes);
     this.#following.href = `${this.#scenes}${following}.html`;
     this.#following.classList.toggle("onward", Boolean(film));
-    this.#prompt.element.inert = !script.interactive;
+    this.#prompt.element.hidden = !script.interactive;
     this.#prompt.show(script.prompt ?? {}, false);
     const hasOwnPage = this.element.matches(".on-call-page *") && matchMedia("(pointer: fine)").matches;
     if (hasOwnPage && document.activeElement === document.body) this.#prompt.focus();

@@ -21,6 +21,7 @@ from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.keys import footer_keys, selection_keys
 
 TOUR = "tour"
+ON_CALL = "on call"
 
 PICTURE_SCENES = {
     "v3-lock-lost": "A paused client loses its lock, and cannot write.",
@@ -166,8 +167,8 @@ class StageInput:
         incidents = [
             Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
         ]
-        rows.append(Row(INCIDENTS[0], "", "On call: repair a broken cluster at the prompt."))
         rows.append(Row(TOUR, "", "An election, a write and a crash, in two minutes."))
+        rows.append(Row(ON_CALL, "", "Repair a broken cluster at the prompt."))
 
         def open_selected_scene(name: str) -> None:
             self.ui.player.is_touring, self.ui.player.is_playing = name == TOUR, False
@@ -176,7 +177,7 @@ class StageInput:
                 self.ui.guide = None
                 self.controller.switch_run(Session.open(api=V3))
             else:
-                self.commands.open_start_item(name)
+                self.commands.open_start_item(INCIDENTS[0] if name == ON_CALL else name)
             if not self.controller.was_rejected:
                 self.controller.notice = ""
 
