@@ -14,7 +14,7 @@ import yaml
 from learnetcd.cli import main
 from learnetcd_lessons.assignments import predictions, services
 from learnetcd_lessons.assignments.assignment import Assignment, read_assignment
-from learnetcd_lessons.assignments.handout import personal_questions
+from learnetcd_lessons.assignments.handout import personal_questions, write_handouts
 from learnetcd_lessons.assignments.originality import review_program
 from learnetcd_lessons.assignments.scoring import earned_share
 from learnetcd_lessons.checks import fault_seeds
@@ -90,6 +90,21 @@ def test_an_invalid_assignment_is_explained(
 def test_an_exercise_is_assigned_by_its_label_or_its_id(tmp_path: Path):
     (tmp_path / "hw.toml").write_text(f"[points]\n{label_of('1.5')} = 1\n1.4 = 2")
     assert read_assignment(tmp_path / "hw.toml").points == {"1.5": 1, "1.4": 2}
+
+
+def test_an_assigned_exercise_has_a_file_and_is_not_optional_even_if_it_is_retired(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+):
+    path = tmp_path / "hw.toml"
+    path.write_text('seed = "s"\nstudents = ["ann"]\n[points]\n1.c = 1\n11.4 = 1')
+    (handout,) = write_handouts(read_assignment(path), tmp_path)
+    assert "def follow" in folder.path_of(handout, "11.4").read_text()
+    monkeypatch.chdir(handout)
+    chapter, exercise = chapters()[0], chapters()[0].exercise("first_index")
+    assert (exercise.optional, chapter.label_of(exercise)) == (True, "1.c")
+    for words in ([], ["1", "--text"]):
+        assert main(["lesson", *words]) == 0
+        assert re.search(rf"1\.c.* {re.escape(exercise.title)}$", capsys.readouterr().out, re.M)
 
 
 def test_the_syllabus_assigns_exercises_that_exist(tmp_path: Path):

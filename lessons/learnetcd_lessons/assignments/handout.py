@@ -114,6 +114,9 @@ def write_common_files(assignment: Assignment, common: Path) -> None:
         ids += [chapter.id_of(exercise) for chapter, exercise in parts]
     needed = [chapter_by_id(id_) for id_ in ids]
     folder.start(common, needed)
+    for id_ in ids:  # a new folder has no file for a retired exercise
+        if not (path := folder.path_of(common, id_)).exists():
+            folder.write(path, folder.initial_text(id_))
     others = {folder.path_of(common, id_) for chapter in needed for id_ in ids_of(chapter)}
     for path in others - {folder.path_of(common, id_) for id_ in ids}:
         path.unlink(missing_ok=True)

@@ -59,7 +59,7 @@ def check_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
         else:
             result = check_work(lessons_dir, id_)
             progress.record(id_, result)
-            print(f"\n{format_result(id_, result).replace(' (optional)', '', 1)}", flush=True)
+            print(f"\n{format_result(id_, result, lessons_dir)}", flush=True)
         unfinished += [] if result.passed else [exercise_label(id_)]
     if len(ids) > 1:
         print(f"\nStill to do: {', '.join(unfinished)}." if unfinished else "\nReady to hand in.")

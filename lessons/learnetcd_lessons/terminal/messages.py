@@ -12,6 +12,7 @@ from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.reader_text import reader_text
 from learnetcd.text import count, read_text, shorten
+from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -83,14 +84,14 @@ OUTPUT_UNAVAILABLE = (
 
 def format_overview(progress: Progress | None) -> str:
     """All chapters, with the learner's progress in each exercise."""
-    lines = []
+    lines, here = [], progress.folder if progress else None
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
         for id_ in (progress or Progress(Path())).visible_ids(chapter):
             state = progress.for_exercise(id_) if progress else ExerciseProgress()
             lines.append(f"    {progress_symbol(state)} {label_of(id_):<7} "
                          f"{exercise_kind(id_):<15} {title_of(id_)}"
-                         f"{' (optional)' * is_optional(id_)}{progress_note(state)}")  # fmt: skip
+                         f"{optional_note(id_, here)}{progress_note(state)}")  # fmt: skip
     return "\n".join(lines)
 
 
@@ -185,10 +186,10 @@ def progress_note(state: ExerciseProgress) -> str:
     return f"  ({', '.join(notes)})" if notes else ""
 
 
-def format_result(id_: str, verdict: ExerciseResult) -> str:
+def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = None) -> str:
     """The result of a check."""
     heading = f"{'Done' if verdict.passed else 'Not yet'}: {label_of(id_)} {title_of(id_)}"
-    heading += " (optional)" * is_optional(id_)
+    heading += optional_note(id_, lessons_dir)
     lines = [heading, wrap_feedback(verdict.sentence)]
     if verdict.printed.strip():
         lines += ["", "Output:", verdict.printed.rstrip()]
@@ -339,9 +340,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             if not isinstance(task_exercise, OwnMember):
                 file = f"{subfolder_name(here, chapter)}/{file}"
             how = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
-            return format_aside(
-                f"Exercise {label}: {title_with_note(task_exercise)}\n\n{task}\n\n{how}"
-            )
+            title = task_exercise.title + optional_note(chapter.id_of(task_exercise), here)
+            return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{how}")
 
 
 def walk_text() -> str:
@@ -358,6 +358,12 @@ def worked_text(chapter: Chapter, stage: str) -> str:
 def title_with_note(exercise: Exercise) -> str:
     """Return an exercise's title, noting if it is optional."""
     return exercise.title + " (optional)" * exercise.optional
+
+
+def optional_note(id_: str, lessons_dir: Path | None) -> str:
+    """Return a note if an exercise is optional, unless the folder's assignment requires it."""
+    handout = read_handout(lessons_dir) if lessons_dir else None
+    return " (optional)" * (is_optional(id_) and not (handout and id_ in handout.points))
 
 
 def scene_text(claim: str, command: str) -> str:

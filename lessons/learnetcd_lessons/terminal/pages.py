@@ -44,7 +44,7 @@ from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.messages import part_text, title_with_note
+from learnetcd_lessons.terminal.messages import optional_note, part_text
 from learnetcd_tui.guide import AnswerResult, Guide, Page
 
 STEP_HINT = " Press → to step through it."
@@ -277,7 +277,7 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) ->
     """A page for each question of a `Predict`, one for any other exercise."""
     id_, label = chapter.id_of(exercise), chapter.label_of(exercise)
     title, task = (
-        f"{label} {title_with_note(exercise)}",
+        f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}",
         lesson.format_for_terminal(exercise.task.strip()),
     )
     match exercise:
