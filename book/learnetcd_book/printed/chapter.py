@@ -4,26 +4,31 @@
     ```{quiz} who_is_needed     the question and its options; the answer is in the appendix
     ```{exercise} next_leader   the task; the hints and the answers are in the appendix
 
-Code that solves an exercise is printed with the answers too.
+Code that solves an exercise, and the cause of an incident, are printed with the answers too.
 """
 
 from __future__ import annotations
 
 import re
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 from typing import assert_never
 
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.stage import stage_still
+from learnetcd.simulator.world_queries import has_conflict
 from learnetcd.source_lookup import source_of
 from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
-from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right
+from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right, Round
 from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
+from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.folder import open_scene_command
+from learnetcd_lessons.grading.state_table import format_state
 from learnetcd_lessons.jupyter import cells, notebook
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import outputs
@@ -39,9 +44,21 @@ SANS_FONTS = "Arial, 'Liberation Sans', Helvetica, 'DejaVu Sans', 'Libertinus Se
 """For the figures. The last one comes with Typst, as does the monospaced font."""
 
 
-def chapter_files(number: int) -> dict[str, str]:
+def repeated_figures(printed: Sequence[Chapter]) -> Iterator[dict[lesson.ScenePart, int]]:
+    """For each chapter, map the scenes that an earlier one shows to that chapter's number."""
+    first: dict[lesson.ScenePart, int] = {}
+    for chapter in printed:
+        scenes = [part for part in chapter.body() if isinstance(part, lesson.ScenePart)]
+        shared = [part for part in scenes if part.scene not in chapter.scene_names()]
+        yield {part: first[part] for part in shared if part in first}
+        first = dict.fromkeys(shared, chapter.number) | first
+
+
+def chapter_files(
+    number: int, repeats: Mapping[lesson.ScenePart, int] | None = None
+) -> dict[str, str]:
     """Return the Typst files of a chapter and its answers, by name."""
-    printer = ChapterPrinter(chapter_by_number(number))
+    printer = ChapterPrinter(chapter_by_number(number), repeats or {})
     chapter, text = printer.chapter, printer.text()
     answers = call("heading.with(level: 2)", inline(f"{number} {chapter.title}"))
     return {
@@ -53,8 +70,12 @@ def chapter_files(number: int) -> dict[str, str]:
 class ChapterPrinter:
     """Converts a chapter's parts, and collects their answers."""
 
-    def __init__(self, chapter: Chapter) -> None:
+    def __init__(self, chapter: Chapter, repeats: Mapping[lesson.ScenePart, int]) -> None:
         self.chapter = chapter
+        self.repeats = repeats
+        self.section = ""
+        self.open_incident = ""
+        """The cause of the incident that was just printed, which the next paragraphs explain."""
         self.answers: list[str] = []
         self.quiz_count = 0
 
@@ -66,16 +87,16 @@ class ChapterPrinter:
         opening = call(
             f"chapter.with({chapter.number})", inline(chapter.title), inline(chapter.summary)
         )
-        introduction = blocks(first.text.partition("\n")[2])
+        introduction = self.prose(first.text.partition("\n")[2])
         return opening + introduction + "".join(map(self.part, others))
 
     def part(self, part: lesson.Part) -> str:
         """Return one part."""
         match part:
             case lesson.Prose(text):
-                return blocks(text)
-            case lesson.Cell(code):
-                return listing(code, "python") + self.cell_output(part)
+                return self.prose(text)
+            case lesson.Cell():
+                return self.cell(part)
             case lesson.TerminalPart(_, text):
                 return listing(text, "console", part.label)
             case lesson.EditorPart():
@@ -99,12 +120,26 @@ class ChapterPrinter:
             case _:
                 assert_never(part)
 
-    def cell_output(self, cell: lesson.Cell) -> str:
-        """Return what a cell prints and shows."""
+    def prose(self, text: str) -> str:
+        """Return paragraphs. Those that explain an incident are kept out of its sight."""
+        lead, cause, self.open_incident = "", self.open_incident, ""
+        explanation, heading, rest = f"\n{text}".partition("\n## ")
+        if cause and heading:
+            link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
+            lead, text = call("aside", f'#"The explanation is on "{link}#"."'), heading + rest
+        elif cause:  # the rest of the section builds on the explanation
+            lead = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
+            text = f"{cause}\n\n{text}"
+        self.section = [self.section, *re.findall("^## (.+)", text, re.M)][-1]
+        return lead + blocks(text)
+
+    def cell(self, cell: lesson.Cell) -> str:
+        """Return a cell and its output, or only the figure if it just draws one."""
         output = outputs(self.chapter)[cell]
         svg = output.value.svg if isinstance(output.value, Figure) else ""
         printed = (output.printed if svg else output.text).rstrip()
-        return (listing(printed, "output") if printed else "") + (image(svg) if svg else "")
+        code = listing(cell.code, "python") if printed or not svg else ""
+        return code + (listing(printed, "output") if printed else "") + (image(svg) if svg else "")
 
     def source(self, symbol: str) -> str:
         """Return a listing of our code, or a reference to the answers if it solves an exercise."""
@@ -130,15 +165,24 @@ class ChapterPrinter:
     def scene(self, part: lesson.ScenePart) -> str:
         """Return a scene's figure: its decisive frame, or its strip."""
         scene = self.chapter.scene(part.scene)
-        if scene.incident:  # a picture would show the cause
-            text = inline(f"{scene.summary} To repair it, run ")
-            return call("aside", f'{text}{self.scene_command(part.scene)}#"."')
+        if incident := scene.incident:  # its picture and its name would give the cause away
+            self.open_incident = scene.claim
+            words = f"{self.chapter.number} --section {shlex.quote(self.section)}"
+            footer = f"To respond, run `learnetcd lesson {words}`."
+            texts = "Alert", incident.alert_title, incident.alert_text, footer
+            return call("exercise", *map(inline, texts))
+        number = self.repeats.get(part, self.chapter.number)
+        key = string(f"figure-{number}-{part.scene}-{part.in_strip}")
+        if part in self.repeats:
+            text = inline(f"{scene.claim} See the figure on ")
+            return call("aside", f'{text}#page-of({key})#"."')
         if part.in_strip:
             svg = cells.picture_of_scene(self.chapter, part).svg
         else:
             (beat,) = stage_still.select_key_beats(Stage(played(scene)), 1)
             svg = stage_still.captioned_frame(beat, FRAME_WIDTH)
-        return call("scene", image(svg), inline(scene.claim), self.scene_command(part.scene))
+        command = self.scene_command(part.scene)
+        return call(f"scene.with({key})", image(svg), inline(scene.claim), command)
 
     def scene_command(self, name: str) -> str:
         """Return the command that plays a scene."""
@@ -179,18 +223,31 @@ class ChapterPrinter:
 
 
 def predictions(exercise: Predict) -> str:
-    """Return the questions of a prediction, each with a picture of its cluster."""
-    shown = notebook.static_questions(exercise)
-    pictures = ["".join(output["image/svg+xml"]) for output in shown if "image/svg+xml" in output]
-    return "".join(
-        call(
-            f"prediction.with({number})",
-            inline(round_.question),
-            image(svg),
-            call("options", *(inline(option.text) for option in round_.options)),
+    """Return a prediction's questions. Their clusters look alike, so only the first is drawn."""
+    choices = [
+        call("choices", *(inline(option.text) for option in round_.options))
+        for round_ in exercise.rounds
+    ]
+    is_shared = len({*choices}) == 1
+    texts = [inline("The options for each question are:") + choices[0]] if is_shared else []
+    picture = image("".join(next(notebook.static_questions(exercise))["image/svg+xml"]))
+    tables = [state_table(exercise, round_) for round_ in exercise.rounds]
+    for index, round_ in enumerate(exercise.rounds):
+        table = tables[index] if tables[index] not in tables[:index] else ""
+        outlook = summarize_commands(answer_sheet.question_to_scene(round_))
+        situation = (
+            table + call("note", f"#{string(outlook)}") if index else f"#pad(x: 12%)[{picture}]"
         )
-        for number, (round_, svg) in enumerate(zip(exercise.rounds, pictures, strict=True), 1)
-    )
+        body = situation if is_shared else situation + choices[index]
+        texts.append(call(f"prediction.with({index + 1})", inline(round_.question), body))
+    return "".join(texts)
+
+
+def state_table(exercise: Predict, round_: Round) -> str:
+    """Return a question's cluster as a table, if the task refers to its logs or they conflict."""
+    world = answer_sheet.run_to_question(round_).world
+    is_needed = "logs" in exercise.task or has_conflict(world)
+    return listing("\n".join(format_state(world))) if is_needed else ""
 
 
 def prediction_answers(exercise: Predict) -> list[str]:

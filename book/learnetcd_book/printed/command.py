@@ -55,10 +55,10 @@ def typeset(printed: list[Chapter], paper: str) -> bytes:
     jobs = [
         Job(
             each.slug,
-            digest_of(list_package_files(each.package)),
-            partial(chapter.chapter_files, each.number),
+            digest_of(list_package_files(each.package), repr(repeats)),
+            partial(chapter.chapter_files, each.number, repeats),
         )
-        for each in printed
+        for each, repeats in zip(printed, chapter.repeated_figures(printed), strict=True)
     ]
     with workspace("pdf") as work:
         work.run("Drawing the figures", jobs)

@@ -24,7 +24,8 @@ it, rewind it and break it.
 
 To do the exercises, install learnetcd and run `learnetcd lesson start raft`, which creates a folder
 with a file for each of them. Run this book's commands in that folder, because some of them open its
-files. You can answer the quizzes and the predictions on paper.
+files. Where an exercise asks for commands, write them in its file, or type them in the chapter that
+`learnetcd lesson NUMBER` opens. You can answer the quizzes and the predictions on paper.
 """
 
 
@@ -49,11 +50,15 @@ def main_file(printed: Sequence[Chapter], paper: str) -> str:
 
 
 def common_claims(letter: str) -> str:
-    """Return the appendix of claims, each with the command that plays its run."""
-    texts = [
-        part.text if isinstance(part, lesson.Prose) else f"`learnetcd tui --scene {part.scene}`"
-        for part in claims.parts()
-        if isinstance(part, lesson.Prose | lesson.ScenePart)
-    ]
+    """Return the appendix of claims, each with its transcript or the command for its run."""
+    texts = []
+    for part in claims.parts():
+        match part:
+            case lesson.Prose(text):
+                texts.append(text)
+            case lesson.ScenePart(name):
+                texts.append(f"`learnetcd tui --scene {name}`")
+            case lesson.TerminalPart(_, text):
+                texts.append(f"```\n{text}\n```")
     heading, _, body = "\n\n".join(texts).partition("\n")
     return call("appendix", letter, inline(heading.removeprefix("# "))) + blocks(body)

@@ -158,13 +158,13 @@
   align(center, image(bytes(svg), format: "svg", width: natural.width * factor))
 })
 
-#let scene(frame, claim, command) = {
+#let scene(key, frame, claim, command) = {
   show figure: set block(above: 1.4em, below: 1.5em)
   show figure.caption: it => pad(x: 2em, {
     set par(justify: false)
     text(size: 9.5pt, strong(context [Figure #it.counter.display(it.numbering).]) + [ ] + it.body)
   })
-  figure(frame, kind: image, caption: claim + linebreak() + note(command))
+  [#figure(frame, kind: image, caption: claim + linebreak() + note(command))#label(key)]
 }
 
 #let statement(body, command) = block(breakable: false, list(body + linebreak() + note(command)))
@@ -191,12 +191,20 @@
 #let quiz(label, body, footer) = task(task-label(label), body, footer, breakable: false)
 #let exercise(label, name, body, footer) = task(task-label(label) + h(0.8em) + strong(name), body, footer)
 
-#let prediction(number, question, frame, choices) = block(
-  width: 100%, breakable: false, above: 1.2em,
-  {
-    par(strong[#number.] + [ ] + question)
-    grid(columns: (68%, 1fr), column-gutter: 1em, align: horizon, frame, choices)
-  },
+#let choices(..items) = block(above: 0.7em, par(
+  justify: false,
+  items.pos().enumerate(start: 1)
+    .map(((number, item)) => box(strong(numbering("A", number)) + h(0.6em) + item))
+    .join(h(1.8em, weak: true) + sym.zws),
+))
+
+#let prediction(number, question, body) = block(
+  width: 100%, breakable: false, above: 1.1em,
+  grid(columns: (1.8em, 1fr), strong[#number.], {
+    set par(spacing: 0.6em)
+    par(question)
+    body
+  }),
 )
 
 #let answer(key, name, body) = {

@@ -7,6 +7,8 @@ All text is written as string literals, so no character of it can be taken for m
 
 from __future__ import annotations
 
+import re
+
 from markdown_it import MarkdownIt
 from markdown_it.tree import SyntaxTreeNode
 
@@ -19,10 +21,24 @@ PARSER = MarkdownIt("commonmark", {"typographer": True, "html": False}).enable(
 WRAPPERS = {"em": "emph", "strong": "strong", "blockquote": "takeaway"}
 """The function that wraps the children of a node, by the node's type."""
 
+SCREEN_ONLY = re.compile(
+    r"(?:On\s(?:screen|the\ssite)|In\s(?:a\sbrowser|a\snotebook|the\sterminal\sUI))\b.*?\.(?:\s|$)"
+    r"|,\sin\splace\sor(?=\son)",
+    re.S,
+)
+"""Sentences such as "On screen, click it.", and the offer to run a transcript in place."""
+
+TOOL_COMMENT = re.compile(r"  # (?:noqa|fmt:|type: ignore|pragma:).*")
+
 
 def blocks(markdown: str) -> str:
     """Convert paragraphs, lists, tables and code."""
-    return render(SyntaxTreeNode(PARSER.parse(strip_markup_roles(markdown))))
+    return render(SyntaxTreeNode(PARSER.parse(strip_markup_roles(without_screen_only(markdown)))))
+
+
+def without_screen_only(markdown: str) -> str:
+    """Remove the advice that is only for a screen."""
+    return "\n\n".join(SCREEN_ONLY.sub("", paragraph) for paragraph in markdown.split("\n\n"))
 
 
 def inline(markdown: str) -> str:
@@ -36,7 +52,8 @@ def string(text: str) -> str:
 
 
 def listing(code: str, language: str = "", caption: str = "") -> str:
-    """Return a block of code."""
+    """Return a block of code, without the comments that are meant for tools."""
+    code = TOOL_COMMENT.sub("", code)
     arguments = ", ".join(map(string, (code.strip("\n").rstrip(), language, caption)))
     return f"#listing({arguments})\n\n"
 

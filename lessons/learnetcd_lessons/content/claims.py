@@ -36,6 +36,8 @@ def parts(link: str = "chapter {0.number}") -> tuple[lesson.Part, ...]:
             link.format(chapter)
             for chapter in chapters_discussing(*lesson.find_markup_roles(entry[1], "claim"))
         ]
+        if links and entry[0].endswith(":"):  # a transcript follows
+            return f"{entry[0][:-1]} (see {' and '.join(links)}):"
         return f"{entry[0]} See {' and '.join(links)}." if links else entry[0]
 
     return lesson.parse(ENTRY.sub(with_references, text()))

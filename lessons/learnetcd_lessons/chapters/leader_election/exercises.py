@@ -119,8 +119,8 @@ SPLIT_VOTE = MakeIt(
     title="Cause a split vote",
     task="""
 Produce a term in which all three members have voted, but no candidate has a majority. Don't crash
-or pause a member. To make a member's election timer expire at once, click it and choose "Time out
-now", or type `time out S1`.
+or pause a member. To make a member's election timer expire at once, type `time out S1`. On screen,
+you can also click the member and choose "Time out now".
 """,
     hints=Hints(
         question="With two candidates, what happens to the third member's vote?",
@@ -173,8 +173,8 @@ In this cluster, the rule `vote-memory` is disabled: a member that restarts forg
 that to elect two leaders in the same term, with at most 8 commands. Stepping and waiting don't
 count. Beware: a member that follows the first leader rejects every other candidate in that term.
 
-Click a member to time it out, crash it or restart it, or type `time out S1`, `crash S2` and
-`restart S2`. `partition 1|23` separates S1 from the others, and `sleep 0.1` lets an election end.
+Use `time out S1`, `crash S2` and `restart S2`. `partition 1|23` separates S1 from the others, and
+`sleep 0.1` lets an election end. On screen, you can also click a member.
 """,
     hints=Hints(
         question="Two leaders need four votes from three members. What must happen to the member "

@@ -180,8 +180,9 @@ LONGER_LOG = MakeIt(
 Give a member a longer log than the current leader's. Then have the leader repair it, so that the
 log ends up shorter than it was.
 
-Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, click it
-or type `etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`.
+Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, type
+`etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`. On screen, you can
+also click a member.
 """,
     hints=Hints(
         question="Which member can append entries that no other member receives?",
@@ -206,9 +207,9 @@ Violate Log Matching with at most 9 commands, not counting waits. Two logs must 
 at one index, but different entries before it. Remember what a newly elected leader assumes about
 its followers.
 
-Click a member to time it out or to write to it, or type `time out S1` and
-`etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23`, `heal` and `sleep 0.1`, which
-is long enough for an election.
+To time a member out or to write to it, type `time out S1` or `etcdctl --endpoints=S1 put x 1`. You
+may also need `partition 1|23`, `heal` and `sleep 0.1`, which is long enough for an election. On
+screen, you can also click a member.
 """,
     hints=Hints(
         question="When does a leader wrongly assume that a follower already has the previous "

@@ -219,8 +219,9 @@ ACCEPTED_LOST = MakeIt(
 Have a leader append a write to its log, and then get that entry overwritten in the same member's
 log. A member discards an entry when a later leader sends it a different one for the same index.
 
-Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, click it
-or type `etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`.
+Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, type
+`etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`. On screen, you can
+also click a member.
 """,
     hints=Hints(
         question="When does a leader append an entry that no other member receives?",

@@ -49,7 +49,8 @@ STOP_FOUR = MakeIt(
     title="Stop a cluster of four",
     task="""
 Make this four-member cluster unavailable, so that it can neither commit a write nor elect a leader.
-Click members to crash them and links to cut them, or type `crash S1` or `partition 1|234`.
+Use commands such as `crash S1` or `partition 1|234`. On screen, you can also click members to crash
+them and links to cut them.
 
 Once you've done it, try again without crashing anything.
 """,

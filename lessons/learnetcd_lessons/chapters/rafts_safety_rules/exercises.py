@@ -189,8 +189,8 @@ OVERWRITTEN = MakeIt(
 With all rules enabled, get an entry onto the disks of two of the three members without committing
 it. Then have another leader overwrite it.
 
-Click a member to time it out or to write to it, or type these commands. A deposed leader must hear
-of the newer term before it can win an election, so wait before you time it out.
+A deposed leader must hear of the newer term before it can win an election, so wait before you time
+it out. On screen, you can click a member to time it out or to write to it. These are the commands:
 
     time out S1           make S1 start an election
     sleep 0.3             let messages arrive, but no election timer expire

@@ -118,11 +118,11 @@ In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge
 waiting for their fsync, which takes 50 ms. S1 is the leader.
 
 Commit a write, and then get a member elected that doesn't have it, with at most 8 commands, not
-counting waits. Click members to crash and restart them, or type `crash S2` and `restart S2`.
+counting waits. To crash and restart a member, type `crash S2` and `restart S2`.
 
-A typed `etcdctl put` lets the cluster run until it is idle, which is too late. Click S1 to write
-instead, and press Next until the client has its response. In the exercise's file, script those two
-steps with the scene commands `put S1 x=1` and `run until answered c1`.
+A typed `etcdctl put` lets the cluster run until it is idle, which is too late. On screen, click S1
+to write instead, and press Next until the client has its response. In the exercise's file, write
+with the scene commands `put S1 x=1` and `run until answered c1`, which stop at the response.
 """,
     hints=Hints(
         question="For how long does the write exist only in memory, and how many members must "
