@@ -8,6 +8,7 @@ revision     7       8       9
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from learnetcd.core.kubernetes import objects
 from learnetcd.core.kubernetes.values import Encrypted, decode
@@ -101,7 +102,7 @@ class StorePicture:
                 tiles[row.id, column] = tile
             later = (other for other in items if index.previous[other] == item)
             end = next((revisions.index(self.number_of(other)) for other in later), None)
-            if tile.style != "dashed":
+            if (kv := index.load(item)) and kv.version:
                 last = len(revisions) - 1 if end is None else end
                 lines.append(Line(f"life {item}", row.id, column, last))
         column = revisions.index(self.number_of(items[selected]))
@@ -126,8 +127,8 @@ class StorePicture:
     def _tile(self, item: int, row: str, column: int, *, is_selected: bool) -> Tile:
         kv, place = self._index.load(item), (f"version {item}", row, column, column)
         if kv is None or not kv.version:
-            text = "gone" if kv is None else "deleted"
-            return Tile(*place, text, "active" if is_selected else "muted", "dashed")
+            tile = Tile(*place, "deleted", "active" if is_selected else "muted")
+            return tile if kv else replace(tile, text="gone", style="dashed")
         obj = decode(kv.value)
         text = (
             value_text(self._redaction.value(kv.key, kv.value)) if obj is None else f"v{kv.version}"

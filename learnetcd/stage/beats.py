@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from learnetcd.core.tracing.membership import ReadIndexGiven
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Campaign, Drop, Submit
@@ -18,6 +19,7 @@ from learnetcd.stage.frames import (
 )
 from learnetcd.stage.labels import clip, short_text
 from learnetcd.stage.memory import Memory
+from learnetcd.stage.meters import read_meter
 from learnetcd.stage.model import CLIENT, Beat, Client, Fate, Flight, Frame, Message
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
@@ -44,8 +46,8 @@ class _UntimedFlight:
 
 def build_beat(span: Span, text: BeatText, memory: Memory, memory_after: Memory) -> Beat:
     """The beat of a span, with what is remembered before and after it."""
-    before = memory.annotate_frame(frame_from_world(span.before), span.before.step)
-    after = memory_after.annotate_frame(_frame_after(span, before), span.before.step)
+    before = memory.annotate_frame(frame_from_world(span.before), span.before, span.before.step)
+    after = memory_after.annotate_frame(_frame_after(span, before), span.after, span.before.step)
     ready = _frame_at_cause(span, before)
     return replace(
         build_still_beat(after, text),
@@ -104,6 +106,10 @@ def _frame_after(span: Span, before: Frame) -> Frame:
     if answered := [client_from_record(record) for _, record in _responses(span)]:
         others = [client for client in frame.clients if client.id != answered[-1].id]
         frame = replace(frame, clients=latest_clients([*others, answered[-1]]))
+    for member, event in (pair for step in span.steps for pair in step.events):
+        if isinstance(event, ReadIndexGiven) and not event.verdict.facts.lease:
+            kept = (meter for meter in frame.meters if meter.owner != member or not meter.reached)
+            frame = replace(frame, meters=(read_meter(member, event.verdict.facts), *kept))
     return frame
 
 

@@ -81,7 +81,7 @@ class Tile:
     text: str
     tone: Tone = "good"
     style: Literal["filled", "outline", "dashed"] = "outline"
-    """`filled` is current or durable. `dashed` is deleted, compacted or lost."""
+    """`filled` is current or durable. `dashed` is no longer stored: compacted, erased or lost."""
 
 
 @fast_dataclass(frozen=True, slots=True)

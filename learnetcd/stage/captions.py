@@ -25,7 +25,6 @@ from learnetcd.stage.frames import (
     client_from_record,
     frame_from_world,
     message_from_packet,
-    violation_text,
 )
 from learnetcd.stage.labels import (
     OBJECT_VERBS,
@@ -100,7 +99,7 @@ def beat_text(span: Span) -> BeatText:
     detail = ""
     if cause.kind == "violation" and span.after.judge:
         violation = span.after.judge.violations[-1]
-        caption, label = f"{violation_text(violation.name)}.", "unsafe"
+        caption, label = shorten(f"{frame_from_world(span.after).violation}."), "unsafe"
         detail = f"{violation}."
     elif cause.kind == "lost":
         caption, label = _lost_message_caption(steps, span.after), ""

@@ -41,6 +41,7 @@ from learnetcd.simulator.formatting import (
     payload_text,
     request_text,
 )
+from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import clip, entry_text, short_text
@@ -82,28 +83,28 @@ CLIENT_STATES: dict[str, ClientState] = {
 }
 
 VIOLATIONS = {
-    "election safety": "Two leaders were elected in the same term",
-    "one vote a term": "A member voted twice in one term",
-    "steady vote": "A member changed its vote",
-    "monotonic terms": "A member's term went backward",
-    "leader completeness": "The leader is missing a committed entry",
+    "election safety": "Two leaders were elected in {subject}",
+    "one vote a term": "{member} voted twice in {subject}",
+    "steady vote": "{member} changed its vote",
+    "monotonic terms": "{member}'s term went backward",
+    "leader completeness": "{member} was elected without a committed entry, so that write is lost",
     "state machine safety": "Two members applied different entries at the same index",
     "committed is durable": "A committed entry is not on a majority of disks",
     "own-term commit": "An entry from an earlier term was committed by counting copies",
-    "verified commit": "A follower committed an entry that it had not verified",
+    "verified commit": "{member} committed an entry that it had not verified",
     "log matching": "Two logs agree on an entry but differ before it",
-    "leader append-only": "A leader removed an entry from its own log",
+    "leader append-only": "{member} removed an entry from its own log",
     "fresh reads": "A linearizable read returned stale data",
     "votes are durable": "A vote was sent before it was on disk",
     "acknowledgements are durable": "An entry was acknowledged before it was on disk",
     "one change at a time": "Two membership changes overlapped",
-    "configuration follows the log": "A member has the wrong list of members",
-    "durable log": "A member lost an entry that it had saved",
-    "memory matches disk": "A member relies on an entry that is not on its disk",
-    "same content": "Two members stored different data at the same revision",
+    "configuration follows the log": "{member} has the wrong list of members",
+    "durable log": "{member} lost an entry that it had saved",
+    "memory matches disk": "{member} relies on an entry that is not on its disk",
+    "same content": "Two different writes were given {subject}",
     "complete watches": "A watcher missed a change or received a wrong one",
 }
-"""Plain words for a violated invariant, by its name."""
+"""The consequence of a violated invariant, by its name. `subject` is a term, entry or revision."""
 
 
 def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> Frame:
@@ -123,7 +124,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
         now_ms=builder.now,
         messages=tuple(message_from_packet(packet, builder.now) for packet in world.packets()),
         clients=latest_clients([client_from_record(record) for record in client_records(world)]),
-        violation=violation_text(violations[-1].name) if violations else "",
+        violation=violation_text(violations[-1], frame) if violations else "",
     )
 
 
@@ -139,9 +140,21 @@ def frame_from_view(view: ClusterView) -> Frame:
     return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
 
 
-def violation_text(name: str) -> str:
-    """A violated invariant in plain words."""
-    return VIOLATIONS.get(name, f'The invariant "{name}" is violated')
+def violation_text(violation: Violation, frame: Frame) -> str:
+    """The consequence of a violated invariant. Conflicting commits are the plainest one."""
+    committed: dict[int, tuple[str, int]] = {}
+    for member in frame.members:
+        for tile in (tile for tile in member.log if tile.state == "committed"):
+            other, term = committed.setdefault(tile.index, (member.name, tile.term))
+            if term != tile.term:
+                names = f"{other} and {member.name}"
+                return f"{names} committed different entries at index {tile.index}"
+    subject = re.search(r"(term|entry|revision) \d+", violation.sentence)
+    if violation.name not in VIOLATIONS:
+        return str(violation)
+    return VIOLATIONS[violation.name].format(
+        member=member_name(violation.member), subject=subject[0] if subject else "one place"
+    )
 
 
 def _build_frame(
@@ -343,7 +356,7 @@ def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | 
     if (write := parse_write(request)) is None or response.header is None:
         return None
     if response.succeeded:
-        return "ok", f"OK, resourceVersion {response.header.revision}"
+        return "ok", f"OK, version {response.header.revision}"
     return "failed", "already exists" if write.verb == "create" else "conflict"
 
 

@@ -27,7 +27,7 @@ def with_membership(
     newest = max(informed, key=lambda view: view.applied_index)
     started = [
         replace(member, membership=_non_member_label(member, newest))
-        if member.up and not member.paused and member.id not in configured[newest.id]
+        if not member.paused and member.id not in configured[newest.id]
         else member
         for member in members
     ]

@@ -7,15 +7,17 @@ their state alone would suggest that a commit was undone, and could not explain 
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import replace
+from dataclasses import field, replace
 from typing import NamedTuple
 
 from learnetcd.core.tracing.elections import BecameLeader
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.world import World
 from learnetcd.stage.frames import MAX_ENTRIES
 from learnetcd.stage.meters import vote_meters, voters_in
 from learnetcd.stage.model import Frame, Member, Meter
+from learnetcd.stage.notes import Setbacks, setbacks_after, with_notes
 from learnetcd.stage.spans import Span
 
 
@@ -36,6 +38,7 @@ class Memory:
     """The latest one of each member."""
     committed: frozenset[tuple[int, int, int]] = frozenset()
     """The (member, index, term) of entries that a member knew to be committed before it crashed."""
+    setbacks: Setbacks = field(default_factory=dict)
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
@@ -54,12 +57,13 @@ class Memory:
                     max(log.first_index, commit_index - MAX_ENTRIES + 1), commit_index + 1
                 )
                 committed |= {(member, index, log.term_at(index) or 0) for index in indexes}
-        return Memory(tuple(victories.values()), committed)
+        return Memory(tuple(victories.values()), committed, setbacks_after(span, self.setbacks))
 
-    def annotate_frame(self, frame: Frame, since: int) -> Frame:
+    def annotate_frame(self, frame: Frame, world: World, since: int) -> Frame:
         """The frame with what is remembered. An election is news after the step `since`."""
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
-        counting = {meter.owner for meter in frame.meters}
+        meters = [meter for meter in frame.meters if not _is_outdated(meter, frame)]
+        counting = {meter.owner for meter in meters}
 
         def is_visible(victory: ElectionWin) -> bool:
             has_rival = [*leaders.values()].count(victory.term) > 1
@@ -73,7 +77,19 @@ class Memory:
             meter for victory in self.victories if is_visible(victory) for meter in victory.meters
         ]
         members = tuple(_mark_committed_entries(member, self.committed) for member in frame.members)
-        return replace(frame, members=members, meters=(*won, *frame.meters))
+        wins = [
+            m for win in self.victories if leaders.get(win.leader) == win.term for m in win.meters
+        ]
+        frame = replace(frame, members=members, meters=(*won, *meters))
+        return with_notes(frame, world, self.setbacks, wins)
+
+
+def _is_outdated(meter: Meter, frame: Frame) -> bool:
+    """Whether a new leader counts fewer copies of an old entry than are visibly committed."""
+    owner = next(member for member in frame.members if member.id == meter.owner)
+    old = [tile for tile in owner.log if tile.index == meter.index and tile.term < owner.term]
+    copies = sum(tile in member.log for tile in old for member in frame.members)
+    return meter.reached and copies > len(meter.yes)
 
 
 def _mark_committed_entries(member: Member, committed: Collection[tuple[int, int, int]]) -> Member:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from learnetcd.core.raft.quorum import majority
+from learnetcd.core.raft.rules import ReadFacts
 from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import clip, short_text
@@ -90,6 +91,13 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
         yield Meter(
             "commit", leader.id, slots, needed, counted, (), reached, text, entry.index, group
         )
+
+
+def read_meter(leader: int, facts: ReadFacts) -> Meter:
+    """The members that have confirmed the leader for a linearizable read."""
+    yes, slots = _voters_among(facts.voters, {leader, *facts.answered}, leader), len(facts.voters)
+    text = f"read: {len(yes)} of {slots} confirm the leader"
+    return Meter("commit", leader, slots, majority(slots), yes, (), facts.confirmed, text)
 
 
 def _has_majorities(voters: Voters, yes: Collection[int]) -> bool:

@@ -107,8 +107,10 @@ class Member:
     timeout_ms: int = 0
     """The whole length of its election timer, which is random; 0 if it has none."""
     membership: str = ""
-    """Shown instead of the role: "removed", "not added" or "outside" for a running member that is
-    not in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
+    """Shown instead of the role: "removed", "not added" or "outside" for a member that is not
+    in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
+    notes: tuple[str, ...] = ()
+    """At most two lines of about 25 characters: what it wrongly believes, or has just lost."""
 
     @property
     def has_started(self) -> bool:

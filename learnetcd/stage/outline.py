@@ -30,6 +30,7 @@ from learnetcd.stage.foreground import only_closes_connections
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.memory import Memory
 from learnetcd.stage.model import Beat
+from learnetcd.stage.notes import with_notes
 from learnetcd.stage.pictures.catalog import (
     PICTURES,
     RAFT,
@@ -125,9 +126,8 @@ class Passage:
     def _build_beat(self) -> Beat:
         situation = self.situation
         if not self.parts:
-            return replace(
-                build_still_beat(frame_from_world(situation.world), self.text), board=self.board
-            )
+            frame = with_notes(frame_from_world(situation.world), situation.world, {}, ())
+            return replace(build_still_beat(frame, self.text), board=self.board)
         span = Span(situation.before, situation.steps, situation.world)
         beat = build_beat(span, self.text, self.parts[0].memory, self.parts[-1].memory_after)
         if len(self.parts) > 1:

@@ -3,7 +3,7 @@
 async (json) => {
   const SHAPES = `.disc, .crown, .vote rect, .client rect, .message:not(.dot) :is(rect, .arrow), .slot rect,
     .empty rect, .count, .switch span:last-child`;
-  const TEXTS = ".tile > text, .message text, .client text, .tag.vote text, .yes text";
+  const TEXTS = ".tile > text, .message text, .client text, .tag.vote text, .yes text, .trouble text";
   const found = [];
   const measure = (selector) => [...document.querySelectorAll(selector)].map((node) => [node, node.getBoundingClientRect()]);
   const isInside = (box, outer, slack) =>

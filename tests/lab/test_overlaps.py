@@ -47,7 +47,7 @@ def geometry(frame: dict[str, Any]) -> object:
     return (
         len(frame["violation"]) // 25,
         [
-            (member["role"] == "leader", member["voted_for"] in electing)
+            (member["role"] == "leader", member["voted_for"] in electing, len(member["notes"]))
             for member in frame["members"]
         ],
         [link["a_to_b"] and link["b_to_a"] for link in frame["links"]],

@@ -44,7 +44,7 @@ def test_kubectl_create_returns_when_its_commit_is_stepped(kubernetes, kubectl):
             beat = stage.next().beat
             kinds.append(beat.kind)
             styles.append(tile_of_hello(beat.board).style)
-        assert (styles[0], styles[-1]) == ("dashed", "filled")
+        assert (styles[0], styles[-1]) == ("outline", "filled")
         assert kinds.index("request") < kinds.index("stored") < kinds.index("commit")
         assert create.wait(TIMEOUT_S) == 0
     version = kubectl.json("get", "configmap", "hello")["metadata"]["resourceVersion"]

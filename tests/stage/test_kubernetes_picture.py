@@ -99,7 +99,7 @@ def test_a_key_under_registry_need_not_be_an_object():
     assert tiles(stage.show("kubernetes").beat.board) == [("Pod a", "2", "1 B", "filled")]
 
 
-def test_a_write_is_dashed_until_it_commits_and_hides_hundreds_of_system_objects():
+def test_a_write_is_outlined_until_it_commits_and_hides_hundreds_of_system_objects():
     stage = stage_after()
     for batch in range(3):
         puts = (PutRequest(*config_map("kube-system", f"c{batch}-{n}")) for n in range(100))
@@ -108,7 +108,7 @@ def test_a_write_is_dashed_until_it_commits_and_hides_hundreds_of_system_objects
     key, value = config_map("default", "hello")
     stage.session.act("disk S1 slow 100")
     submit(stage, 4, build_transaction(key, 0, value))
-    assert tiles(stage.view().beat.board) == [("ConfigMap hello", "5", "hi", "dashed")]
+    assert tiles(stage.view().beat.board) == [("ConfigMap hello", "5", "hi", "outline")]
     board = stage.next().beat.board
     assert tiles(board) == [("ConfigMap hello", "5", "hi", "filled")]
     assert [row.label for row in board.rows] == ["ConfigMap hello", "…", "kubectl"]

@@ -14,7 +14,7 @@ from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.invariants import ALL
 from learnetcd.simulator.language import library
 from learnetcd.stage import CLIENT, Beat, Stage, scripts, to_json
-from learnetcd.stage.frames import violation_text
+from learnetcd.stage.frames import VIOLATIONS
 from learnetcd.stage.model import MAX_CAPTION_WORDS
 
 
@@ -137,7 +137,7 @@ def test_healing_without_a_partition_reports_nothing_to_heal() -> None:
 
 @pytest.mark.parametrize("invariant", ALL)
 def test_every_violation_is_stated_as_its_consequence(invariant):
-    assert "invariant" not in violation_text(invariant.name)
+    assert "invariant" not in VIOLATIONS[invariant.name]
 
 
 @pytest.mark.parametrize(("prefix", "name"), [("Ann$ ", "Ann"), ("", "You")])

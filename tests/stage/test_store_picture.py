@@ -133,7 +133,7 @@ def test_compaction_hatches_old_revisions_but_spares_what_is_still_readable(play
     ],
 )
 def test_a_tombstone_says_why_the_key_is_gone(play, ending, text):
-    assert tiles(last_board(play(f"{ANN_LOCKS}; {ending}")), "lock")[-1] == ("3", text, "dashed")
+    assert tiles(last_board(play(f"{ANN_LOCKS}; {ending}")), "lock")[-1] == ("3", text, "outline")
 
 
 def test_lease_countdown_ring_shrinks_and_resets_on_renewal(play):

@@ -34,7 +34,7 @@ def session():
     session = Session.open()
     session.run_until("leader")
     session.act("v3 watch S1 /registry/secrets/ prefix")
-    assert write(session, 0, secret("b2xk", "kubectl-create")).response.endswith("Version 2")
+    assert write(session, 0, secret("b2xk", "kubectl-create")).response.endswith("version 2")
     write(session, 2, secret("bmV3", "kubectl-edit"))
     return session
 

@@ -12,9 +12,11 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 from enum import IntEnum
+from textwrap import wrap
 from typing import NamedTuple
 
 from learnetcd.figures.stage.stage_layout import (
+    CHARACTER_WIDTH,
     DOT,
     METER_HEIGHT,
     Box,
@@ -44,7 +46,7 @@ OUTLINED = ("vote-request", "ack", "crossed-ballot", "reject", "other", "heartbe
 class Layer(IntEnum):
     """What a sprite is, from back to front."""
 
-    BACKDROP, MESSAGE, CLIENT, MEMBER, TIMER, TILE, METER, CAPTION = range(8)
+    BACKDROP, MESSAGE, CLIENT, MEMBER, TIMER, NOTE, TILE, METER, CAPTION = range(9)
 
 
 class Sprite(NamedTuple):
@@ -64,6 +66,8 @@ def build_sprites(frame: Frame, layout: Layout) -> Iterator[Sprite]:
         yield Sprite(
             Layer.MEMBER, draw_member(member, layout), layout.positions[member.id], member.id
         )
+        if member.notes:
+            yield draw_notes(member, layout)
     if CLIENT in layout.positions:
         latest = frame.clients[-1] if frame.clients else None
         yield Sprite(Layer.CLIENT, client(latest, layout), layout.positions[CLIENT])
@@ -86,11 +90,11 @@ def build_sprites(frame: Frame, layout: Layout) -> Iterator[Sprite]:
 
 
 def draw_link(link: Link, layout: Layout) -> Markup:
-    """A link. A cut one is dashed and crossed, with an arrow if one direction still works."""
+    """A link. A cut one is dashed and crossed, and one that works in one direction is an arrow."""
     a, b = layout.positions[link.a], layout.positions[link.b]
     gap = (layout.radius + 13) / math.dist(a[:2], b[:2])
     (x1, y1, *_), (x2, y2, *_) = a.toward(b, gap), b.toward(a, gap)
-    is_cut = not (link.a_to_b and link.b_to_a)
+    is_cut = not (link.a_to_b or link.b_to_a)
     line = element("line", x1=x1, y1=y1, x2=x2, y2=y2, stroke_dasharray="6 6" if is_cut else None)
     marks = [cross(a.toward(b, 0.5), 6)] * is_cut
     if link.a_to_b != link.b_to_a:
@@ -99,6 +103,9 @@ def draw_link(link: Link, layout: Layout) -> Markup:
         degrees = math.degrees(math.atan2(end.y - start.y, end.x - start.x))
         heading = f"translate({tip.x:.1f} {tip.y:.1f}) rotate({degrees:.0f})"
         marks.append(element("path", d="M0,0L-11,-6V6Z", fill=WIRE, transform=heading))
+        x, y, *_ = a.toward(b, 0.5)
+        marks.append(draw_rectangle(Box(0, 0, 58, 16), 4, GROUND, "none", Box(x, y)))
+        marks.append(text(x, y, "one way", FAULT, stroke="none", font_weight=600))
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 
@@ -130,6 +137,20 @@ def draw_member(member: Member, layout: Layout) -> Markup:
     return Markup("".join(parts))
 
 
+def draw_notes(member: Member, layout: Layout) -> Sprite:
+    """What a member wrongly believes or has just lost, below its disc."""
+    box = Box(0, 0, max(map(len, member.notes)) * 6.8 + 12, len(member.notes) * 15 + 6)
+    rows = (
+        text(0, 15 * row + 10 - box.height / 2, note, FAULT, font_weight=600)
+        for row, note in enumerate(member.notes)
+    )
+    x, y, *_ = layout.positions[member.id]
+    right = layout.width if layout.width < 600 else layout.meters.x - layout.meters.width / 2
+    x = max(box.width / 2 + 2, min(x, right - box.width / 2 - 2))
+    markup = Markup(draw_rectangle(box, 7, WHITE, FAULT) + "".join(rows))
+    return Sprite(Layer.NOTE, markup, Box(x, y + layout.radius - 11 + box.height / 2), member.id)
+
+
 def draw_timer_arc(layout: Layout, left: float) -> Markup:
     """What is left of an election timer, as a fraction of the ring."""
     circumference = 2 * math.pi * (layout.radius + 6)
@@ -149,14 +170,16 @@ def client(request: Client | None, layout: Layout) -> Markup:
         request.state, ("", DIM)
     )
     status = f"{symbol} {request.response}".strip() or f"{request.state}…"
-    if shorten_to_width(status, box.width) != status:
-        status = status.partition(" at revision ")[0]  # the value matters more
-    return Markup(
-        draw_rectangle(box, 10, WHITE, color if symbol else INK)
-        + text(0, -16, shorten_to_width(request.name, box.width), font_weight=700)
-        + text(0, 0, shorten_to_width(request.request, box.width), font_family=MONO)
-        + text(0, 16, shorten_to_width(status, box.width), color)
+    parts = (request.name, INK, "inherit"), (request.request, INK, MONO), (status, color, "inherit")
+    rows = [(row, *look) for words, *look in parts for row in wrap(words, 16, max_lines=3)]
+    width = max(box.width, *(len(row[0]) * CHARACTER_WIDTH + 6 for row in rows))
+    grown = Box((width - box.width) / 2, 8 * (len(rows) - 3), width, 16 * len(rows) + 8)
+    lines = (
+        text(grown.x, 16 * n - 16, row, ink, font_family=font, font_weight=400 if n else 700)
+        for n, (row, ink, font) in enumerate(rows)
     )
+    border = draw_rectangle(grown, 10, WHITE, color if symbol else INK, grown)
+    return Markup(border + "".join(lines))
 
 
 def draw_message(message: Message, layout: Layout) -> Markup:

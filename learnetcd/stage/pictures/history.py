@@ -158,7 +158,7 @@ def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
             end - 1,
             wording.state_text(key[1], point.value),
             "good" if end > now else "muted",
-            "dashed" if point.value is None else "filled" if end > now else "outline",
+            "filled" if end > now and point.value is not None else "outline",
         )
 
 
@@ -171,7 +171,8 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
         return Row(row, name, Card((Text(text, "muted"),), "muted"))
     card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
     is_open = any(call.is_indeterminate_write and call not in chart.point_of for call in lane)
-    return Row(row, name, card, notes=(Text("may take effect", "active"),) * is_open)
+    kind = (Text(f"{wording.read_kind(latest)} read", "muted"),) if latest.is_read else ()
+    return Row(row, name, card, notes=(Text("may take effect", "active"),) if is_open else kind)
 
 
 def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
@@ -182,8 +183,8 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
     if call.is_pending:
         return Tile(*place, f"{text} …", "active")
     if call.has_unknown_outcome:
-        return Tile(*place, f"{text} ?", "muted" if call.is_read else "active", "dashed")
-    return Tile(*place, text, "muted", "dashed") if call.is_rejected else Tile(*place, text)
+        return Tile(*place, f"{text} ?", "muted" if call.is_read else "active")
+    return Tile(*place, text, "muted") if call.is_rejected else Tile(*place, text)
 
 
 def _pending_write_line(chart: Chart, row: str, call: Call) -> Iterator[Line]:

@@ -13,6 +13,7 @@ from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
 from learnetcd.stage.pictures.keys.clients import Client, Run, build_store_situation
 from learnetcd.stage.pictures.keys.grid import MAX_ROWS, Grid
+from learnetcd.stage.pictures.keys.timers import takeover_notes
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.text import count
 
@@ -30,6 +31,8 @@ def draw(situation: BeatContext) -> Board:
     clients = _visible_clients(run, MAX_CARDS + (len(rows) < MAX_ROWS))
     parts = [ClientActivityDrawing(run, grid, client) for client in clients]
     rows += [part.row for part in parts]
+    if takeover := takeover_notes(run):
+        rows.append(Row("cluster", "cluster", notes=takeover))
     frames = {band.id: band for part in parts for band in part.bands}
     axis, hidden = "v2 etcd index" if grid.is_v2 else "revision", len(run.clients) - len(clients)
     if hidden:

@@ -16,7 +16,7 @@ export class Badge {
   /** Without a label, the badge only shows the cluster. @type {(beat: Beat, label: string) => void} */
   show({ board, after }, label) {
     this.#label.textContent = label;
-    this.#icon.hidden = !board;
+    this.#icon.hidden = !board || after.members.length === 1; // one dot would not read as a cluster
     Object.assign(this.element, { hidden: !board && !label, inert: !label });
     if (board) patch(this.#icon, [miniature(after)]);
   }
@@ -26,7 +26,6 @@ export class Badge {
 function miniature({ members, links }) {
   const points = new Map(
     members.map(({ id }, index) => {
-      if (members.length === 1) return [id, { x: 0, y: 0 }];
       const angle = (2 * Math.PI * index) / members.length;
       return [id, { x: 13 * Math.sin(angle), y: (members.length === 3 ? 3 : 0) - 11.5 * Math.cos(angle) }];
     }),

@@ -98,20 +98,22 @@ export function boardShapes(before, after, { stored, effect }, time) {
     strokes,
     pairs(before.blocks, after.blocks).map(blend),
   ];
-  return [HATCHING, ...layers.map((shapes) => shape("g", {}, shapes.filter(isVisible)))];
+  return layers.map((shapes) => shape("g", {}, shapes.filter(isVisible)));
 }
 
 /** @type {(item: Shape) => boolean} */
 const isVisible = ({ attributes }) => attributes.opacity !== 0;
 
-const HATCHING = shape(
-  "pattern",
-  { id: "le-hatching", width: 9, height: 9, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" },
-  [
-    shape("rect", { width: 9, height: 9, fill: "#7a84941f" }),
-    shape("rect", { width: 1.5, height: 9, fill: "#7a849455" }),
-  ],
-);
+/** Lines instead of a pattern, whose ID all the pictures on a page would share.
+ * @type {(width: number, height: number) => Shape} */
+function hatching(width, height) {
+  const strokes = Array.from({ length: (width + height) / 12 }, (_, index) => {
+    const offset = 12 * (index + 1);
+    const [x, y] = [Math.min(offset, width), Math.min(offset, height)];
+    return `M${x},${offset - x}L${offset - y},${y}`;
+  });
+  return shape("path", { d: strokes.join(""), transform: place({ x: -width / 2, y: -height / 2 }) });
+}
 
 /** Each part with its predecessor, and whether it is gone.
  * @type {<Part extends {id: string}>(before: Part[], after: Part[]) => [Part | undefined, Part, boolean][]} */
@@ -133,6 +135,7 @@ function blockShape(item, opacity, scale = 1) {
   const classes = `part ${look}${indent === undefined ? "" : " flush"}`;
   return shape("g", { key: id, class: classes, transform: place(item, scale), opacity }, [
     rectangle(width, height, Math.min(look.startsWith("pill") ? 10 : 7, width / 2)),
+    look.startsWith("hatched") && hatching(width, height),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
     ...lines,
     ring ? ringShape(ring, width / 2 - RING / 2 - 4) : undefined,

@@ -40,9 +40,7 @@ export function layOut(width, height, ids, layers, longestEntry) {
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
   // Long entries get fewer and wider columns. A tall tile can also break its text into two lines.
   const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, 116) : longestEntry * 8 + 28);
-  const fewest = longestEntry > 12 ? 2 : 3;
-  const fitting = Math.min(5, Math.floor((panel.width - 32) / wanted));
-  const columns = Math.max(fitting, Math.min(fewest, Math.floor((panel.width - 32) / 76)), 2);
+  const columns = Math.max(2, Math.min(5, Math.floor((panel.width - 32) / wanted)));
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;

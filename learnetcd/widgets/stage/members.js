@@ -4,8 +4,8 @@
 import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
 import {
-  abridged,
   between,
+  CHARACTER,
   cross,
   fitted,
   line,
@@ -75,12 +75,32 @@ function disc(moment, member) {
         shape("circle", { r: 13 }),
         cross({ x: 0, y: 0 }, 5),
       ]),
-    voted && isElecting
+    voted && isElecting && !member.notes.length
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : member.timer_ms != null &&
         tag(`${member.timer_ms.toLocaleString("en-US")} ms`, radius + 8, "milliseconds"),
   ]);
 }
+
+/** @type {(layout: Layout, member: Member) => Box} */
+export function notesBox({ at, cluster, radius }, { id, notes }) {
+  const [width, height] = [Math.max(0, ...notes.map((one) => one.length)) * 6.8 + 12, notes.length * 15 + 6];
+  const x = Math.max(width / 2 + 2, Math.min(at(id).x, cluster.width - width / 2 - 2));
+  const y = Math.min(at(id).y + radius - 6 + height / 2, cluster.height - height / 2 - 1);
+  return { x, y, width, height };
+}
+
+/** What each member wrongly believes or has just lost. @type {(moment: Moment) => Shape[]} */
+export const notes = (moment) =>
+  moment.layout.ids.flatMap((id) => {
+    const member = find(frameOf(moment, id), id);
+    if (!member?.notes.length) return [];
+    const box = notesBox(moment.layout, member);
+    return shape("g", { key: id, class: "trouble", transform: place(box) }, [
+      rectangle(box.width, box.height, 7),
+      ...member.notes.map((words, row) => text(0, 15 * row + 10.5 - box.height / 2, words)),
+    ]);
+  });
 
 /** @type {(words: string, y: number, look: string) => Shape} */
 const tag = (words, y, look) =>
@@ -132,10 +152,11 @@ export function links(moment) {
     const from = toward(layout.at(a), layout.at(b), layout.reach + 3);
     const to = toward(layout.at(b), layout.at(a), layout.reach + 3);
     const middle = between(from, to, 0.5);
-    const isCut = !a_to_b || !b_to_a;
+    const isCut = !a_to_b && !b_to_a;
+    const fault = a_to_b !== b_to_a ? "one way" : isCut && "cut";
     const isIdle = !find(frame, a)?.up || !find(frame, b)?.up;
-    const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${isCut ? ", cut" : ""}`;
-    const isFaint = layout.isLarge && !isCut && [a, b].every((id) => find(frame, id)?.role === "follower");
+    const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${fault ? `, ${fault}` : ""}`;
+    const isFaint = layout.isLarge && !fault && [a, b].every((id) => find(frame, id)?.role === "follower");
     const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}${isFaint ? " faint" : ""}`;
     const parts = isCut
       ? [line(from, toward(middle, from, 16)), line(to, toward(middle, to, 16)), cross(middle, 6)]
@@ -146,6 +167,7 @@ export function links(moment) {
       line(from, to, "grip"),
       ...parts,
       a_to_b !== b_to_a && arrow(toward(end, start, 10), end),
+      a_to_b !== b_to_a && text(middle.x, middle.y + (Math.abs(from.y - to.y) < 1 ? 22 : 0), "one way"),
     ]);
   });
 }
@@ -160,6 +182,28 @@ export function arrow(at, goal) {
   });
 }
 
+/** The client's text, in rows, and a box that grows to fit them. @param {Layout} layout
+ * @param {Frame["clients"][number]} [latest] */
+export function clientBox({ client: least }, latest) {
+  const status = {
+    idle: "",
+    waiting: "waiting…",
+    watching: latest?.response || "watching…",
+    ok: `✓ ${latest?.response}`,
+    failed: `✕ ${latest?.response}`,
+    unknown: `? ${latest?.response}`,
+  }[latest?.state ?? "idle"];
+  const rows = [latest?.name ?? "client", latest?.request ?? "", status].flatMap((words, part) => {
+    const all = words.match(/\S.{0,14}(?= |$)|\S{1,15}/gu) ?? [];
+    const kept = all.length > 3 ? [all[0], all[1], "…"] : all;
+    return kept.map((row) => ({ row, look: ["strong", "code", "status"][part] }));
+  });
+  const width = Math.max(least.width, ...rows.map(({ row }) => row.length * CHARACTER + 4));
+  const height = Math.max(least.height, rows.length * 16 + 8);
+  const [x, y] = [least.x + (width - least.width) / 2, least.y + (height - least.height) / 2];
+  return { rows, status, box: { x, y, width, height } };
+}
+
 /** The client, with its latest request and a line to each member that it talks to.
  * @type {(moment: Moment) => Shape[]} */
 export function client(moment) {
@@ -169,28 +213,17 @@ export function client(moment) {
   const isKnown = time >= schedule.changes(CLIENT);
   const shown = isKnown ? latest : beat.ready.clients.find((one) => one.id === latest?.id);
   const state = latest ? (shown?.state ?? "waiting") : "idle";
-  const status = {
-    idle: "",
-    waiting: "waiting…",
-    watching: shown?.response || "watching…",
-    ok: `✓ ${shown?.response}`,
-    failed: `✕ ${shown?.response}`,
-    unknown: `? ${shown?.response}`,
-  }[state];
-  const { width, height } = layout.client;
+  const { rows, box, status } = clientBox(layout, latest && (shown ?? { ...latest, state: "waiting" }));
   const name = latest?.name ?? "client";
-  const rows = latest ? [-18, 0, 18] : [0];
   const attributes = latest && moment.button(`client ${latest.id}`, `${name}, ${latest.request}, ${status}`);
   return [
     ...[...new Set(clients.map((one) => one.member))]
       .filter((id) => layout.ids.includes(id))
       .map((id) => line(layout.client, toward(layout.at(id), layout.client, layout.reach), "wire")),
-    shape("g", { key: "client", class: `client ${state}`, transform: place(layout.client), ...attributes }, [
+    shape("g", { key: "client", class: `client ${state}`, transform: place(box), ...attributes }, [
       latest && shape("title", {}, `${latest.request}: ${status}`),
-      rectangle(width, height, 10),
-      text(0, rows[0], fitted(name, width), "strong"),
-      latest && text(0, rows[1], abridged(latest.request, width - 2), "code"),
-      latest && text(0, rows[2], fitted(status, width), "status"),
+      rectangle(box.width, box.height, 10),
+      ...rows.map(({ row, look }, index) => text(0, 16 * index - 8 * (rows.length - 1), row, look)),
     ]),
   ];
 }

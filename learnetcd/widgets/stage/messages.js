@@ -1,7 +1,7 @@
 // Messages: they travel along their links during a beat, and rest on them between beats.
 
 import { CLIENT, overlap, touches } from "./layout.js";
-import { arrow } from "./members.js";
+import { arrow, clientBox, notesBox } from "./members.js";
 import { nameOf, progress } from "./schedule.js";
 import {
   abridged,
@@ -116,7 +116,8 @@ function restingPlaces(frame, layout) {
   /** @type {Box[]} */
   const taken = [];
   const fixed = [
-    ...(layout.showsClient(frame) ? [layout.client] : []),
+    ...(layout.showsClient(frame) ? [clientBox(layout, frame.clients.at(-1)).box] : []),
+    ...frame.members.filter(({ notes }) => notes.length).map((member) => notesBox(layout, member)),
     ...frame.links
       .filter((link) => !link.a_to_b || !link.b_to_a)
       .map(({ a, b }) => ({ ...between(layout.at(a), layout.at(b), 0.5), width: 16, height: 16 })),

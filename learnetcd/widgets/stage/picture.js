@@ -4,7 +4,7 @@ import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { layOut } from "./layout.js";
 import { logs } from "./logs.js";
-import { client, links, members, sides } from "./members.js";
+import { client, links, members, notes, sides } from "./members.js";
 import { messages } from "./messages.js";
 import { meters } from "./meters.js";
 import { schedule } from "./schedule.js";
@@ -137,6 +137,7 @@ export class Picture {
       layout.showsClient(after) ? client(moment) : [],
       messages(moment),
       members(moment),
+      notes(moment),
       layout.hasLogs ? logs(moment) : [],
       layout.hasPanel ? meters(moment) : [],
     ];

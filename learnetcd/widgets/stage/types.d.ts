@@ -27,6 +27,7 @@ interface Member {
   name: string;
   role: string;
   membership: string;
+  notes: string[];
   term: number;
   up: boolean;
   paused: boolean;

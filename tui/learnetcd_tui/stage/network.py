@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import product
 
-from learnetcd.stage import CLIENT, Flight, Frame, Link, Message
+from learnetcd.stage import CLIENT, Flight, Frame, Link, Member, Message
 from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.geometry import interpolate, member_boxes, route
@@ -51,6 +51,9 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
     if client and client.member in boxes and CLIENT in boxes and client.member != CLIENT:
         grid.line(boxes[CLIENT].center, boxes[client.member].center, "rule")
     _draw_links(grid, frame, boxes)
+    for member in frame.members:
+        if box := _draw_notes(grid, member, boxes):
+            boxes[-member.id] = box  # messages keep clear of it
     messages = list(_message_positions(state, boxes, grid))
     for point, message, is_lost in messages:
         _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
@@ -63,6 +66,22 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
         if CLIENT in (message.sender, message.receiver):
             _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
     return grid.lines()
+
+
+def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
+    """Put a member's notes below, above or beside it, wherever there is room."""
+    own, height = boxes[member.id], len(member.notes)
+    width = max(map(width_of, member.notes), default=0)
+    x = max(0, min(own.x + (own.width - width) // 2, grid.width - width))
+    beside = (own.x + own.width + 1, own.y), (own.x - width - 1, own.y)
+    for left, top in ((x, own.y + own.height), (x, own.y - height), *beside) if height else ():
+        box = Box(left, top, width, height)
+        is_inside = 0 <= left <= grid.width - width and 0 <= top <= grid.height - height
+        if is_inside and not any(box.overlaps(other) for other in boxes.values()):
+            for row, note in enumerate(member.notes):
+                grid.put(left, top + row, note.center(width), "wall")
+            return box
+    return None
 
 
 def _draw_message(

@@ -78,11 +78,11 @@ def cluster_notes(world: World) -> tuple[Text, ...]:
 
 
 def read_kind(call: Call) -> str:
-    """How a read is served, in the terms of its API."""
+    """The kind of a read, in the terms of its API."""
     assert call.request is not None
     if call.request.read is ReadKind.LOCAL:
         return "serializable" if call.is_v3 else "local"
-    return "quorum" if call.request.read is ReadKind.QUORUM else "ReadIndex"
+    return "quorum" if call.request.read is ReadKind.QUORUM else "linearizable"
 
 
 def build_client_card(situation: BeatContext, call: Call, point: Point | None) -> Card:
@@ -91,7 +91,7 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
     if point and not point.is_valid:
         result, tone = f"{call_text(call)}: {'stale' if call.is_read else 'impossible'}", "bad"
     elif call.is_pending:
-        result, tone = f"{read_kind(call)} read waits" if call.is_read else "waiting", "active"
+        result, tone = "waiting", "active"
     elif call.has_unknown_outcome:
         result = "no response" if call.is_read else "outcome unknown"
     elif call.is_rejected:

@@ -13,15 +13,20 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.core.mvcc.key_range import KeyRange
-from learnetcd.simulator.world_queries import leader_of_latest_term
-from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile
-from learnetcd.stage.pictures.keys.beliefs import find_lost_update, has_expired
+from learnetcd.simulator.world_queries import leader_of_latest_term, running_members
+from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile, Tone
+from learnetcd.stage.pictures.keys.beliefs import (
+    find_lost_update,
+    find_rolled_back_revision,
+    has_expired,
+)
 from learnetcd.stage.pictures.keys.clients import Run
 from learnetcd.stage.pictures.keys.timers import ttl_notes
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
     VALUE_WIDTH,
     V2Versions,
+    V3Versions,
     Version,
     key_text,
     latest_version,
@@ -96,6 +101,8 @@ class Grid:
             self.rows.append(Row("more", "…", notes=(note,)))
         if self.has_events:
             self._draw_events([change for change in changes if change.revision >= self.first])
+        if not self.is_v2 and any(find_rolled_back_revision(self.run, c) for c in self.run.clients):
+            self._draw_restore()
         if behind:
             last = self.column(revision_of(self.run.situation.world.member(behind), store))
             note = Text("cut off", "bad")
@@ -140,21 +147,11 @@ class Grid:
             else:
                 text = value_text(version.value)
             is_gone = version.value is None or is_discarded
-            self.tiles.append(
-                Tile(
-                    tile_id,
-                    row,
-                    column,
-                    column,
-                    text,
-                    "muted" if is_gone else "bad" if version in lost else "good",
-                    "dashed"
-                    if is_gone or version in lost
-                    else "outline"
-                    if following
-                    else "filled",
-                )
-            )
+            tone: Tone = "muted" if is_gone else "bad" if version in lost else "good"
+            tile = Tile(tile_id, row, column, column, text, tone)
+            if is_discarded or not (is_gone or following):
+                tile = replace(tile, style="dashed" if is_discarded else "filled")
+            self.tiles.append(tile)
             last = self.column(following.revision) if following else self.now
             if not is_gone and last > column:
                 self.lines.append(Line(f"life of {tile_id}", row, column, last))
@@ -166,8 +163,23 @@ class Grid:
             name = key_text(event.key.rpartition(b"/")[2])
             text = f"no {name}" if event.value is None else f"{name}={value_text(event.value)}"
             self._event_ids[event.revision] = tile_id
-            tile = Tile(tile_id, EVENTS, column, column, shorten(text, VALUE_WIDTH), "plain")
-            self.tiles.append(replace(tile, style="dashed") if event.value is None else tile)
+            text = shorten(text, VALUE_WIDTH)
+            self.tiles.append(Tile(tile_id, EVENTS, column, column, text, "plain"))
+
+    def _draw_restore(self) -> None:
+        """Draw the versions that a restore from a backup has undone."""
+        store, worlds = self.run.store, self.run.situation.earlier
+        stores = (V3Versions(member) for world in worlds for member in running_members(world))
+        old = max(stores, key=lambda versions: versions.revision, default=store)
+        revisions = range(self.first, min(old.revision, self.first + MAX_COLUMNS - 2) + 1)
+        self.columns += tuple(str(at) for at in revisions if at > store.revision)
+        note = Text("lost in the restore", "bad")
+        self.rows.insert(0, Row("restore", "before", notes=(note,)))
+        for at in revisions:
+            if (lost := old.changes_at(at)) and lost != store.changes_at(at):
+                column, text = self.now + at - store.revision, shorten(str(lost[0]), VALUE_WIDTH)
+                tile = Tile(f"lost {at}", "restore", column, column, text, "bad", "dashed")
+                self.tiles.append(tile)
 
     def _partitioned_member(self) -> int:
         """A running member that cannot hear the leader, or 0."""

@@ -6,7 +6,7 @@ from math import ceil
 
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.mvcc.lease_clock import SECOND_NS
-from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.simulator.world_queries import can_commit, leader_of_latest_term
 from learnetcd.stage.board import CountdownRing, Text
 from learnetcd.stage.pictures.keys.beliefs import assumed_lease_id
 from learnetcd.stage.pictures.keys.clients import Client, Run
@@ -68,6 +68,23 @@ def ttl_notes(run: Run, version: Version) -> tuple[Text, ...]:
         return (Text(f"expires in {duration_text(left_ns)}", "active"),)
     has_leader = leader_of_latest_term(run.situation.world)
     return (Text("overdue" if has_leader else "overdue: no leader to expire it", "bad"),)
+
+
+def takeover_notes(run: Run) -> tuple[Text, ...]:
+    """What a recent change of leader has done to the countdowns."""
+    world, earlier = run.situation.world, run.situation.earlier
+    leader = leader_of_latest_term(world)
+    if not leader or not earlier or not (first := leader_of_latest_term(earlier[0])):
+        return ()
+    old, new = earlier[0].member(first), world.member(leader)
+    if old.raft.term == new.raft.term:
+        return ()
+    had_outage = sum(not can_commit(one) for one in earlier) > 1
+    cause = Text(f"S{leader} took over {'after an outage' if had_outage else f'from S{first}'}")
+    leases = (assumed_lease_id(client) for client in run.clients)
+    if any(one in old.v3.store.leases and one in new.v3.store.leases for one in leases):
+        return cause, Text("and restarted every lease", "active")
+    return (cause,) if any(ttl_countdown(run, client) for client in run.clients) else ()
 
 
 def _wall_ns(run: Run) -> int:

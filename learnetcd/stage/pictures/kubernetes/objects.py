@@ -87,10 +87,11 @@ class ObjectGrid:
         if self.attempt:
             versions.setdefault(self.attempt.key, [])
         wanted = [key for key in versions if key in involved or not is_system_object(key)]
+        recent = (situation.before, *situation.earlier[-2:-1])[-1]  # a deletion stays for a beat
 
         def rank(key: bytes) -> tuple[bool, bool, int]:
             latest = versions[key][-1].revision.main if versions[key] else keys.revision + 1
-            is_present = keys.get(key) is not None or latest > _revision(situation.before)
+            is_present = keys.get(key) is not None or latest > _revision(recent)
             return key in involved, is_present, latest
 
         shown = sorted(wanted or versions, key=rank)[-MAX_ROWS:]
@@ -179,7 +180,7 @@ class ObjectGrid:
                 text = "timed out" if attempt.record.outcome == "unknown" else "rejected"
             id_, row = tile_id(attempt.key, self.keys.revision + 1), row_id(attempt.key)
             tone: Tone = "bad" if attempt.error else "active"
-            yield Tile(id_, row, column, column, text or write.verb, tone, "dashed")
+            yield Tile(id_, row, column, column, text or write.verb, tone)
 
     def _tile(self, key: bytes, record: Record, overwritten: Sequence[str]) -> Tile:
         id_, column = tile_id(key, record.revision.main), self.column(record.revision.main)
@@ -190,7 +191,7 @@ class ObjectGrid:
                 return Tile(f"lost {id_}", *place, "lost", "bad", "dashed")
             return Tile(id_, *place, text, "muted", "dashed")
         if record.is_tombstone:
-            return Tile(id_, *place, "deleted", "muted", "dashed")
+            return Tile(id_, *place, "deleted", "muted")
         if self.keys.get(key) == record.kv:
             return Tile(id_, *place, text, "good", "filled")
         if record.revision.main < self.keys.compact_revision:
