@@ -224,6 +224,7 @@ def _crash_or_start(world: World, decision: Crash | Restart | StartMember) -> No
                 )
             world.begin_step(world.now)
             world.crash(member, kept, torn)
+            world.writable_machine(member).was_stopped |= decision.is_clean
         case Restart(member):
             machine = world.machine(member)
             if machine.member is not None:

@@ -122,6 +122,7 @@ class Machine:
         "sync",
         "syncs_after",
         "timer",
+        "was_stopped",
     )
 
     def __init__(self, member_id: int, setup: Setup, disk: Disk) -> None:
@@ -134,6 +135,8 @@ class Machine:
         """Whether its data directory exists. If not, `disk` is empty."""
         self.is_lost = False
         """Whether the machine is gone for good."""
+        self.was_stopped = False
+        """Whether an operator has ever shut the member down."""
         self.disk = disk
         disk.set_rules(self.config.rules)
         self.database = DatabaseFile()

@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError
-from learnetcd.simulator.disks.disk_faults import FLIPPED
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.world import World
 
@@ -53,9 +52,9 @@ def run(context: Context, words: Sequence[str]) -> Steps[int]:
 
 
 def starts_empty(world: World, member: int) -> bool:
-    """Whether `start S4` means what it does in a scene: a start with an empty disk."""
-    has_disk = member in world.member_ids and world.machine(member).disk_fault != FLIPPED
-    return not (has_disk or world.setup.is_strict)
+    """Whether `start S4` gives it an empty disk, as in a scene. After `stop S4`, it does not."""
+    was_stopped = member in world.member_ids and world.machine(member).was_stopped
+    return not (was_stopped or world.alive(member) or world.setup.is_strict)
 
 
 def needs_shell(line: str, world: World) -> bool:

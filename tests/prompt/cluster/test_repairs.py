@@ -223,3 +223,10 @@ def test_any_repair_can_be_replayed_rewound_and_drawn(operator, seed):
     operator.session.history.jobs = None
     assert operator.prompt.lines() == lines
     assert all(beat.caption for beat in Stage(operator.session).beats())
+
+
+@pytest.mark.parametrize(("fault", "keeps_disk"), [("stop S2", True), ("crash S2", False)])
+def test_start_keeps_its_meaning_from_scenes_unless_the_member_was_stopped(fault, keeps_disk):
+    operator = Operator(Setup(profile="etcd-3.5").interactive())
+    operator.succeeds(fault, "partition 2|13", "start S2")
+    assert (world_queries.last_index(operator.world, 2) > 0) == keeps_disk
