@@ -32,6 +32,7 @@ FOLLOWER, CANDIDATE, LEADER, ON_LEADER = "#dde3ea", "#6b3fd4", "#f2b134", "#1f27
 ENTRY, COMMITTED, FAULT = "#1d5fbf", "#1a7f37", "#b3261e"
 BANDS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
+SANS = "system-ui, Arial, sans-serif"
 MONO = "ui-monospace, Menlo, Consolas, monospace"
 
 MESSAGE_COLORS = {
@@ -104,7 +105,8 @@ def draw_link(link: Link, layout: Layout) -> Markup:
         heading = f"translate({tip.x:.1f} {tip.y:.1f}) rotate({degrees:.0f})"
         marks.append(element("path", d="M0,0L-11,-6V6Z", fill=WIRE, transform=heading))
         x, y, *_ = a.toward(b, 0.5)
-        marks.append(draw_rectangle(Box(0, 0, 58, 16), 4, GROUND, "none", Box(x, y)))
+        y += 22 * (abs(a.y - b.y) < 1)  # below a horizontal link, clear of its messages
+        marks.append(draw_rectangle(Box(0, 0, 62, 16), 4, GROUND, "none", Box(x, y)))
         marks.append(text(x, y, "one way", FAULT, stroke="none", font_weight=600))
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
@@ -139,7 +141,7 @@ def draw_member(member: Member, layout: Layout) -> Markup:
 
 def draw_notes(member: Member, layout: Layout) -> Sprite:
     """What a member wrongly believes or has just lost, below its disc."""
-    box = Box(0, 0, max(map(len, member.notes)) * 6.8 + 12, len(member.notes) * 15 + 6)
+    box = Box(0, 0, max(map(len, member.notes)) * CHARACTER_WIDTH + 12, len(member.notes) * 15 + 6)
     rows = (
         text(0, 15 * row + 10 - box.height / 2, note, FAULT, font_weight=600)
         for row, note in enumerate(member.notes)
@@ -170,8 +172,8 @@ def client(request: Client | None, layout: Layout) -> Markup:
         request.state, ("", DIM)
     )
     status = f"{symbol} {request.response}".strip() or f"{request.state}…"
-    parts = (request.name, INK, "inherit"), (request.request, INK, MONO), (status, color, "inherit")
-    rows = [(row, *look) for words, *look in parts for row in wrap(words, 16, max_lines=3)]
+    parts = (request.name, INK, SANS), (request.request, INK, MONO), (status, color, SANS)
+    rows = [(row, *look) for words, *look in parts for row in wrap(words, 16, max_lines=5)]
     width = max(box.width, *(len(row[0]) * CHARACTER_WIDTH + 6 for row in rows))
     grown = Box((width - box.width) / 2, 8 * (len(rows) - 3), width, 16 * len(rows) + 8)
     lines = (

@@ -183,7 +183,7 @@ export function arrow(at, goal) {
 }
 
 /** The client's text, in rows, and a box that grows to fit them. @param {Layout} layout
- * @param {Frame["clients"][number]} [latest] */
+ * @param {StageClient} [latest] */
 export function clientBox({ client: least }, latest) {
   const status = {
     idle: "",
@@ -195,7 +195,7 @@ export function clientBox({ client: least }, latest) {
   }[latest?.state ?? "idle"];
   const rows = [latest?.name ?? "client", latest?.request ?? "", status].flatMap((words, part) => {
     const all = words.match(/\S.{0,14}(?= |$)|\S{1,15}/gu) ?? [];
-    const kept = all.length > 3 ? [all[0], all[1], "…"] : all;
+    const kept = all.length > 5 ? [...all.slice(0, 4), "…"] : all;
     return kept.map((row) => ({ row, look: ["strong", "code", "status"][part] }));
   });
   const width = Math.max(least.width, ...rows.map(({ row }) => row.length * CHARACTER + 4));
