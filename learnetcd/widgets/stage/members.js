@@ -193,7 +193,8 @@ export function clientBox({ client: least }, latest) {
     failed: `✕ ${latest?.response}`,
     unknown: `? ${latest?.response}`,
   }[latest?.state ?? "idle"];
-  const rows = [latest?.name ?? "client", latest?.request ?? "", status].flatMap((words, part) => {
+  const request = latest?.request.replace(" default/", " ") ?? "";
+  const rows = [latest?.name ?? "client", request, status].flatMap((words, part) => {
     const all = words.match(/\S.{0,14}(?= |$)|\S{1,15}/gu) ?? [];
     const kept = all.length > 5 ? [...all.slice(0, 4), "…"] : all;
     return kept.map((row) => ({ row, look: ["strong", "code", "status"][part] }));
