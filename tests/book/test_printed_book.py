@@ -11,8 +11,10 @@ import typst
 from pypdf import PdfReader
 
 from learnetcd.cli import main
+from learnetcd_book.printed import chapter as printed_chapter
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.command import output_file
+from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.jupyter import lab
@@ -72,6 +74,66 @@ def test_the_prose_of_every_chapter_and_the_claims_can_be_typeset():
     files = {"main.typ": source.encode(), "layout.typ": layout}
     pdf, warnings = typst.compile_with_warnings(files, format="pdf")
     assert (pdf[:5], warnings) == (b"%PDF-", [])
+
+
+def test_no_advice_for_a_screen_is_printed(pages: list[str]):
+    texts = [" ".join(pages), document.common_claims("B")]
+    for chapter in chapters():
+        prose = [part.text for part in chapter.body() if isinstance(part, lesson.Prose)]
+        current = [each for each in chapter.exercises if not chapter.is_retired(each)]
+        tasks = [text for each in current for text in (each.task, *each.hints.levels[:2])]
+        texts += map(markup.blocks, prose + tasks)
+    screen = r"(?i)\b(?:click|press (?:Next|Enter)|notebook|widget|editor|noqa|Try it, in place)\b"
+    assert re.findall(screen, " ".join(texts).replace('"#" "#"', " ")) == []
+
+
+def test_only_the_sentence_for_a_screen_is_left_out():
+    text = (
+        "Type `a`. On\nscreen, use `sleep 0.1` or click. Then wait.\n\nIn a browser, click.\n\nEnd."
+    )
+    assert markup.blocks(text) == markup.blocks("Type `a`. Then wait.\n\nEnd.")
+    assert markup.blocks("Try it: press Enter for each\ncommand.") == markup.blocks("Try it.")
+
+
+def test_a_prediction_has_one_figure_and_states_common_options_once():
+    exercise = chapter_by_number(11).exercise("which_events")
+    assert isinstance(exercise, Predict)
+    text = printed_chapter.predictions(exercise)
+    assert (text.count("#picture("), text.count("only the delete")) == (1, 1)
+    assert text.count("Then: ") >= text.count("#prediction") == len(exercise.rounds)
+
+
+def test_a_scene_that_an_earlier_printed_chapter_shows_is_not_drawn_again():
+    strip, chapter = lesson.ScenePart("fig8", in_strip=True), chapter_by_number(17)
+    assert [*printed_chapter.repeated_figures([chapter])] == [{}]
+    _, repeats = printed_chapter.repeated_figures([chapter_by_number(8), chapter])
+    assert repeats == {strip: 8}
+    text = printed_chapter.ChapterPrinter(chapter, repeats).part(strip)
+    assert '#page-of("figure-8-fig8-True")' in text
+    assert "#picture" not in text
+
+
+def test_the_cause_of_an_incident_is_in_the_appendix_or_after_a_page_break():
+    chapter = chapter_by_number(19)
+    printer, previous = printed_chapter.ChapterPrinter(chapter, {}), None
+    for part in chapter.body():
+        scene = chapter.scene(part.scene) if isinstance(part, lesson.ScenePart) else None
+        if scene and scene.incident:
+            previous, alert = scene, printer.part(part)
+            assert markup.inline(scene.incident.alert_text) in alert
+            assert scene.name not in alert
+        elif previous:
+            text, cause = printer.part(part), markup.inline(previous.claim)
+            assert cause not in alert + text.partition("#pagebreak")[0]
+            assert cause in text + "".join(printer.answers)
+            previous = None
+        elif isinstance(part, lesson.Prose):
+            printer.part(part)
+    assert printer.answers
+
+
+def test_a_claim_keeps_the_transcript_that_it_announces():
+    assert "snapshot-count '100000'" in document.common_claims("B")
 
 
 def test_characters_that_are_markup_in_typst_stay_text():

@@ -23,10 +23,10 @@ WRAPPERS = {"em": "emph", "strong": "strong", "blockquote": "takeaway"}
 
 SCREEN_ONLY = re.compile(
     r"(?:On\s(?:screen|the\ssite)|In\s(?:a\sbrowser|a\snotebook|the\sterminal\sUI))\b.*?\.(?:\s|$)"
-    r"|,\sin\splace\sor(?=\son)",
+    r"|,\sin\splace\sor(?=\son)|:\spress\sEnter[^.]*",
     re.S,
 )
-"""Sentences such as "On screen, click it.", and the offer to run a transcript in place."""
+"""Sentences such as "On screen, click it.", and offers to run a transcript in place."""
 
 TOOL_COMMENT = re.compile(r"  # (?:noqa|fmt:|type: ignore|pragma:).*")
 
