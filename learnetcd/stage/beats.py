@@ -108,7 +108,7 @@ def _frame_after(span: Span, before: Frame) -> Frame:
         frame = replace(frame, clients=latest_clients([*others, answered[-1]]))
     for member, event in (pair for step in span.steps for pair in step.events):
         if isinstance(event, ReadIndexGiven) and not event.verdict.facts.lease:
-            kept = (meter for meter in frame.meters if meter.owner != member or not meter.reached)
+            kept = (meter for meter in frame.meters if meter.owner != member)
             frame = replace(frame, meters=(read_meter(member, event.verdict.facts), *kept))
     return frame
 

@@ -64,6 +64,8 @@ class Spoilers:
                 replace(member, log=tuple(replace(tile, conflicts=False) for tile in member.log))
                 for member in members
             )
+        if self.is_voting or self.conflicts or self.meters:
+            members = tuple(replace(member, notes=()) for member in members)
         meters = tuple(meter for meter in frame.meters if meter.kind not in self.meters)
         violation = "" if self.is_voting else frame.violation
         return replace(frame, members=members, meters=meters, violation=violation)

@@ -49,6 +49,7 @@ class StillController:
     def __init__(self, picture: Picture) -> None:
         self.still = picture
         self.running = self.is_loading = False
+        self.on_call = None
         self.cursor = picture.cursor
         self.selected = picture.selected
 
