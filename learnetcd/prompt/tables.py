@@ -14,6 +14,7 @@ KEPT_LONGEST = (
     *("NAME", "CLIENT ADDRS", "IS LEARNER", "STATUS", "IN USE"),
 )
 """The columns that matter most, in that order."""
+SIZES = ("DB SIZE", "IN USE", "QUOTA")
 
 
 def fit_tables(lines: Sequence[PromptLine], width: int = USUAL_WIDTH) -> list[PromptLine]:
@@ -37,6 +38,10 @@ def _narrow(border: str, rows: list[PromptLine], width: int) -> list[PromptLine]
     spans = [slice(*found.span()) for found in re.finditer("-+", border)]
     columns = [[row.text[span].strip() for row in rows] for span in spans]
     ranks = {title: rank for rank, title in enumerate(KEPT_LONGEST)}
+    alarms = [one for one in columns if len({*one[1:]}) == 1 and "alarm:NOSPACE" in one[1]]
+    if alarms:  # every row repeats the alarm, which would leave no room for its cause
+        ranks |= dict.fromkeys(SIZES, ranks["ERRORS"])
+        columns.remove(alarms[0])
     widths, room = dict[str, int](), width + 2
     for column in sorted(columns, key=lambda one: (not any(one[1:]), ranks.get(one[0], 99))):
         needed = max(map(len, column)) + 2
@@ -47,7 +52,8 @@ def _narrow(border: str, rows: list[PromptLine], width: int) -> list[PromptLine]
         row._replace(text="".join(one[number].ljust(widths[one[0]]) for one in shown).rstrip())
         for number, row in enumerate(rows)
     ]
+    lines += [rows[0]._replace(text=f"{title} (every row): {text}") for title, text, *_ in alarms]
     if len(shown) < len(columns):
-        note = f"{len(shown)} of {len(columns)} columns fit here. `-w json` shows everything."
+        note = f"{len(shown)} of {len(spans)} columns fit here. `-w json` shows everything."
         lines.append(PromptLine("hint", note))
     return lines

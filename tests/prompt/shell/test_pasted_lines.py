@@ -83,7 +83,7 @@ def test_tls_gets_one_note(prompt):
         ("get a*", "no wildcards"),
         ("get a -w json | jq length", "It has paths"),
         ("watch -n1 etcdctl get a", "To repeat a command"),
-        ("awk 1", "sort, uniq"),
+        ("sed 1d", "sort, uniq"),
         ("sudo systemctl stop etcd", "`stop S1`"),
         ("etcdutl defrag --data-dir S1.etcd", "type `defrag`"),
         ("ETCDCTL_USER=root etcdctl get a", "does not support ETCDCTL_USER"),
@@ -165,3 +165,12 @@ def test_a_wide_table_is_narrowed_only_on_the_screen(prompt, command, title):
     assert {row[header.index(title) :].split()[0] for row in rows} <= {"true", "false"}
     assert fit_tables(lines, 400) == list(lines)
     assert fit_tables([PromptLine("output", lines[1].text)]) == [lines[1]]
+
+
+def test_a_narrowed_table_shows_the_sizes_that_raised_an_alarm():
+    prompt = Prompt(Session.open("on-call-no-space"))
+    header, *rows, alarm = texts(fit_tables(prompt.run("endpoint status -w table")))
+    assert all(title in header for title in ("DB SIZE", "IN USE", "QUOTA", "IS LEADER"))
+    assert [row.count("500 kB") for row in rows] == [3, 3, 3]
+    assert alarm == "ERRORS (every row): memberID:1 alarm:NOSPACE"
+    assert '"DBSizeQuota" : 500000' in texts(prompt.run("endpoint status -w fields | grep Size"))
