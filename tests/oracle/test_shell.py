@@ -25,6 +25,11 @@ echo {} {a} a{b '{a,b}' \{a,b} a~ '~' x* [a] $ "$" a$ "a\b" a#b \`; x={a,b}; ech
 printf 'b\n10\na\n9\nb\n' > f; sort f; sort -n f; sort -ru f; sort -nu f; sort f | uniq -c
 echo '"revision":42,' | egrep -o '"revision":[0-9]*' | egrep -o '[0-9].*'
 echo 'a+b' | grep -c 'a+b'; echo ab | grep -o 'x*'; echo a | grep -qc b; echo A | grep -i 'a\|b'
+seq 30 | grep -A1 5; seq 12 | grep -B2 -e 1 -e 6; seq 22 | grep -C1 -A0 2; seq 4 | grep -vA0 2
+seq 20 | grep -m2 1; seq 9 12 | grep -m1 -A2 1; seq 20 | grep -cm3 1; seq 3 | grep -qB1 3
+seq 12 | grep -w 1; echo 'a_b ab a-b' | grep -ow 'a.'; echo 'ab A' | grep -iwE 'a|b'
+printf ' a  b c\n\nd\n' | awk '{print $2, $NF,$0}'; echo '1, x, S1' | awk -F', ' '{ print $3 }'
+echo 'a|b||' | awk -F'|' '{print $2, $NF, $9}'
 echo a b | wc; echo a b > f; wc f; wc -l f; wc -c < f; cat f missing - < f; echo $?
 echo YQ==Yg== | base64 --decode; echo; echo '!' | base64 -d; echo $?
 [ a = a; echo $?; test a = a; echo $?; [ ! ]; echo $?; [ ! = x ]; echo $?; [ $u -eq 1 ]; echo $?
@@ -61,7 +66,8 @@ REFUSED = {
     "`set`": ["set -e; false; echo a"],
     "`date`": ['echo "$(date)"', "date | cat", "date 2> /dev/null > f; echo a"],
     "`printf": ["printf %.2f 1", "printf -v x a", "printf '\\x41'", "printf %d 010"],
-    "`grep -A`": ["echo a | grep -A1 a 2> /dev/null | wc -l"],
+    "`grep -P`": ["echo a | grep -P a 2> /dev/null | wc -l"],
+    "`awk`": ["echo a | awk '{print $1 $2}'", "echo a | awk -F'[ab]' '{print $1}'", "awk"],
     "pattern": ["echo 1 | grep '[[:digit:]]'", "echo 1 | grep '\\d'", "echo a | egrep 'a+?'"],
     "number": ["seq 3 | tail -n +2", "seq 3 | head -n -1", "echo a | cut -f1-2"],
     "`jobs": ["jobs -l"],

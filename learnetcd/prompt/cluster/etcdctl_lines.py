@@ -135,6 +135,8 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
     if verb is None:
         group, _, word = name.rpartition(" ")
         return did_you_mean(word, ETCDCTL.subcommands(group)) or "Type `help`."
+    if "no leader endpoint given" in error:
+        return "Only the leader can hand over, so `--endpoints` must include it."
     if "deadline exceeded" in error or "no leader" in error or "timed out" in error:
         hint = _timeout_hint(world, member, is_write=name in ("put", "del", "txn"))
         is_local_possible = name in ("get", "member list") and "reach a majority" in hint

@@ -126,6 +126,10 @@ def _systemctl(context: Context, arguments: list[str]) -> Steps[int]:
     verb, *units = [word for word in arguments if word not in ("--no-pager", "-l")] or [""]
     if verb == "daemon-reload":
         return 0
+    if verb == "is-active" and units and all(members := [*map(endpoints.member_named, units)]):
+        states = [member in context.scheduler.world.alive_ids for member in members]
+        context.stdout.write("".join("active\n" if is_up else "inactive\n" for is_up in states))
+        return 0 if any(states) else 3
     if verb not in ("stop", "start", "restart", "status"):
         raise UsageError("expected stop, start, restart or status, as in `systemctl stop S1`")
     if verb == "status" and units in ([], ["etcd"]):

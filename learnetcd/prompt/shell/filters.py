@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from learnetcd.prompt.shell.interpreter import Context
 
 REGEX_TOKEN = re.compile(r"\[\^?\]?[^\]]*\]|\\.|.", re.DOTALL)
+AWK_PROGRAM = re.compile(r" *\{ *print +\$([0-9]{1,3}|NF)(, *\$([0-9]{1,3}|NF))* *\} *")
 
 
 def _cat(context: Context, arguments: list[str]) -> Steps[int]:
@@ -37,7 +38,7 @@ def _cat(context: Context, arguments: list[str]) -> Steps[int]:
 
 
 def _grep(context: Context, arguments: list[str]) -> Steps[int]:
-    options, rest = parse_options("grep", arguments, "e:EFcioqv")
+    options, rest = parse_options("grep", arguments, "A:B:C:m:e:EFcioqvw")
     if not (rest or "e" in options) or ("E" in options and "F" in options):
         raise UsageError("expected a pattern, and at most one of -E and -F")
     patterns = "\n".join(options.get("e") or [rest.pop(0)]).split("\n")
@@ -51,17 +52,40 @@ def _grep(context: Context, arguments: list[str]) -> Steps[int]:
         raise UnsupportedError(f"this pattern for `grep`: {error}") from None
     if "o" in options and "|" in REGEX_TOKEN.findall(regex.pattern):  # grep takes the longest
         raise UnsupportedError("`grep -o` with alternatives")
-    reader, count = open_input(context, "grep", rest), 0
-    while line := (yield from reader.read_line()):
+    if "w" in options:
+        regex = re.compile(rf"(?a:(?<!\w))(?:{regex.pattern})(?a:(?!\w))", regex.flags)
+    return (yield from _search(context, regex, options, rest))
+
+
+def _search(
+    context: Context, regex: re.Pattern[str], options: dict[str, list[str]], files: list[str]
+) -> Steps[int]:
+    has_context = bool({*"ABC"} & {*options})
+    if has_context and {*"oc"} & {*options}:
+        raise UnsupportedError("`grep -o` or `grep -c` with lines of context")
+    after, before = (
+        parse_number("grep", options.get(letter, options.get("C", ["0"]))[-1], "[0-9]{1,9}")
+        for letter in "AB"
+    )
+    most = parse_number("grep", options["m"][-1], "[1-9][0-9]{0,8}") if "m" in options else None
+    reader, skipped = open_input(context, "grep", files), list[str]()
+    count = trailing = 0
+    while (count != most or trailing) and (line := (yield from reader.read_line())):
         line = line.removesuffix("\n")
-        if bool(regex.search(line)) == ("v" in options):
-            continue
-        count += 1
-        if "q" in options:
-            return 0
-        if "c" not in options:
-            matches = [match[0] for match in regex.finditer(line) if match[0]]
-            context.stdout.write(_join(matches if "o" in options else [line]))
+        if count != most and bool(regex.search(line)) != ("v" in options):
+            if "q" in options:
+                return 0
+            gap = ["--"] if has_context and count and len(skipped) > before else []
+            shown = [*gap, *skipped[max(0, len(skipped) - before) :], line]
+            if "o" in options:
+                shown = [match[0] for match in regex.finditer(line) if match[0]]
+            context.stdout.write("" if "c" in options else _join(shown))
+            count, trailing, skipped = count + 1, after, []
+        elif trailing:
+            context.stdout.write(f"{line}\n")
+            trailing -= 1
+        else:
+            skipped.append(line)
     context.stdout.write(f"{count}\n" if "c" in options and "q" not in options else "")
     return 0 if count else 1
 
@@ -135,6 +159,21 @@ def _cut(context: Context, arguments: list[str]) -> Steps[int]:
     return 0
 
 
+def _awk(context: Context, arguments: list[str]) -> Steps[int]:
+    options, rest = parse_options("awk", arguments, "F:")
+    separator, program = options.get("F", [" "])[-1], "".join(rest[:1])
+    if not AWK_PROGRAM.fullmatch(program) or not re.fullmatch(r"[ -~]|[ ,:;=]+", separator):
+        raise UnsupportedError("this form of `awk`", "Use `awk -F, '{print $1, $3}'`, after grep.")
+    reader = open_input(context, "awk", rest[1:])
+    while line := (yield from reader.read_line()):
+        line = line.removesuffix("\n")
+        fields = re.findall(r"[^ \t]+", line) if separator == " " else line.split(separator)
+        values = dict(enumerate([line, *fields]))
+        numbers = re.findall(r"\d+", program.replace("NF", str(len(fields))))
+        context.stdout.write(" ".join(values.get(int(number), "") for number in numbers) + "\n")
+    return 0
+
+
 def _sort(context: Context, arguments: list[str]) -> Steps[int]:
     options, rest = parse_options("sort", arguments, "nru")
 
@@ -185,6 +224,7 @@ def _base64(context: Context, arguments: list[str]) -> Steps[int]:
 
 
 COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+    "awk": _awk,
     "base64": _base64,
     **dict.fromkeys(("cat", "less", "more"), _cat),
     "cut": _cut,

@@ -24,7 +24,7 @@ Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    hea
 """
 READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."
 FAULTS = f"To cause a fault, type {faults.EXAMPLES}."
-FILTERS = "The filters here are grep, egrep, cut, head, tail, sort, uniq, wc, jq and base64."
+FILTERS = "The filters here are grep, awk, cut, head, tail, sort, uniq, wc, jq and base64."
 METRICS = "curl -s 127.0.0.1:2379/metrics | grep"
 NO_SYSTEM_FILES = "Members have no such files here. Type `logs S1`, or `ps` for their flags."
 NO_CONTAINERS = "There are no containers here, so the command runs directly."
@@ -34,11 +34,11 @@ SHELL_BUILTINS = re.compile(
     r"|mapfile|readarray|readonly|return|shift|shopt|source|trap|typeset|set [-+].*"
 )
 ADVICE = {
-    "awk|yq|sed|tr|tee|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
+    "yq|sed|tr|tee|paste|column|strings|hexdump|xxd|fgrep|rg": FILTERS,
     "xargs": "Use a loop, as in `COMMAND | while read key; do get $key; done`.",
     "vim?|nano": "Members have only flags. `ps` shows them, and `restart S1 FLAGS` sets them.",
     "wget|nc|telnet|http": "Type `curl 127.0.0.1:2379/health`.",
-    "df|du": "`endpoint status -w table` shows the size of each member's database, and its quota.",
+    "df|du": "For each database's size and quota, type `endpoint status -w fields | grep Size`.",
     "iostat|iotop|fio|dd|vmstat|sar": f"For a disk's latency, type `{METRICS} fsync`.",
     "ping|mtr|traceroute|ss|netstat": f"For the network's latency, type `{METRICS} round_trip`.",
     "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",

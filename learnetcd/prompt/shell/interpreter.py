@@ -168,7 +168,8 @@ def run_script(script: Script, context: Context) -> Steps[int]:
             context.scheduler.count_command()
             job, exit_code = _start_job(statement, context), 0
             context.variables["!"] = str(job.pid)
-            context.hint(hints.job_hint(job))
+            if "etcd --" not in job.text:  # a member outlives the job that starts it
+                context.hint(hints.job_hint(job))
             yield from job_control.wait_until_started(context.scheduler, job)
         else:
             exit_code = yield from _run_statement(statement, context)

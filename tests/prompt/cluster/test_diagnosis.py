@@ -40,6 +40,15 @@ def sizes(prompt):
     return [*map(int, run(prompt, "endpoint status -w json | jq '.[].Status.dbSize'").split())]
 
 
+def test_systemctl_says_whether_a_member_is_active(cluster):
+    line = "stop S3; for name in S2 S3; do systemctl is-active etcd@$name; echo $?; done"
+    assert run(cluster(), line).split() == ["active", "0", "inactive", "3"]
+
+
+def test_a_transfer_through_a_follower_is_not_explained_as_a_timeout(cluster):
+    assert "Only the leader" in run(cluster(), "move-leader 2 --endpoints=S2", ["hint"])
+
+
 def test_health_follows_the_quorum(cluster):
     prompt = cluster()
     assert run(prompt, "curl -L http://127.0.0.1:2381/health") == '{"health":"true"}'
