@@ -6,6 +6,7 @@ cause appears when they ask what is really happening, or once they have solved t
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -31,6 +32,8 @@ SPANS_MS = (10_000, 20_000, 30_000, 60_000)
 """The graph has the first of these that covers the whole run."""
 
 SYMBOLS = {"helped": "✓", "harmed": "✗"}
+UNINFORMATIVE = re.compile(r"sudo|time|systemctl|etcd[cu]tl|[^a-zA-Z].*|.*[=:].*")
+"""The words of a command that its label leaves out."""
 
 
 class Note(NamedTuple):
@@ -161,6 +164,8 @@ class OnCall:
 
 def _label(command: ReviewedCommand) -> str:
     """`etcdctl --endpoints=... alarm disarm` becomes `✓ alarm disarm`."""
-    words = command.line.partition("$(")[0].split()
-    words = [word for word in words if word[0].isalpha() and not word.startswith("etcd")] or words
+    line = command.line.rpartition("; do ")[2].partition("$(")[0]
+    line = re.sub(r"(?<![\w.])etcd .*--name[= ]", "start ", line)
+    words = re.sub(r"etcd@|\.service", "", line).split()
+    words = [word for word in words if not UNINFORMATIVE.fullmatch(word)] or words
     return f"{SYMBOLS[command.effect]} {' '.join(words[:2])}"

@@ -58,6 +58,17 @@ def test_hints_come_one_at_a_time_and_end_with_a_repair(bridge):
     assert not incident["hint_label"]
 
 
+def test_the_film_labels_a_command_with_its_verb_and_its_member():
+    bridge = BrowserBridge(Session.open("on-call-rolling-restart"))
+    press(bridge, "run", "ETCDCTL_API=3 etcdctl --endpoints localhost:2379 snapshot save a.db")
+    press(bridge, "run", "sudo systemctl restart etcd@S2.service")
+    press(bridge, "run", "stop S3")
+    press(bridge, "run", "etcd --data-dir S3.etcd --name S3 &")
+    assert "keeps running" not in json.dumps(bridge.display_state())
+    labels = [stop["label"] for stop in press(bridge, "reveal")["film"]["stops"]]
+    assert labels[1:4] == ["✓ snapshot save", "✓ restart S2", "✓ start S3"]
+
+
 def test_a_repair_ends_with_its_film_and_can_be_shared_and_undone(bridge):
     press(bridge, "run", "stop S3")
     assert not press(bridge, "run", "start S3")["notes"]
