@@ -1,6 +1,6 @@
 """Render a chapter as a book page by converting `lesson.md` to a MyST-NB notebook.
 
-    ```{scene} split            a picture of the run, a text description, and a stepper
+    ```{scene} split            the stage, which shows the point of the run
     ```{quiz} who_is_needed     the question; each answer expands to an explanation
     ```{exercise} next_leader   the task, and the command that checks it
 
@@ -95,21 +95,13 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             )
             opening = raw_html(f'<details class="later"><summary>{summary}</summary>')
             return f"{opening}\n\n{listing}\n\n{raw_html('</details>')}"
-        case lesson.ScenePart(name) if chapter.scene(name).incident:
-            return raw_html(frames.stage_element(name))
+        case lesson.ScenePart(name, in_strip=True):
+            figure, claim = cells.picture_of_scene(chapter, part), chapter.scene(name).claim
+            picture = figure_block(figure, claim, open_scene_command(chapter, name))
+            return f"{picture}\n\n{raw_html(frames.stage_element(name, has_poster=True))}"
         case lesson.ScenePart(name):
-            scene = chapter.scene(name)
-            picture = figure_block(
-                cells.picture_of_scene(chapter, part),
-                scene.claim,
-                open_scene_command(chapter, name),
-            )
-            if part.in_strip:
-                return f"{picture}\n\n{raw_html(frames.stage_element(name))}"
-            folded = raw_html('<details class="run"><summary>The whole run in one figure</summary>')
-            return "\n\n".join(
-                [raw_html(frames.stage_element(name)), folded, picture, raw_html("</details>")]
-            )
+            has_poster = name not in lesson.scenes_that_answer_a_quiz(chapter.body())
+            return raw_html(frames.stage_element(name, has_poster=has_poster))
         case lesson.StatementPart(text, name):
             return f"**{text}**\n\n{raw_html(frames.collapsible_stepper(name))}"
         case lesson.QuizPart(name):
@@ -218,7 +210,8 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
             return predictions_block(id_, exercise)
         case MakeIt() | BreakIt():
             summary = f"<summary>Solve exercise {label_of(id_)} here</summary>"
-            return f'<details class="frames work" data-tries="{id_}">{summary}</details>'
+            look = 'class="frames work"' if exercise.optional else 'class="frames work stage" open'
+            return f'<details {look} data-tries="{id_}">{summary}</details>'
         case OwnMember(run_simulation=None):
             return ""  # it needs real processes
         case Extension() | LabStage():

@@ -29,7 +29,7 @@ from learnetcd.simulator.language.library import scene_names
 from learnetcd.stage import Stage
 from learnetcd.widgets import panes
 from learnetcd.widgets.browser_bridge import KEYS_BY_BROWSER_NAME, BrowserBridge
-from learnetcd.widgets.stage_script import build_switchable_script
+from learnetcd.widgets.stage_script import build_poster, build_switchable_script
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_to_json
 
@@ -168,18 +168,23 @@ def pack_run(run: object) -> str:
 def collapsible_stepper(name: str, *, is_open: bool = False) -> str:
     """Return a collapsible element that contains the stepper for the run `name`."""
     summary = f"<summary>Step through <code>{name}</code> here</summary>"
-    return f'<details class="frames" data-run="{name}"{" open" * is_open}>{summary}</details>'
+    attributes = f'class="frames" data-run="{name}" data-at-start{" open" * is_open}'
+    return f"<details {attributes}>{summary}</details>"
 
 
-def stage_element(name: str, invitation: str = "", following: str = "") -> str:
+def stage_element(
+    name: str, invitation: str = "", following: str = "", *, has_poster: bool = False
+) -> str:
     """The open stage of a run. With an invitation, it plays up to the first crash and offers it.
 
-    `following` is the address of the page that it offers at the end.
+    `following` is the address of the page that it offers at the end. With `has_poster`, it shows
+    the scene's point until the reader starts it.
     """
     summary = element("summary", f"The run {name}")
     return element(
         "details", summary, class_="frames stage", open="", data_run=name,
         data_invitation=invitation or None, data_following=following or None,
+        data_at_start=None if has_poster else "",
     )  # fmt: skip
 
 
@@ -196,6 +201,7 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
         if has_python
         else record_run(session, fallback_message)
     )
+    run["stage"]["poster"] = build_poster(stage, len(run["stage"]["stops"]) - 1)
     if has_python:  # the goals are listed while Python starts
         run["stage"]["goals"] = [asdict(goal) for goal in stage.goals()]
     return f'learnetcdRun("{name}", "{pack_run(run)}");\n'

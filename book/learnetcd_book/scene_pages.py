@@ -77,11 +77,12 @@ def scene_page(scene: Scene) -> str:
     """Return a scene's page. The introductory scenes link to one another."""
     watch_for = next(line.text for line in scene.body if line.symbol == "#")
     next_page = f"{name}.html" if (name := next_scene(scene.name)) else ""
+    stage = frames.stage_element(scene.name, following=next_page, has_poster=True)
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**What to watch for:** {watch_for}",
-            f"```{{raw}} html\n{frames.stage_element(scene.name, following=next_page)}\n```",
+            f"```{{raw}} html\n{stage}\n```",
             f"**What it shows:** {scene.claim}",
             next_link(scene.name),
             "",

@@ -29,7 +29,7 @@ from learnetcd.session.views import BranchView
 from learnetcd.stage import Stage, scripts
 from learnetcd.widgets.prompt_bridge import PromptBridge
 from learnetcd.widgets.stage_page import build_film_script
-from learnetcd.widgets.stage_script import build_script
+from learnetcd.widgets.stage_script import build_poster, build_script
 
 PRELOADED_BEATS = 8
 """The browser gets this many beats on each side, which it can play without waiting for Python."""
@@ -50,6 +50,8 @@ class StageBridge:
         """Whether the user came for a scene of the library, and not for a lesson or an exercise."""
         self.contrast: dict[str, str] | None = None
         """For a failed exercise: the `moment` at which `yours` differs from the `reference`."""
+        self.shows_poster = False
+        """Whether the stage shows the scene's point, until the reader's first action."""
         self._has_explanation = self._shows_code = False
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
@@ -67,6 +69,7 @@ class StageBridge:
             self.prompt.complete(str(command.get("words", "")))
             return
         controller.pause()
+        self.shows_poster = False
         controller.notice, self._has_explanation = "", False
         try:
             match command:
@@ -111,6 +114,7 @@ class StageBridge:
             "has_script": self._has_unplayed_script(),
             "following": scripts.next_scene(scene),
             "contrast": self.contrast,
+            "poster": build_poster(self.stage) if self.shows_poster else None,
             "code": self._code() if self._shows_code else None,
             "goals": [asdict(goal) for goal in self.stage.goals()],
             "prompt": self.prompt.state() if controller.prompt.is_available else None,

@@ -88,6 +88,13 @@ def build_switchable_script(
     return script | {"other": other}
 
 
+def build_poster(stage: Stage, max_beats: int | None = None) -> dict[str, Any]:
+    """The beat that a scene shows until the reader starts it: the decisive one, or the last."""
+    number = stage.decisive_beat() or len(stage.view().stops) - 1
+    number = min(number, max_beats or number)
+    return {"number": number, "beat": to_json(stage.beats(number, number)[0])}
+
+
 def heading(title: str) -> str:
     """A scene without a title has only its name: `my-scene` becomes `My scene`."""
     return re.sub("[-_]", " ", title).capitalize() if re.fullmatch("[a-z0-9_-]+", title) else title

@@ -43,6 +43,8 @@ export class Stage {
   #hasEnded = false;
   /** The step at which the user switched pictures without Python, until they move on. @type {number | undefined} */
   #switchedAt;
+  /** Shown until the first action, while Python is still at the start of the run. @type {Poster | undefined} */
+  #poster;
   #timer = 0;
   #send;
   #onRest;
@@ -75,7 +77,7 @@ export class Stage {
   #notice = html("p", { className: "banner", role: "alert" });
   #why = button("Why?", () => this.#explain(), "plain");
   #back = button("Back", () => this.#press(() => this.back()), "back");
-  #next = button("Next", () => this.#press(() => this.next()), "next");
+  #next = button("Next", () => this.#step(), "next");
   #play = button("Play", () => this.toggle(), "play");
   #invitation = button(
     "",
@@ -161,7 +163,9 @@ export class Stage {
   /** Take a new script, and go to its current beat. @param {Script} script */
   show(script) {
     const [old, shown] = [this.script, this.beat];
-    const beat = script.beats[script.number - script.first];
+    if (script.number > 0) this.#poster = undefined;
+    else if (this.#poster) script = { ...script, number: this.#poster.number };
+    const beat = this.#poster?.beat ?? script.beats[script.number - script.first];
     const isSame = JSON.stringify(beat) === JSON.stringify(this.#beatAt(this.number + this.#behind));
     this.script = script;
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
@@ -175,7 +179,7 @@ export class Stage {
     this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
     this.#picture.title = script.title;
-    this.#picture.boards = script.beats.flatMap(({ board }) => board ?? []);
+    this.#picture.boards = [...script.beats, beat].flatMap(({ board }) => board ?? []);
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
     this.#picture.choices = script.choices ?? [];
@@ -210,6 +214,14 @@ export class Stage {
     else if (old?.question && !script.question) this.#popup.close();
   }
 
+  /** Show the beat that makes the scene's point, and offer to start from the beginning. @param {Poster} poster */
+  showPoster(poster) {
+    const { script } = this;
+    if (!script || this.number > 0 || !poster.number) return;
+    [this.#poster, this.script, this.beat] = [poster, undefined, undefined];
+    this.show(script);
+  }
+
   /** Show a sentence above the picture. A violated invariant is always shown. @param {string} notice */
   notify(notice) {
     const violation = this.beat?.after.violation ?? "";
@@ -240,7 +252,9 @@ export class Stage {
 
   /** @param {number} number */
   seek(number) {
+    this.#poster = undefined;
     if (this.#beatAt(number)) this.#enter(number, false);
+    else this.#update();
     this.#report(number);
   }
 
@@ -249,8 +263,9 @@ export class Stage {
     if (this.script?.choices) return;
     this.#popup.close();
     this.isPlaying = true;
-    this.#stopsAtEnd = !this.#isAtEnd || !this.script?.interactive || Boolean(this.script.has_script);
-    if (this.#isAtEnd && !this.script?.interactive) this.seek(0);
+    const restarts = Boolean(this.#poster) || (this.#isAtEnd && !this.script?.interactive);
+    this.#stopsAtEnd = restarts || !this.#isAtEnd || Boolean(this.script?.has_script);
+    if (restarts) this.seek(0);
     else this.next();
     this.#update();
   }
@@ -289,7 +304,14 @@ export class Stage {
 
   /** @param {number} number */
   #beatAt(number) {
+    if (number === this.#poster?.number) return this.#poster.beat;
     return this.script?.beats[number - this.script.first];
+  }
+
+  #step() {
+    const starts = Boolean(this.#poster);
+    if (starts) this.seek(0);
+    this.#press(() => starts || this.next());
   }
 
   /** @param {number} number */
@@ -399,7 +421,9 @@ export class Stage {
     const isOver = this.#isAtEnd && !this.script.interactive;
     // Not `disabled`: a disabled button would lose the keyboard focus.
     this.#back.ariaDisabled = String(!this.#canGoBack);
-    this.#next.ariaDisabled = String(isOver);
+    this.#next.ariaDisabled = String(isOver && !this.#poster);
+    this.#next.textContent = this.#poster ? "Step through" : "Next";
+    this.element.classList.toggle("poster", Boolean(this.#poster));
     const canSwitch = this.script.interactive || this.script.other;
     if (this.beat) this.#badge.show(this.beat, (canSwitch && this.script.switch?.label) || "");
     if (this.beat) this.#code.show(this.script, this.beat);
@@ -413,7 +437,8 @@ export class Stage {
     this.#startOver.hidden = !offersStartOver || !this.#canGoBack;
     this.#undo.hidden = offersStartOver || !this.script.can_undo;
     this.#why.hidden = !this.beat?.why || Boolean(this.script.is_guided);
-    this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : isOver ? "Again" : "Play";
+    const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
+    this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
     const isPending = this.#caption.className === "past" && this.#seen === this.number;
     this.#scrubber.show(this.script, this.number, this.#seen - Number(isPending));
   }
@@ -423,6 +448,7 @@ export class Stage {
     this.#hasEnded = false;
     this.pause();
     this.#popup.close();
+    if (this.#poster) this.seek(this.number); // the action applies to what the reader sees
     action();
   }
 
@@ -494,7 +520,7 @@ export class Stage {
     else if (key === " ") this.toggle();
     else if (key === "Escape" && this.#popup.isOpen) this.#popup.close();
     else if (key === "Escape" && this.script?.code) this.#showCode(false);
-    else if (["ArrowRight", "PageDown", ".", "n"].includes(key)) this.#press(() => this.next());
+    else if (["ArrowRight", "PageDown", ".", "n"].includes(key)) this.#step();
     else if (["ArrowLeft", "PageUp", ","].includes(key)) this.#press(() => this.back());
     else if (key === "Home") this.#press(() => this.seek(0));
     else if (key === "End") this.#press(() => this.seek((this.script?.stops.length ?? 1) - 1));

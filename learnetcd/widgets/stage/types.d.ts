@@ -197,6 +197,12 @@ interface Board {
   description: string;
 }
 
+/** The beat that makes a scene's point, for a reader who has not started it. */
+interface Poster {
+  number: number;
+  beat: Beat;
+}
+
 /** What `learnetcd/widgets/stage_script.py` sends: a run, or the part of it around one beat. */
 interface Script {
   title: string;
@@ -211,6 +217,7 @@ interface Script {
   is_live: boolean;
   /** Each beat's reason is shown below its caption, and the reader sets the pace. */
   is_guided?: boolean;
+  poster?: Poster | null;
   /** The name of the picture, such as `raft` or `store`. */
   picture?: string;
   /** The button that shows the same run in another picture. */

@@ -95,6 +95,8 @@ function render({ model, el }) {
   };
   model.on("change:shown", show);
   show();
+  const poster = model.get("shown").stage?.poster;
+  if (poster && !("atStart" in el.dataset)) stage.showPoster(poster);
   if (el.dataset.invitation) stage.autoplay(el.dataset.invitation);
   return () => {
     model.off("change:shown", show);

@@ -26,10 +26,10 @@ The notebook, the book and the pages of `learnetcd lesson` are all generated fro
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
-from itertools import takewhile
+from itertools import pairwise, takewhile
 
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.stage_lines import Goal, parse_goal
@@ -252,6 +252,15 @@ def _parse_terminal_part(arguments: str, body: list[str], number: int) -> Termin
     commands = "\n".join(line for line in body if COMMAND.match(line))
     apis = apis or [api for api, pattern in APIS.items() if pattern.search(commands)]
     return TerminalPart(server, "\n".join(body), tuple(apis), goals)
+
+
+def scenes_that_answer_a_quiz(parts: Iterable[Part]) -> set[str]:
+    """The scenes that directly follow a quiz, and therefore must not open on their outcome."""
+    return {
+        part.scene
+        for before, part in pairwise(parts)
+        if isinstance(before, QuizPart) and isinstance(part, ScenePart)
+    }
 
 
 def find_markup_roles(text: str, kind: str) -> tuple[str, ...]:

@@ -167,7 +167,8 @@ class Lesson:
 
     def scene(self, name: str) -> object:
         """A scene at its beginning, with its run ahead."""
-        return show_cluster(pages.played(self.chapter.scene(name)))
+        has_poster = name not in lesson.scenes_that_answer_a_quiz(self.chapter.body())
+        return show_cluster(pages.played(self.chapter.scene(name)), has_poster=has_poster)
 
     def transcript(self, number: int) -> object:
         """A transcript, with its commands ready at the prompt. Without the extra `lab`, text."""
@@ -435,7 +436,11 @@ def import_widget_module(name: str) -> ModuleType:
 
 
 def show_cluster(
-    session: Session, contrast: dict[str, str] | None = None, *, has_prompt: bool = False
+    session: Session,
+    contrast: dict[str, str] | None = None,
+    *,
+    has_prompt: bool = False,
+    has_poster: bool = False,
 ) -> object:
     """Show an interactive cluster, or a picture of the run if the `lab` extra is missing."""
     try:
@@ -443,7 +448,8 @@ def show_cluster(
     except ImportError:
         return picture_of(session)
     cluster = widget(session=session)
-    if contrast or has_prompt:
+    if contrast or has_prompt or has_poster:
+        cluster.bridge.stage.shows_poster = has_poster
         cluster.bridge.stage.contrast = contrast
         cluster.bridge.stage.prompt.is_open = has_prompt
         cluster.show()
