@@ -11,11 +11,11 @@ To change a sentence of the title page, edit `pages/index.md`; to change a chapt
 
 Modules, in reading order: `command`, `workspace` (reuses the last build), `source_files` (what
 Sphinx reads), `chapter_page` (renders a chapter), `listing_runs` (beats in which a listing runs),
-`evening` (a short path), `indexes` (the lists of terms, rules, trace events and claims),
-`api_reference`, `frames` (recorded runs that a reader can step through),
+`start_page`, `evening` (a short path), `indexes` (the lists of terms, rules, trace events and
+claims), `api_reference`, `frames` (recorded runs that a reader can step through),
 `transcript_lexer`, `conf` (the Sphinx settings), `search_page`, `redirects` (old addresses).
 
-`site` adds Python to the pages, using `scene_pages`, `on_call_pages`, `playground_page`,
+`site` adds Python to the pages, using `scene_pages`, `playground_page`,
 `python_runtime`, `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`,
 `exercises_in_page`, `no_sockets`, `startup` and `precompile` run in Pyodide.
 """

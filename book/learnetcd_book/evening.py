@@ -1,7 +1,7 @@
 """The path `evening` in the book: its overview, and the navigation between its excerpts.
 
 An excerpt has no page of its own. Its address is that of the chapter with `?evening` appended, and
-`theme/excerpt.js` then hides the other sections.
+`theme/excerpt.js` then hides the other sections, and puts the excerpts in the sidebar.
 """
 
 from __future__ import annotations
@@ -14,11 +14,6 @@ from learnetcd_lessons.content.course import EVENING
 from learnetcd_lessons.content.excerpt import Excerpt
 
 OVERVIEW = "evening.html"
-
-
-def invitation() -> Markup:
-    """Return the start page's link to the overview."""
-    return link(OVERVIEW, f"Learn etcd in one evening ({EVENING.time})", "next-step")
 
 
 def excerpt_list() -> Markup:
@@ -44,18 +39,36 @@ def excerpt_template(chapter: Chapter) -> str:
     header = element(
         "p",
         link(OVERVIEW, "etcd in one evening"),
-        f", part {position} of {len(EVENING.excerpts)}. ",
-        element("strong", excerpt.question),
-        " ",
-        link(f"{chapter.slug}.html", "Show the whole chapter"),
+        f", part {position} of {len(EVENING.excerpts)} · ",
+        link(f"{chapter.slug}.html", f"Show all of chapter {chapter.number}"),
         class_="excerpt-header",
     )
     if remaining := EVENING.excerpts[position:]:
         onward = link(address(remaining[0]), f"Next: {remaining[0].question}", "next-step")
     else:
         onward = link(f"{OVERVIEW}#after-this-evening", "You are done. What next?", "next-step")
-    selection = json.dumps({"headings": excerpt.headings, "exercises": excerpt.exercise_names})
-    return element("template", header, element("p", onward), id="excerpt", data_selection=selection)
+    selection = {
+        "title": excerpt.question,
+        "preview": excerpt.preview,
+        "headings": excerpt.headings,
+        "exercises": excerpt.exercise_names,
+    }
+    parts = header, element("p", onward), sidebar(excerpt)
+    return element("template", *parts, id="excerpt", data_selection=json.dumps(selection))
+
+
+def sidebar(current: Excerpt) -> Markup:
+    """Return the menu of the excerpts, with the theme's class names."""
+    items = (
+        element(
+            "li",
+            link(address(excerpt), f"{number}. {excerpt.question}", "reference"),
+            class_="current-page" if excerpt == current else None,
+        )
+        for number, excerpt in enumerate(EVENING.excerpts, 1)
+    )
+    caption = element("p", "etcd in one evening", class_="caption")
+    return element("div", caption, element("ul", *items), class_="sidebar-tree")
 
 
 def address(excerpt: Excerpt) -> str:

@@ -1,7 +1,7 @@
 """Generate the indexes and lists that the book's own pages include.
 
-    lists/chapters.md     the chapters, with their summaries            pages/index.md
-    lists/paths.md        the paths through them, with their times      pages/index.md
+    lists/chapters.md     the chapters, with their summaries            pages/course.md
+    lists/paths.md        the paths through them, with their times      pages/course.md
     lists/glossary.md     the terms and their meanings                  pages/glossary.md
     lists/rules.md        each rule, clause by clause                   pages/rules.md
     lists/events.md       each trace event, with its place in the code  pages/events.md

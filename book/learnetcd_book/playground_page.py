@@ -20,9 +20,6 @@ from learnetcd_book.chapter_page import hints_block, inline_html
 from learnetcd_lessons.checks.exercise import BreakIt
 from learnetcd_lessons.content.chapter import chapters, exercise_names_in_text
 
-INVITATION = '<a href="playground.html">Open the playground</a>'
-"""For the start page."""
-
 EASIEST_FIRST = ("21.2", "3.4", "6.2", "9.3", "7.4", "14.1", "8.4", "16.3")
 """The order of the levels, by the IDs of their exercises."""
 

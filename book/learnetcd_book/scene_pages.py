@@ -2,9 +2,9 @@
 
     scenes/first-leader.md      what to watch for, what it shows, and its stepper
     scenes/index.md             all scenes, by topic
+    on-call.md                  the incidents, which are scenes too
     run.md                      opens the run in a link: run.html#LE1-...
-    lists/start.md              for the title page: five introductory scenes, in order
-    lists/files.md              also for the title page: the reader's answers as a file
+    lists/files.md              for the course's overview: the reader's answers as a file
 
 The descriptions come from the scenes themselves: a scene's first note says what to watch for, and
 its claim states what the reader has learned.
@@ -17,10 +17,11 @@ from itertools import groupby
 
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.figures.svg import element
-from learnetcd.simulator.language.library import load_scene, scene_names, scenes
-from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
+from learnetcd.simulator.language.scene_file import Incident, Scene
 from learnetcd.stage.scripts import next_scene, title
 from learnetcd_book import frames, indexes
+from learnetcd_book.chapter_page import raw_html
 from learnetcd_lessons.content.chapter import chapters
 
 SHARED_RUN_STEPPER = '<details class="frames" open><summary>The shared run</summary></details>'
@@ -36,10 +37,6 @@ A link to a run consists of this page's address, `#`, a share code and optionall
 `run.html#LE1-...@12`. In the TUI, press `x` to export a run's share code.
 """
 
-OPENING_SCENE = "first-leader"
-OPENING = f"```{{raw}} html\n{frames.stage_element(OPENING_SCENE, 'Crash the leader')}\n```\n"
-"""The start page opens on a running election."""
-
 ORPHAN = "---\norphan: true\n---\n"
 """The front matter for a page that does not appear in the menu."""
 FILES = """\
@@ -50,25 +47,24 @@ You can do the exercises right on these pages. Your answers are stored in this b
 <p>Each chapter is also a <a href="lab/lab/index.html">notebook</a> that runs in your browser.</p>
 ```
 """
-MENU = """
-```{toctree}
-:hidden:
-:caption: Explore
 
-playground
-on-call
-scenes/index
-```
+ON_CALL = """\
+# On call
+
+Something is wrong with etcd, and you have what an operator has: an alert, a graph and a terminal.
+Find the cause and repair it, with the commands that you would use on real servers. Here you can
+undo a mistake, ask for a hint, and look inside the cluster.
 """
+AFTER_ON_CALL = "[Chapter 19](19_operating_etcd.ipynb) takes these repairs to real servers."
 
 
 def pages() -> dict[str, str]:
     """The texts, by the names of their files."""
     return {
-        "lists/start.md": "\n".join(intro_scene_list()),
         "lists/files.md": FILES,
         "scenes/index.md": "\n".join(scene_list()),
         "run.md": ORPHAN + RUN,
+        **incident_pages(),
         **{f"scenes/{name}.md": scene_page(load_scene(name)) for name in scene_names()},
     }
 
@@ -82,7 +78,7 @@ def scene_page(scene: Scene) -> str:
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**What to watch for:** {watch_for}",
-            f"```{{raw}} html\n{stage}\n```",
+            raw_html(stage),
             f"**What it shows:** {scene.claim}",
             next_link(scene.name),
             "",
@@ -103,19 +99,13 @@ def next_link(name: str) -> str:
 
 
 def scene_list() -> Iterator[str]:
-    """All scenes, below their topics."""
-    yield "# Scenes"
+    """The introductory scenes, and then all scenes below their topics."""
+    yield "# Scenes\n\n## Raft in five runs\n"
+    yield "Step through these runs, in order. They assume no prior knowledge.\n"
+    yield cards(START_HERE, "../")
     for topic, group in groupby(scenes(), lambda scene: scene.topic):
         yield f"\n## {topic.capitalize()}\n"
         yield cards({scene.name: scene.name for scene in group}, "../")
-
-
-def intro_scene_list() -> Iterator[str]:
-    """Yield the list of the five introductory scenes."""
-    yield "## Raft in five runs\n"
-    yield "Step through these runs, in order. They assume no prior knowledge.\n"
-    yield cards(START_HERE, "")
-    yield MENU
 
 
 def cards(subtitles: Mapping[str, str], root: str) -> str:
@@ -131,3 +121,32 @@ def cards(subtitles: Mapping[str, str], root: str) -> str:
         for name, subtitle in subtitles.items()
     ]
     return f"```{{raw}} html\n{element('div', *links, class_='scene-cards')}\n```"
+
+
+def incident_pages() -> dict[str, str]:
+    """Return the list of the incidents, and a page for each. None of them names a cause."""
+    incidents = {name: found for name in INCIDENTS if (found := load_scene(name).incident)}
+    cards = (
+        element(
+            "a",
+            element("strong", f"{number}. {incident.alert_title}"),
+            element("span", incident.alert_text.partition(". ")[0].removesuffix(".") + "."),
+            href=f"scenes/{name}.html",
+        )
+        for number, (name, incident) in enumerate(incidents.items(), 1)
+    )
+    start = element(
+        "a", "Take the first call", href=f"scenes/{INCIDENTS[0]}.html", class_="next-step"
+    )
+    listed = element("p", start) + element("div", *cards, class_="scene-cards alerts")
+    return {
+        "on-call.md": f"{ON_CALL}\n{raw_html(listed)}\n\n{AFTER_ON_CALL}\n",
+        **{f"scenes/{name}.md": incident_page(name, one) for name, one in incidents.items()},
+    }
+
+
+def incident_page(name: str, incident: Incident) -> str:
+    """Return an incident's page, which takes the whole window."""
+    back = element("a", "‹ All incidents", href="../on-call.html")
+    body = f'<div class="on-call-page">{back}{frames.stage_element(name)}</div>'
+    return f"{ORPHAN}# On call: {incident.alert_title}\n\n{raw_html(body)}\n"

@@ -18,9 +18,9 @@ from learnetcd_book import (
     evening,
     frames,
     indexes,
-    on_call_pages,
     playground_page,
     scene_pages,
+    start_page,
 )
 from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name, walk_block
 from learnetcd_book.manual import command_reference
@@ -64,17 +64,13 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
     ]
     work.run("Recording the scenes", scene_jobs)
 
-    links = evening.invitation() + playground_page.INVITATION * has_python
-    links += on_call_pages.INVITATION * has_python
-    links += evening.link("walk.html", "Walk through the code")
     texts = {
         **indexes.lists(),
         "lists/walk.md": walk_block(),
         "lists/evening.md": raw_html(evening.excerpt_list()),
-        "lists/election.md": scene_pages.OPENING + raw_html(f'<p class="invitations">{links}</p>'),
+        "lists/start.md": start_page.text(has_python=has_python),
         **({"playground.md": playground_page.page()} if has_python else {}),
-        **(on_call_pages.pages() if has_python else {}),
-        **(scene_pages.pages() if has_python else {"lists/start.md": "", "lists/files.md": ""}),
+        **(scene_pages.pages() if has_python else {"lists/files.md": ""}),
         "_static/widget.css": styles.style_sheet(),
         "_static/book.js": bundle_script(has_python=has_python),
     }
@@ -95,7 +91,9 @@ def library_scenes_in_book() -> list[str]:
     """Return the names of the library's scenes that a chapter or the appendix shows."""
     names = {name for chapter in chapters() for name in chapter.referenced_scenes()}
     names |= {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
-    return [name for name in LIBRARY if name in {*names, scene_pages.OPENING_SCENE}]
+    return [
+        name for name in LIBRARY if name in {*names, start_page.OPENING_SCENE, *start_page.TOPICS}
+    ]
 
 
 def build_chapter(number: int, has_python: bool) -> Texts:
@@ -116,9 +114,9 @@ def build_chapter(number: int, has_python: bool) -> Texts:
 
 
 def build_scene(name: str, has_python: bool) -> Texts:
-    """Make the run of a library scene, and its thumbnail for the site."""
+    """Make the run of a library scene, and its thumbnail if a page shows it."""
     stage = Stage(played(load_scene(name)))
-    is_listed = has_python and name not in INCIDENTS
+    is_listed = name in start_page.TOPICS or (has_python and name not in INCIDENTS)
     texts = {f"source/_static/thumbnails/{name}.svg": str(thumbnail(stage))} if is_listed else {}
     command = f"learnetcd tui --scene {name}"
     return texts | {run_path(name): frames.run_script(name, stage, command, has_python)}

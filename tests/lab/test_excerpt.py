@@ -12,13 +12,16 @@ from tests.lab.pages import write_pages
 
 FIRST, SECOND, *_ = EVENING.excerpts
 
-CHAPTER = f"""<article><section><h1>A chapter</h1><p>The introduction</p>
+CHAPTER = f"""<article><section><h1>A chapter</h1><p>The introduction (chapter 8)</p>
 <section id="taken"><h2>{FIRST.headings[0]}<a>¶</a></h2>
 <div data-exercise-name="{FIRST.exercise_names[0]}"><p class="admonition-title">Required</p></div>
-<div data-exercise-name="extra"><p class="admonition-title">Extra</p><p>The extra task</p></div>
+<div data-exercise-name="extra"><p class="admonition-title">Extra</p><p>The extra task</p>
+<div class="work"></div></div>
+<div data-exercise-name="real"><p class="admonition-title">On real servers</p></div>
 </section>
 <section id="skipped"><h2>Skipped</h2>{evening.excerpt_template(FIRST.chapter)}</section>
 </section></article>
+<div class="sidebar-tree">All chapters</div>
 <div class="related-pages">The next chapter</div>
 <ul class="toc-tree"><li><a href="#taken">Taken</a><li><a href="#skipped">Skipped</a></ul>"""
 """The structure that Sphinx gives a chapter, which puts the template into the last section."""
@@ -33,10 +36,13 @@ def excerpt_url(tmp_path: Path) -> str:
 
 def test_an_excerpt_hides_other_sections_and_folds_other_exercises(excerpt_url: str, page: Page):
     page.goto(excerpt_url)
-    expect(page.locator("h1 + .excerpt-header")).to_contain_text(FIRST.question)
+    expect(page.locator(".excerpt-header + h1")).to_have_text(FIRST.question)
+    expect(page.locator(".sidebar-tree li")).to_have_count(len(EVENING.excerpts))
+    expect(page.locator(".sidebar-tree .current-page")).to_contain_text(FIRST.question)
+    expect(page.get_by_text("On real servers")).to_have_count(0)
     expect(page.locator("h2")).to_have_text([f"{FIRST.headings[0]}¶"])
     expect(page.locator(".toc-tree li")).to_have_text(["Taken"])
-    expect(page.get_by_text("The introduction")).to_be_visible()
+    expect(page.get_by_text("The introduction", exact=True)).to_be_visible()
     expect(page.get_by_text("Required")).to_be_visible()
     expect(page.get_by_text("The extra task")).to_be_hidden()
     page.get_by_text("If you have time: Extra").click()
@@ -49,7 +55,7 @@ def test_an_excerpt_links_to_the_next_one_and_to_the_whole_chapter(excerpt_url: 
     onward = page.get_by_role("link", name=f"Next: {SECOND.question}")
     expect(onward).to_have_attribute("href", evening.address(SECOND))
     expect(page.get_by_text("The next chapter")).to_be_hidden()
-    page.get_by_role("link", name="Show the whole chapter").click()
+    page.get_by_role("link", name="Show all of chapter 1").click()
     expect(page.locator("h2")).to_have_count(2)
     expect(page.get_by_text("The extra task")).to_be_visible()
     expect(page.get_by_text("The next chapter")).to_be_visible()

@@ -53,10 +53,12 @@ UNTIL_STORED = """async ([text, longestMs]) => {
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A small site: a run, two exercises, a scene, a transcript, and the page of links."""
     folder = tmp_path_factory.mktemp("site")
-    work = [work_area_block(id_, exercise_by_id(id_)[1]) for id_ in ("3.2", "3.3")]
+    work = work_area_block("3.3", exercise_by_id("3.3")[1])
     bodies = {
-        "index.html": "".join([frames.collapsible_stepper("first-leader"), *work]),
+        "index.html": frames.collapsible_stepper("first-leader") + work,
         "scene.html": frames.stage_element("first-leader"),
+        "poster.html": frames.stage_element("first-leader", has_poster=True),
+        "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
         "start.html": frames.stage_element("first-leader", "Crash the leader"),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
         "editor.html": RAFT_EDITOR,
@@ -153,6 +155,38 @@ def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page
     expect(page.locator(".crashed .name")).to_have_text("S2")
 
 
+def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    page.goto(f"{site}/poster.html")
+    expect(page.locator(".leader .name")).to_have_text("S2")
+    page.locator(bench.LIVE_SELECTOR).wait_for(timeout=PYTHON_MS)
+    expect(page.locator(".leader .name")).to_have_text("S2")
+    expect(page.get_by_text("Link to this run")).to_be_hidden()
+    page.get_by_role("button", name="Step through").click()
+    expect(page.locator(".position")).to_have_text(re.compile("^1 of"))
+    page.get_by_role("button", name="Next", exact=True).click()
+    expect(page.locator(".candidate .name")).to_have_text("S2")
+
+    page.reload()  # any other action applies to the beat that is shown
+    page.locator(".member.leader").click()
+    page.get_by_role("button", name="Crash S2").click()
+    expect(page.locator(".member.crashed")).to_contain_text("term 1", timeout=PYTHON_MS)
+
+    page.goto(f"{site}/exercise.html")
+    expect(page.locator(".le-stage .member")).to_have_count(3, timeout=PYTHON_MS)
+    assert PAGE_ERRORS == []
+
+
+def test_a_scene_plays_from_its_start(folder: Path, page: Page):
+    page.clock.install()
+    page.goto((folder / "poster.html").as_uri())
+    page.get_by_role("button", name="Play from the start").click()
+    expect(page.locator(".member.leader")).to_have_count(0)
+    while not page.locator(".member.leader").count():
+        page.clock.fast_forward(3000)
+    assert PAGE_ERRORS == []
+
+
 def test_a_click_before_python_has_started_is_queued(site: str, page: Page):
     held = []
     page.context.route("**/learnetcd.bundle", lambda route: held.append(route))
@@ -173,7 +207,7 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     with page.expect_request("**/learnetcd.bundle"):
         page.goto(f"{site}/transcript.html")
     field, log = page.get_by_role("textbox", name="etcdctl command"), page.get_by_role("log")
-    expect(page.get_by_text("As printed")).to_be_hidden()
+    expect(page.get_by_text("As printed")).to_be_visible()
     expect(log).to_contain_text("$ etcdctl put color blue")  # from the transcript before it
 
     field.press("Enter")
@@ -347,9 +381,6 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     check.click()
     expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
 
-    page.get_by_text("Solve exercise 3.2 here").click()
-    expect(page.locator(".le-stage")).to_have_count(2)
-    expect(page.locator(".le-stage").last.locator(".member")).to_have_count(3, timeout=PYTHON_MS)
     assert page.evaluate(UNTIL_STORED, [solution, PYTHON_MS])
     page.reload()
     page.get_by_text("Solve exercise 3.3 here").click()

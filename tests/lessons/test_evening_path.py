@@ -1,5 +1,7 @@
 """The evening path takes sections that exist, needs only a browser, and fits an evening."""
 
+import re
+
 import pytest
 
 from learnetcd.cli import main
@@ -26,6 +28,21 @@ def test_an_excerpt_contains_its_exercises_and_needs_only_a_browser(excerpt):
 
 def test_the_evening_takes_about_two_hours():
     assert EVENING.time == "2 h"
+    assert len(EVENING.excerpts) == 8
+
+
+def test_every_part_has_a_task_and_the_last_one_is_an_incident():
+    *earlier, last = EVENING.excerpts
+    assert all(excerpt.exercises for excerpt in earlier)
+    first_scene = next(part for part in last.parts() if isinstance(part, lesson.ScenePart))
+    assert last.chapter.scene(first_scene.scene).incident
+    assert EVENING.chapters()[-1] == last.chapter
+
+
+@pytest.mark.parametrize("excerpt", EVENING.excerpts, ids=lambda excerpt: str(excerpt.number))
+def test_an_excerpt_names_no_tui_and_no_chapter_outside_of_parentheses(excerpt):
+    text = " ".join([excerpt.text(), *(exercise.task for exercise in excerpt.exercises)])
+    assert re.findall(r"TUI|(?<!\()[Cc]hapter\s\d+", text) == []
 
 
 def test_the_evening_path_lists_its_sections_and_skips_other_exercises(

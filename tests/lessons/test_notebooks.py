@@ -223,3 +223,10 @@ def test_lab_writes_notebooks_into_the_lesson_folder_without_overwriting(tmp_pat
     mine.write_text("mine")
     lab.prepare_folder(str(here))
     assert mine.read_text() == "mine"
+
+
+def test_a_scene_opens_on_its_point_unless_it_answers_a_quiz():
+    scene = Lesson(10).scene("lost-server")
+    assert "is lost" in scene.shown["stage"]["poster"]["beat"]["caption"]
+    assert scene.shown["stage"]["number"] == 0
+    assert Lesson(10).scene("one-transaction-wins").shown["stage"]["poster"] is None

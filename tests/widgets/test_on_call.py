@@ -9,7 +9,7 @@ from learnetcd.simulator.language.library import INCIDENTS, load_scene
 from learnetcd.stage import Stage
 from learnetcd.widgets import Cluster
 from learnetcd.widgets.browser_bridge import BrowserBridge
-from learnetcd_book import on_call_pages
+from learnetcd_book import scene_pages
 
 NAME = "on-call-slow-writes"
 SCENE = load_scene(NAME)
@@ -41,7 +41,7 @@ def test_nothing_names_the_cause_until_the_reader_asks():
 
 
 def test_the_pages_of_the_site_show_each_alert_and_no_cause():
-    pages = on_call_pages.pages()
+    pages = scene_pages.incident_pages()
     for name in INCIDENTS:
         scene = load_scene(name)
         assert f"scenes/{name}.html" in pages["on-call.md"]

@@ -43,8 +43,7 @@ def manual_pages(root: Path, source_url: str = "") -> dict[str, str]:
                 data = (root / picture).read_bytes()  # which need not be text
                 texts[f"manual/pictures/{picture}"] = data.decode(errors="surrogateescape")
     menu = toctree([f"manual/{part.name}" for part in parts], ":caption: Manual")
-    rows = [f"- **[{part.title}](manual/{part.name}.md).** {part.purpose}\n" for part in parts]
-    return texts | {"lists/manual.md": "".join(rows), "lists/manual_menu.md": menu}
+    return texts | {"lists/manual_menu.md": menu}
 
 
 def adapt_links(

@@ -2,10 +2,14 @@
 
 /** @param {HTMLTemplateElement} template */
 function showExcerpt(template) {
-  /** @type {{ headings: string[], exercises: string[] }} */
-  const { headings, exercises } = JSON.parse(template.dataset.selection ?? "");
+  /** @type {{ title: string, preview: string, headings: string[], exercises: string[] }} */
+  const { title, preview, headings, exercises } = JSON.parse(template.dataset.selection ?? "");
   const chapter = document.querySelector("article > section");
-  if (!chapter) return;
+  const top = chapter?.querySelector("h1");
+  if (!chapter || !top) return;
+
+  document.title = top.textContent = title;
+  if (preview) [...chapter.querySelectorAll(":scope > p")].at(-1)?.replaceChildren(preview);
 
   for (const section of chapter.querySelectorAll(":scope > section")) {
     const heading = section.querySelector("h2")?.textContent ?? "";
@@ -18,14 +22,27 @@ function showExcerpt(template) {
     if (!exercises.includes(block.getAttribute("data-exercise-name") ?? "")) foldExercise(block);
   }
 
-  const [header, footer] = template.content.children;
-  chapter.querySelector("h1")?.after(header);
+  const listings = chapter.querySelectorAll(".literal-block-wrapper:has(.highlight-python), .listing-run");
+  for (const listing of listings) listing.remove();
+
+  // The reader knows the parts of the evening, and not the chapters' numbers.
+  for (const paragraph of chapter.querySelectorAll("section > p")) {
+    for (const text of paragraph.childNodes) {
+      if (!(text instanceof Text)) continue;
+      text.data = text.data.replace(/\s\(chapter\s\d+\)/g, "").replace(/(?<=[Tt]his\s)chapter/g, "part");
+    }
+  }
+
+  const [header, footer, sidebar] = template.content.children;
+  top.before(header);
   chapter.append(footer);
+  document.querySelector(".sidebar-tree")?.replaceWith(sidebar);
   document.querySelector(".related-pages")?.remove();
 }
 
 /** @param {Element} block */
 function foldExercise(block) {
+  if (!block.querySelector(".work, .predictions")) return block.remove(); // it needs real servers
   const details = document.createElement("details");
   const summary = document.createElement("summary");
   details.className = "extra-exercise";

@@ -178,18 +178,17 @@ async function live(details) {
     },
     ({ message }) => {
       verdict.textContent = message;
-      const printed = details.closest(".transcript")?.querySelector(".whole");
-      if (printed) [printed.open, details.querySelector(".le-stage").hidden] = [true, true];
+      if (details.closest(".transcript")) details.querySelector(".le-stage").hidden = true;
     },
   );
   return model;
 }
 
-// A chapter's transcript becomes a stage with a prompt, and its printed form is folded below it.
+// A chapter's transcript becomes a stage with a prompt, and its printed form stays below it.
 for (const transcript of document.querySelectorAll(".transcript")) {
   const summary = (textContent) => Object.assign(document.createElement("summary"), { textContent });
   const stage = Object.assign(document.createElement("details"), { className: "frames stage", open: true });
-  const whole = Object.assign(document.createElement("details"), { className: "whole" });
+  const whole = Object.assign(document.createElement("details"), { className: "whole", open: true });
   stage.dataset.run = transcript.dataset.name;
   stage.append(summary("Run these commands"));
   whole.append(summary("All commands and their output"), ...transcript.childNodes);

@@ -196,7 +196,7 @@ function exportButton(reply) {
 
 for (const place of document.querySelectorAll(".own-files")) {
   const reply = element("p", { role: "status" });
-  const pick = element("input", { type: "file", accept: ".zip", ariaLabel: "Import work from a file" });
+  const pick = element("input", { type: "file", accept: ".zip", hidden: true });
   pick.addEventListener("change", async () => {
     if (!pick.files.length) return;
     const reader = new FileReader();
@@ -208,5 +208,6 @@ for (const place of document.querySelectorAll(".own-files")) {
     };
     reader.readAsDataURL(pick.files[0]);
   });
-  place.append(exportButton(reply), element("label", {}, "Import work from a file: ", pick), reply);
+  const importButton = element("button", { type: "button", onclick: () => pick.click() }, "Import work from a file");
+  place.append(exportButton(reply), importButton, pick, reply);
 }

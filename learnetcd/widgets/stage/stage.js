@@ -430,7 +430,8 @@ export class Stage {
     this.element.classList.toggle("has-code", !this.#code.element.hidden);
     const tools = this.script.picture === "kubernetes" ? "kubectl or etcdctl" : "etcdctl";
     this.#promptOffer.textContent = `Type ${tools}`;
-    this.#promptOffer.hidden = !this.script.prompt || !this.#prompt.element.hidden || !this.#isAtEnd;
+    const offersPrompt = this.script.prompt && (this.#isAtEnd || this.#poster);
+    this.#promptOffer.hidden = !offersPrompt || !this.#prompt.element.hidden;
     this.element.classList.toggle("has-prompt", !this.#prompt.element.hidden);
     // In an exercise, "Start over" takes the place of Undo.
     const offersStartOver = Boolean(this.script.prompt?.is_exercise) && !this.#hostStartsOver;
@@ -453,6 +454,7 @@ export class Stage {
   }
 
   #openPrompt() {
+    if (this.#poster && this.script) this.seek(this.script.stops.length - 1);
     this.#press(() => {
       this.#prompt.element.hidden = false;
       this.#update();

@@ -23,7 +23,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.content import lesson
-from learnetcd_lessons.content.chapter import Chapter, chapters, ids_of
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, ids_of
 from learnetcd_lessons.content.excerpt import Excerpt
 
 WORDS_PER_MINUTE = 200
@@ -53,7 +53,7 @@ class CoursePath:
 
     def chapters(self) -> tuple[Chapter, ...]:
         """Return the path's chapters."""
-        return tuple(chapter for chapter in chapters() if chapter.number in self.numbers)
+        return tuple(map(chapter_by_number, self.numbers))
 
     def excerpt_of(self, chapter: Chapter) -> Excerpt | None:
         """Return what the path takes from a chapter, unless that is everything or nothing."""
@@ -87,7 +87,7 @@ EVENING_EXCERPTS = (
         1,
         "What happens when the leader dies?",
         ("Kill the leader", "Why the key survived", "The limits"),
-        ("first_failover",),
+        ("first_failover", "how_much_failure"),
     ),
     Excerpt(
         4,
@@ -104,6 +104,7 @@ EVENING_EXCERPTS = (
         9,
         "Can a read return an old value?",
         ("Reading from any member", "Reading from the leader", "The ReadIndex protocol"),
+        ("fresh_or_old",),
     ),
     Excerpt(
         10,
@@ -116,12 +117,13 @@ EVENING_EXCERPTS = (
         "How does a client follow every change?",
         ("From polling to watching", "Watching from a revision", "List, then watch"),
         ("which_events",),
+        "How can a client follow changes without missing any, and recover if it falls far behind?",
     ),
-    Excerpt(12, "What does compaction discard?", ("Compacting the key history",)),
     Excerpt(
         15,
         "Why can a client lose its lock without noticing?",
         ("Leases", "A lock with a lease", "Fencing tokens"),
+        ("lease_outcomes",),
     ),
     Excerpt(
         20,
@@ -133,8 +135,16 @@ EVENING_EXCERPTS = (
             "Four incidents",
         ),
         ("which_write",),
+        "Here a simulated apiserver sends etcd the same requests as the real one, so that you can "
+        "see each error from below.",
     ),
-    Excerpt(19, "Can you repair a full database?", ("02:15: NOSPACE",)),
+    Excerpt(
+        19,
+        "Can you repair a full database?",
+        ("02:15: NOSPACE",),
+        preview="Below are the alert, a graph of what clients see, and a terminal. "
+        "Try the repair before you read on. There are hints, and you can undo a mistake.",
+    ),
 )
 
 EVENING = CoursePath(
@@ -165,10 +175,12 @@ PATHS = {
 def estimate_excerpt_minutes(excerpt: Excerpt) -> int:
     """The time for an excerpt."""
     interactive = lesson.ScenePart | lesson.TerminalPart | lesson.QuizPart
+    scenes = (part.scene for part in excerpt.parts() if isinstance(part, lesson.ScenePart))
     return (
         len(excerpt.text().split()) // WORDS_PER_MINUTE
         + sum(isinstance(part, interactive) for part in excerpt.parts())
         + sum(MINUTES[type(exercise)] for exercise in excerpt.exercises)
+        + sum(MINUTES[MakeIt] for name in scenes if excerpt.chapter.scene(name).incident)
     )
 
 

@@ -23,6 +23,8 @@ class Excerpt:
     """The headings of the selected sections."""
     exercise_names: tuple[str, ...] = ()
     """The exercises of those sections that belong to the path. The others are extras."""
+    preview: str = ""
+    """Replaces the introduction's last paragraph, if that announces sections that are left out."""
 
     @property
     def chapter(self) -> Chapter:

@@ -82,7 +82,7 @@ FIRST_FAILOVER = MakeIt(
 S1 is the leader. Write a key, crash S1, and then see whether the key is still there.
 
 Type commands such as `etcdctl put color red` and `crash S1`. To wait, type `sleep 1`. In a browser,
-you can also click a member. In the terminal UI (TUI), `$` opens the prompt.
+you can also click a member.
 """,
     hints=Hints(
         question="Has the client received its OK? And how long do the followers wait before they "
