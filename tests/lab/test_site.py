@@ -158,9 +158,9 @@ def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page
 def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{site}/poster.html")
-    expect(page.locator(".leader .name")).to_have_text("S2")
+    expect(page.locator(".leader .name")).to_have_text("S1")
     page.locator(bench.LIVE_SELECTOR).wait_for(timeout=PYTHON_MS)
-    expect(page.locator(".leader .name")).to_have_text("S2")
+    expect(page.locator(".leader .name")).to_have_text("S1")
     expect(page.get_by_text("Link to this run")).to_be_hidden()
     page.get_by_role("button", name="Step through").click()
     expect(page.locator(".position")).to_have_text(re.compile("^1 of"))
@@ -169,8 +169,8 @@ def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Pag
 
     page.reload()  # any other action applies to the beat that is shown
     page.locator(".member.leader").click()
-    page.get_by_role("button", name="Crash S2").click()
-    expect(page.locator(".member.crashed")).to_contain_text("term 1", timeout=PYTHON_MS)
+    page.get_by_role("button", name="Crash S1").click()
+    expect(page.get_by_role("button", name="S1, crashed, term 2")).to_be_visible(timeout=PYTHON_MS)
 
     page.goto(f"{site}/exercise.html")
     expect(page.locator(".le-stage .member")).to_have_count(3, timeout=PYTHON_MS)
