@@ -24,6 +24,7 @@ MENU = """
 
 playground
 on-call
+walk
 scenes/index
 ```
 """

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ast
 import operator
+from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum
@@ -179,7 +180,8 @@ def short(value: object) -> str:
     """A value in a few characters, or "" if it has no short form."""
     text = _format(value, 3)
     if len(text) > MAX_WIDTH and isinstance(value, list | tuple) and is_dataclass(value[0]):
-        return f"{len(value)} × {type(value[0]).__name__}"
+        counts = Counter(type(item).__name__ for item in value)
+        return ", ".join(f"{count} × {name}" for name, count in counts.items())
     for depth in (3, 2, 1):
         if len(text := _format(value, depth)) <= MAX_WIDTH:
             return "" if text == "…" else text
@@ -202,6 +204,8 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
         return f"{kind.__name__}({', '.join(shown)})" if shown else kind.__name__
     if kind not in CONTAINERS or not depth:
         return "…"
+    if not value:
+        return repr(value)  # an empty set is not `{}`
     items = sorted(value, key=short) if kind in (set, frozenset) else value
     parts = [
         _format(item, depth - 1) + (f": {_format(value[item], depth - 1)}" if kind is dict else "")
@@ -210,4 +214,5 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
     if "…" in parts:
         return "…"
     opening, closing = tuple(CONTAINERS[kind])
+    closing = ",)" if kind is tuple and len(value) == 1 else closing
     return opening + ", ".join(parts + ["…"] * (len(value) > MAX_ITEMS)) + closing

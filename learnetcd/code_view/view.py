@@ -145,21 +145,23 @@ def _deciding_statements(call: Call, effect: str) -> list[ast.AST]:
 def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
     """By line: the arguments, and the values that have the most to do with the decision."""
     used = {name for node in deciding for name in _names(getattr(node, "test", node))}
-
-    def is_comparison(node: ast.AST) -> bool:
-        return bool((note := call.ran[node]) and note.is_comparison)
+    notes, order = _notes(call), list(call.ran)
+    for node in order[order.index(deciding[-1]) :] if deciding else ():
+        if own_lines(node)[0] < own_lines(deciding[-1])[0]:
+            notes.pop(node, None)  # its value is from a later pass through a loop
 
     def rank(node: ast.AST) -> tuple[bool, bool, bool]:
         is_used = any(used & _names(target) for target in getattr(node, "targets", []))
-        return node in deciding[-1:], is_used, is_comparison(node)
+        return node in deciding[-1:], is_used, notes[node].is_comparison
 
-    texts = {node: note.text for node, note in _notes(call).items()}
-    for node, text in list(texts.items()):
+    texts = {node: note.text for node, note in notes.items()}
+    for node, note in notes.items():
+        text = note.text
         is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
         is_clutter = is_evident or text == "()" or text.endswith(", …)")
         if (is_clutter and node not in deciding[-1:]) or node in call.verdicts:
             del texts[node]  # the marked lines or the clauses say more
-        elif isinstance(node, ast.Assign) and node not in deciding[-1:] and is_comparison(node):
+        elif isinstance(node, ast.Assign) and node not in deciding[-1:] and note.is_comparison:
             texts[node] = text.rpartition(" ")[2]
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]
     values = {own_lines(node)[-1]: texts[node] for node in chosen}

@@ -102,6 +102,12 @@ async def main(sleep):
     assert line(view_of(call, "S1"), "return").value == "3 > 2 is True"
 
 
+@pytest.mark.parametrize("value", [set(), frozenset(), {}, [], (1,), (1, 2), {1}])
+def test_a_small_value_looks_as_it_does_in_python(value):
+    view = view_of_text("def main(value):\n    pass\n", value)
+    assert view.lines[0].value == f"value = {value!r}"
+
+
 def test_the_line_that_raises_is_decisive():
     text = "def main(table):\n    value = table['x']\n    return value\n"
     with pytest.raises(KeyError), record({"edited.py": text}) as calls:

@@ -62,6 +62,17 @@ def test_the_stale_candidate_is_rejected_and_the_write_survives():
     assert [one.snapshot_index for one in labeled("snapshot").after.members] == [5, 5, 5]
 
 
+def test_the_values_agree_with_the_captions():
+    def values(beat):
+        return [line.value for line in beat.code.lines]
+
+    assert decisive(labeled("recovery")).value == "1 × HardState, 2 × Entry"
+    assert "5 >= 5 is True" in values(labeled("snapshot"))
+    # S1 executes entry 2, so the comparison for entry 3 would mislead.
+    (rebuild,) = [beat for beat in walk.beats() if beat.code.function == "apply_committed"]
+    assert "3 > 3 is False" not in values(rebuild)
+
+
 def test_the_walk_is_repeatable_and_leaves_nothing_changed():
     expected, open_files = walk.beats(), len(os.listdir("/dev/fd"))
     assert walk.beats.__wrapped__() == expected

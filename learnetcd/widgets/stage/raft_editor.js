@@ -66,6 +66,7 @@ export async function openRaftEditor(parent, { ask, makeEditor, onUnsaved }) {
     onEdit();
     editor.showLine(lineOf(text, edit.old));
     if (!isMade) say(`Before: ${edit.old}\nNow: ${edit.new}\nWhat will go wrong? Run the tests to see.`);
+    status.scrollIntoView({ block: "nearest" });
   };
 
   const restore = () => {
