@@ -11,7 +11,7 @@ from learnetcd.playground.timings import Timing
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """A write that was sent after the settings had been in effect for a while."""
+    """A write that was sent under the present settings."""
 
     settings: Settings
     write: Timing

@@ -33,8 +33,8 @@ from learnetcd.simulator.world import World
 
 MEMORY_MS = 60_000
 """Requests and revisions are kept for at least this long."""
-STEADY_MS = 1000
-"""How long the settings must be in effect before a write counts for a goal."""
+STEADY_MS = 500
+"""How long the reader sees the effect of a change before a goal explains it."""
 MAX_STEPS = 20_000
 """The limit for one call of `advance`, because a shell loop can act without letting time pass."""
 
@@ -169,6 +169,8 @@ class Sandbox:
         self.world, self.marks = world, marks
         self.timings = world.observer = Timings()
         self.flights: deque[Flight] = deque(maxlen=200)
+        self.explanation = ""
+        """The explanation of a goal that the present settings reach."""
         self.settings = Settings.of(world)
         self._changed_at, self._deposed, self._last_leader = world.now, 0, self.settings.leader
         self._forgotten = (world.now, 0)
@@ -222,6 +224,7 @@ class Sandbox:
         if new != old:
             marks = [Mark(now, text) for text in new.changes_since(old)]
             self.settings, self.marks, self._changed_at = new, (*self.marks, *marks)[-20:], now
+            self.explanation = ""
             if new.leader not in (0, self._last_leader):
                 is_disk = any(
                     one.id == self._last_leader and one.is_up and one.disk_ms >= new.election_ms
@@ -230,9 +233,14 @@ class Sandbox:
                 self._deposed = self._last_leader if is_disk and not new.cuts else 0
                 self._last_leader = new.leader
         write = self.timings.latest
-        if write and write.sent_ms >= self._changed_at + STEADY_MS:
+        if write and write.sent_ms > self._changed_at and now >= self._changed_at + STEADY_MS:
             outcome = Outcome(new, write, self._deposed)
-            self.reached += [g for g in GOALS if g not in self.reached and g.is_reached(outcome)]
+            for goal in GOALS:
+                is_new = goal not in self.reached
+                if (is_new or not self.explanation) and goal.is_reached(outcome):
+                    self.explanation = goal.explanation
+                    if is_new:
+                        self.reached.append(goal)
 
     def _forget(self) -> None:
         """Discard the requests and the revisions that are older than `MEMORY_MS`."""

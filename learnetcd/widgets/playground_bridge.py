@@ -85,7 +85,7 @@ class PlaygroundBridge:
             "trouble": self._trouble(),
             "graph": to_json(client_graph(world, GRAPH_MS, sandbox.marks)),
             "goals": [{"text": one.text, "is_reached": one in sandbox.reached} for one in GOALS],
-            "explanation": sandbox.reached[-1].explanation if sandbox.reached else "",
+            "explanation": sandbox.explanation,
             "values": VALUES,
             "sliders": {
                 "loss": settings.loss_percent,

@@ -48,6 +48,20 @@ def test_a_change_reaches_its_goals_and_the_bar_names_the_cause(changes, goals, 
     assert min(part.ms for part in write.parts) > 0
 
 
+def test_a_goal_is_reached_by_the_first_write_that_shows_it():
+    assert run(Sandbox.open(), ("disk", 500, 1), ms=1200).reached == [GOALS[1]]
+
+
+def test_the_explanation_is_about_the_present_cluster():
+    sandbox = run(Sandbox.open(), ("disk", 500, 2), ms=1000)
+    assert sandbox.explanation == GOALS[0].explanation
+    assert run(sandbox, ("disk", 500, 3), ms=0).explanation == ""
+    assert run(sandbox).explanation == GOALS[3].explanation
+    sandbox.undo()
+    assert run(sandbox, ms=1000).explanation == GOALS[0].explanation
+    assert sandbox.reached == [GOALS[0], GOALS[3]]
+
+
 def test_writes_pile_up_at_a_slow_follower_and_the_majority_does_without_it():
     state = PlaygroundBridge(run(Sandbox.open(), ("disk", 3000, 2))).state()
     assert [machine["queue"] > 4 for machine in state["machines"]] == [False, True, False]
