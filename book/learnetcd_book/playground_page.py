@@ -62,7 +62,9 @@ def task_html(task: str) -> str:
         else f"<p>{inline_html(paragraph)}</p>"
         for paragraph in task.strip().split("\n\n")
     )
-    return re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
+    linked = re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
+    usage = '<p class="usage">Click a command, edit it if you need to, and press Enter.</p>'
+    return linked if linked == markup else linked + usage
 
 
 def as_button_if_command(code: re.Match[str]) -> str:

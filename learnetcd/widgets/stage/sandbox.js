@@ -17,6 +17,12 @@ const SLICE_MS = 50;
 const STILL_SLICE_MS = 400;
 const DISK_SPEEDS = ["Fast", "Slow", "Very slow"];
 
+/** Who the write waited for. @param {NonNullable<SandboxState["timing"]>} timing */
+const needed = ({ leader, followers, parts }) =>
+  parts.some(({ disk, ms }) => disk === leader && ms >= SLOW_MS)
+    ? `No write can bypass the leader, S${leader}`
+    : `It needed a majority: leader S${[leader, ...followers].join(" + S")}`;
+
 export class Sandbox {
   #state;
   #ask;
@@ -34,6 +40,12 @@ export class Sandbox {
   #drag;
 
   #title = html("strong", { className: "heading" });
+  #legend = html(
+    "span",
+    { className: "key", ariaHidden: "true" },
+    html("span", {}, "write"),
+    html("span", {}, "OK"),
+  );
   #hint = html("span", { className: "hint" });
   #play = button("", () => this.#setPlaying(!this.#isPlaying), "play");
   #undo = button("Undo", () => this.send({ do: "undo" }), "plain");
@@ -47,12 +59,14 @@ export class Sandbox {
   element = html(
     "div",
     { className: "le-stage running", role: "group", ariaLabel: "The cluster" },
-    html("div", { className: "top" }, this.#title, this.#hint, this.#undo, this.#play),
+    html("div", { className: "top" }, this.#title, this.#legend, this.#hint, this.#undo, this.#play),
     html("div", { className: "scene" }, this.#notice, this.#canvas, this.#popup.element),
     html("div", { className: "timing" }, this.#summary, this.#majority, this.#bar),
     this.#prompt.element,
   );
   #observer = new ResizeObserver(() => this.#layOut());
+  /** @param {Event} event */
+  #dismiss = (event) => event.composedPath().includes(this.#popup.element) || this.#popup.close();
 
   /** @param {SandboxState} state @param {(command: object) => Promise<SandboxState>} ask
    * @param {(state: SandboxState) => void} onState */
@@ -71,6 +85,7 @@ export class Sandbox {
       this.#select(target);
       consume(event);
     };
+    addEventListener("pointerdown", this.#dismiss);
     this.#observer.observe(this.#canvas);
     this.show(state);
     this.#setPlaying(this.#isPlaying);
@@ -105,8 +120,7 @@ export class Sandbox {
     if (state.warning) this.#notice.textContent ||= state.warning;
     this.#summary.textContent =
       trouble || (timing ? `Where the last write's ${duration(timing.latency_ms)} went` : "");
-    const names = (trouble || !timing ? [] : [timing.leader, ...timing.followers]).map((id) => `S${id}`);
-    this.#majority.textContent = names.length ? `It needed a majority: ${names.join(" + ")}` : "";
+    this.#majority.textContent = timing && !trouble ? needed(timing) : "";
     const shares = (trouble ? [] : (timing?.parts ?? [])).map(({ text, ms, disk }) => {
       const look = `${disk ? "on-disk" : text}${ms >= SLOW_MS ? " slow" : ""}`;
       const words = `${text}: ${duration(ms)}`;
@@ -122,6 +136,7 @@ export class Sandbox {
 
   close() {
     cancelAnimationFrame(this.#request);
+    removeEventListener("pointerdown", this.#dismiss);
     this.#observer.disconnect();
     this.#prompt.close();
   }
@@ -150,13 +165,18 @@ export class Sandbox {
     if (isPlaying) this.#request = requestAnimationFrame(advance);
   }
 
-  #layOut() {
-    const { clientWidth: width, clientHeight: height } = this.#canvas;
+  /** The state, with a dragged member already at its new distance. */
+  get #preview() {
     const drag = this.#drag;
     const machines = this.#state.machines.map((one) =>
       drag && one.id === drag.member ? { ...one, distance_ms: drag.distance ?? one.distance_ms } : one,
     );
-    this.#layout = width ? layOutSandbox(width, height, { ...this.#state, machines }) : undefined;
+    return { ...this.#state, machines };
+  }
+
+  #layOut() {
+    const { clientWidth: width, clientHeight: height } = this.#canvas;
+    this.#layout = width ? layOutSandbox(width, height, this.#preview) : undefined;
     this.#draw();
   }
 
@@ -165,7 +185,7 @@ export class Sandbox {
     if (!layout) return;
     const attributes = { viewBox: `0 0 ${layout.width} ${layout.height}`, role: "group" };
     patch(this.#canvas, [
-      shape("svg", attributes, sandboxShapes(this.#state, layout, this.#flights, this.#clock)),
+      shape("svg", attributes, sandboxShapes(this.#preview, layout, this.#flights, this.#clock)),
     ]);
   }
 
