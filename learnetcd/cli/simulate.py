@@ -282,6 +282,8 @@ def verdict(runner: SceneRunner) -> str:
     if runner.world.judge is None:
         return "The cluster's invariants were not checked, because this is only one of its members."
     checker = runner.judge
+    if checker.is_suspended and not checker.violations:
+        return "The invariants held until a member's data was replaced, which ended the checks."
     if not checker.violations:
         return f"All {len(checker.invariants)} invariants held."
     names = ", ".join(violation.title for violation in checker.violations)

@@ -123,10 +123,20 @@ def draw_corner_labels(view: ClusterView) -> Markup:
     return Markup("".join(parts))
 
 
+def unchecked_reason(view: ClusterView) -> str:
+    """Say why the invariants are not being checked."""
+    if not view.is_part:
+        return "Invariants are no longer checked, because a member's data has been replaced."
+    return (
+        "Invariants cannot be checked here, because that requires the complete state of every "
+        "member."
+    )
+
+
 def safety_status(view: ClusterView) -> str:
     """Report how many invariants hold, or the most recent violation."""
     if not view.violated:
-        return "not checked" if view.is_part else f"safe {view.safe}/{view.invariants}"
+        return f"safe {view.safe}/{view.invariants}" if view.is_checked else "not checked"
     others = len(view.violated) - 1
     return f"VIOLATED: {view.violated_titles[-1]}" + (f" and {others} more" if others else "")
 

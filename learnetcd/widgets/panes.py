@@ -21,6 +21,7 @@ from learnetcd.figures.cluster_map import (
     safety_status,
     timeline_picture,
     title_of,
+    unchecked_reason,
 )
 from learnetcd.figures.svg import Markup, element
 from learnetcd.figures.symbols import (
@@ -89,7 +90,9 @@ def render_panes(state: ViewState, prompt: Markup) -> dict[str, str]:
         "disk": render_disk(member),
         "keyspace": render_keyspace(member),
         "v3": v3_store(member, state.selected),
-        "safety": render_invariants(state.invariants),
+        "safety": render_invariants(state.invariants)
+        if state.invariants
+        else paragraph(unchecked_reason(state.view), "dim"),
         "source": render_source(state.source),
     }
 

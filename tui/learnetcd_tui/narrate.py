@@ -23,6 +23,7 @@ from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
 from learnetcd.controller.lists import LISTS
 from learnetcd.controller.view_state import PredictionCard, ViewState
 from learnetcd.errors import UserError
+from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.figures.symbols import proxy_text, with_citation
 from learnetcd.session.views import ClusterView
 
@@ -171,7 +172,9 @@ def print_pane(controller: Controller, name: str, emit: Callable[[str], None]) -
 
 def print_invariants(controller: Controller, emit: Callable[[str], None]) -> None:
     """Print whether each invariant holds, with the details of any violation."""
-    for invariant in controller.session.invariants():
+    if not (invariants := controller.session.invariants()):
+        emit(unchecked_reason(controller.view_state().view))
+    for invariant in invariants:
         emit(
             f"VIOLATED {invariant.title}: {invariant.violation}"
             if invariant.violation

@@ -16,6 +16,7 @@ def cluster_view(
     """A world of the current branch, with marks on what has changed since `before`."""
     builder = ClusterViewBuilder(world, before, later_ms)
     checker = world.judge
+    active = checker if checker and not checker.is_suspended else None
     return ClusterView(
         scene=history.origin.title,
         profile=world.setup.profile,
@@ -30,8 +31,8 @@ def cluster_view(
         cuts=tuple(sorted(world.cuts)),
         walls=describe_cut(world.cuts, world.member_ids),
         broken_rules=_disabled_rules(history, world),
-        safe=checker.holding_count if checker else 0,
-        invariants=len(checker.invariants) if checker else 0,
+        safe=active.holding_count if active else 0,
+        invariants=len(active.invariants) if active else 0,
         violated=tuple(v.name for v in checker.violations) if checker else (),
         is_part=world.setup.others_outside,
         api=history.user_api,
@@ -39,7 +40,7 @@ def cluster_view(
 
 
 def invariant_views(world: World) -> tuple[InvariantView, ...]:
-    """The invariants, with their violations in this run."""
+    """The invariants, with their violations. After a restore, only the violated ones are known."""
     checker = world.judge
     if checker is None:
         return ()
@@ -54,6 +55,7 @@ def invariant_views(world: World) -> tuple[InvariantView, ...]:
             checked=checker.check_count(invariant.id),
         )
         for invariant in checker.invariants
+        if invariant.id in broken or not checker.is_suspended
     )
 
 

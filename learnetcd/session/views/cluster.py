@@ -162,6 +162,11 @@ class ClusterView:
     """The API that keys and clicks use, whose store is shown first."""
 
     @property
+    def is_checked(self) -> bool:
+        """Whether the invariants are being checked. A restore ends that."""
+        return self.invariants > 0 and not self.is_part
+
+    @property
     def violated_titles(self) -> tuple[str, ...]:
         """The violated invariants' names for display."""
         return tuple(map(title_of, self.violated))

@@ -43,7 +43,7 @@ def safety_summary(picture: Picture, room: int) -> Line:
     off, broken = view.broken_rules, view.violated_titles
     rules = (f"off: {', '.join(off)}", f"off: {len(off)} rule{'s'[: len(off) - 1]}", "")
     verdicts: tuple[str, ...] = (f"safe {view.safe}/{view.invariants}",)
-    if view.is_part:
+    if not view.is_checked:
         verdicts = ("not checked",)
     if broken:
         others = len(broken) - 1
@@ -52,7 +52,7 @@ def safety_summary(picture: Picture, room: int) -> Line:
     line = Line()
     for text, verdict in product(rules if off else ("",), verdicts):
         line = Line("  ").add(text, "warn", Target("key", name="rules")).add("  " if text else "")
-        style = "bad" if broken else "dim" if view.is_part else "good"
+        style = "bad" if broken else "good" if view.is_checked else "dim"
         line.add(verdict, style, Target("tab", name="safety")).add(" ")
         if line.width <= room:
             break

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
+from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.session.views import InvariantView
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
 from learnetcd_tui.picture import Picture
 
-NOT_CHECKED = (
-    "Invariants cannot be checked here, because that requires the complete state of every member."
-)
-
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw each violation with its details and step, and the other invariants' descriptions."""
-    if picture.view.is_part:
-        return [Line(f" {row}", "dim") for row in wrap(NOT_CHECKED, width - 2)]
+    if not picture.invariants:
+        return [Line(f" {row}", "dim") for row in wrap(unchecked_reason(picture.view), width - 2)]
     broken = [invariant for invariant in picture.invariants if invariant.violation]
     lines: list[Line] = []
     for invariant in broken:
