@@ -62,11 +62,19 @@ def next_write(world: World) -> Submit | None:
 
 def _preference(world: World, member: int) -> tuple[bool, bool, int]:
     """Prefer the latest leader, and then a running voter, which holds the write until one leads."""
-    if not world.alive(member):
+    if not world.alive(member) or is_separate(world, member):
         return False, False, -1
     raft = world.member(member).raft
     leads = raft.leader == member
     return leads, raft.configuration.is_voter(member), raft.term if leads else 0
+
+
+def is_separate(world: World, member: int) -> bool:
+    """Whether a spare machine runs a cluster of its own, beside the one that clients use."""
+    if member in world.setup.members or not (own := world.machine(member).origin.cluster_id):
+        return False
+    first = [one for one in world.alive_ids if one in world.setup.members]
+    return bool(first) and all(world.machine(one).origin.cluster_id != own for one in first)
 
 
 def is_write(decision: Decision) -> bool:

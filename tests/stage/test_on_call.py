@@ -147,3 +147,29 @@ def test_waiting_solves_nothing(name):
 def test_a_dead_endpoint_does_not_hide_why_a_change_was_rejected(line):
     _, transcript = play("on-call-lost-member", [line])
     assert "Error: etcdserver: unhealthy cluster" in transcript
+
+
+@pytest.mark.parametrize("flags", ["", "--name copy --listen-client-urls http://127.0.0.1:3379"])
+def test_keys_can_be_copied_from_a_backup_that_runs_beside_the_cluster(flags):
+    read = "etcdctl --endpoints=127.0.0.1:2385 get $key --print-value-only"
+    view, transcript = play(
+        "on-call-missing-again",
+        [
+            "etcdutl snapshot restore backup.db --data-dir copy",
+            f"etcd --data-dir copy {flags} &",
+            "sleep 3",
+            f"for key in config/database config/token; do etcdctl put $key $({read}); done",
+        ],
+    )
+    assert view.is_solved, f"{view.goals}\n{transcript}"
+    assert "--endpoints=http://127.0.0.1:2385" in transcript
+    assert "keeps running" not in transcript
+    assert [one.effect for one in view.review] == ["none", "none", "none", "helped"]
+    assert "copied from the backup" in view.review[-1].sentence
+
+
+def test_a_spare_that_is_started_before_it_is_added_takes_no_writes():
+    lines = ["restart S3 --force-new-cluster", "start S4", "sleep 5"]
+    view, transcript = play("on-call-lost-quorum", lines)
+    assert [goal.is_reached for goal in view.goals] == [True, True, False]
+    assert "S4 is in a separate cluster" in transcript

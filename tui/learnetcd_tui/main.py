@@ -130,7 +130,7 @@ def run_on_screen(
     from learnetcd_tui.app.state import BACK_TO_STAGE
 
     controller, stage = create_controller(session), starts_on_stage(view)
-    if not stage and view is None and not controller.notice:
+    if not stage and view is None and not (controller.notice or controller.on_call):
         controller.notice = BACK_TO_STAGE
     application = Application(
         controller,

@@ -82,7 +82,8 @@ def restore(host: SimulatedHost, call: Call) -> None:
         bump = call.number("bump-revision")
         yield from scheduler.decide(RestoreBackup(member, source, path, cluster_id, voters, bump))
         start = f"start {member_name(member)} --data-dir {path}"
-        host.context.hint(f"Restored into {path}. Stop the old members, and then `{start}`.")
+        first = "Stop the old members, and then" if scheduler.world.alive_ids else "To use it,"
+        host.context.hint(f"Restored into {path}. {first} `{start}`.")
 
     host.perform(write)
 
@@ -102,6 +103,7 @@ def _ls(context: Context, arguments: list[str]) -> int:
     options, names = parse_options("ls", arguments, "adhlrt1")
     for name in names or ["."]:
         found = _matches(context, "*" if clean_path(name) == "." else name)
+        found = found or _matches(context, f"{name}/db")
         if not (found := found or _matches(context, f"{clean_path(name)}/?*")) and names:
             raise UsageError(f"cannot access '{name}': No such file or directory")
         for path in found:

@@ -40,7 +40,7 @@ ADDRESSES = "S1 serves clients at 127.0.0.1:2379, S2 at 127.0.0.1:2381, S3 at 12
 NO_TLS = "TLS is not simulated, so certificates and `https` have no effect here."
 RECONFIGURATION = (
     "etcd rejects a change that could cost the cluster its quorum. It counts only the members that "
-    "have been connected for five seconds."
+    "have been connected for five seconds, so `sleep 5` after you start one."
 )
 REAL_MACHINE = "Start `learnetcd cluster` and run it in a terminal."
 

@@ -19,7 +19,7 @@ from learnetcd.etcd.api.member_changes import choose_transferee
 from learnetcd.prompt.cluster import endpoints, faults, startup
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.prompt.shell.utilities import UsageError
-from learnetcd.simulator import calls
+from learnetcd.simulator import calls, load
 from learnetcd.simulator.decisions import Crash, Transfer
 from learnetcd.simulator.world import World
 
@@ -106,6 +106,11 @@ def _start(context: Context, member: int, arguments: list[str], *, restarts: boo
         yield Wait(is_ready, scheduler.world.now + READY_MS)
         if not scheduler.world.alive(member):
             raise UsageError(f"{name} has exited. `logs {name}` shows why.", 1)
+    if scheduler.world.alive(member) and load.is_separate(scheduler.world, member):
+        context.hint(
+            f"{name} is in a separate cluster, which the clients do not use. "
+            f"To reach it, add `--endpoints={endpoints.client_url(member)}`."
+        )
 
 
 def _etcd(context: Context, arguments: list[str]) -> Steps[int]:
@@ -130,6 +135,7 @@ def _systemctl(context: Context, arguments: list[str]) -> Steps[int]:
         states = [member in context.scheduler.world.alive_ids for member in members]
         context.stdout.write("".join("active\n" if is_up else "inactive\n" for is_up in states))
         return 0 if any(states) else 3
+    verb = "status" if verb in ("cat", "show") else verb
     if verb not in ("stop", "start", "restart", "status"):
         raise UsageError("expected stop, start, restart or status, as in `systemctl stop S1`")
     if verb == "status" and units in ([], ["etcd"]):

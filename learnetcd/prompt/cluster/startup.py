@@ -106,9 +106,10 @@ def identify(context: Context, arguments: Sequence[str]) -> int:
     member = member or _member_at(context.scheduler, url)
     found = files.find(world, endpoints.clean_path(flags.get("data-dir", "")))
     if not member and isinstance(found, files.DataDirectory):
-        member = found.member or 1
+        member = found.member or (max(world.member_ids) + 1 if world.alive(1) else 1)
     if not member:
-        raise UserError("name the member to start, as in `etcd --name S1`")
+        example = min(world.member_ids, key=lambda one: world.machine(one).is_lost)
+        raise UserError(f"name the member to start, as in `etcd --name S{example}`")
     return member
 
 

@@ -108,6 +108,7 @@ def _puts(world: World) -> Iterator[tuple[ClientRecord, PutRequest]]:
 def _serving_stores(world: World) -> list[KeySpace]:
     """The leader's store, or else the most advanced. A partial restore can leave two leaders."""
     members = world_queries.running_members(world)
+    members = [member for member in members if not load.is_separate(world, member.id)]
     stores = sorted((member.v3.store.keys for member in members), key=lambda keys: keys.revision)
     leaders = [member for member in members if member.raft.leader == member.id]
     return [leader.v3.store.keys for leader in leaders] or stores[-1:]

@@ -5,6 +5,7 @@ import random
 
 import pytest
 
+from learnetcd.figures.cluster_map import safety_status
 from learnetcd.prompt import Prompt
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
@@ -178,6 +179,14 @@ def test_the_last_member_founds_a_cluster_that_others_join(operator, recovery):
     )
     operator.succeeds("restart S3", "sleep 2")
     assert operator.value_on(4) == "2"
+
+
+def test_no_invariant_is_said_to_hold_once_a_restore_has_ended_the_checks(operator):
+    session = operator.session
+    operator.succeeds("snapshot save backup.db", restore(2), "ls S2.etcd/member/snap/")
+    assert safety_status(session.view()).startswith("safe")
+    operator.succeeds("restart S2 --data-dir new2")
+    assert (safety_status(session.view()), session.invariants()) == ("not checked", ())
 
 
 def test_etcd_finds_a_restored_directory_by_its_name(operator):
