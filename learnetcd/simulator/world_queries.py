@@ -39,7 +39,6 @@ from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.formatting import client_line
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.setup import V3
-from learnetcd.simulator.load import is_separate
 from learnetcd.simulator.world import World
 
 LOCAL_WORK = (Sync, KeepSnapshot, ApplyCommitted)
@@ -82,7 +81,7 @@ def leader_of_latest_term(world: World) -> int:
     A partitioned former leader may still believe that it is the leader, so the newest one counts.
     """
     leaders = [m.raft for m in running_members(world) if isinstance(m.raft.role, Leader)]
-    leaders = [raft for raft in leaders if not is_separate(world, raft.id)]
+    leaders = [raft for raft in leaders if not load.is_separate(world, raft.id)]
     return max(leaders, key=lambda raft: raft.term).id if leaders else 0
 
 

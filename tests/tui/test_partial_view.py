@@ -22,7 +22,9 @@ def test_a_partial_view_makes_no_claims_about_messages_or_invariants():
 
 
 def test_a_full_view_reports_messages_and_invariants():
-    picture = replace(cut_leader_picture(), view=replace(PART, is_part=False))
+    picture = replace(
+        cut_leader_picture(), view=replace(PART, is_part=False, safe=18, invariants=18)
+    )
     assert text(flight.draw(picture, 80, 9)) == "no messages in flight"
     assert "held after every step" in text(safety.draw(picture, 80, 99))
-    assert "safe 0/0" in text(header.draw(picture, 160, 1))
+    assert "safe 18/18" in text(header.draw(picture, 160, 1))
