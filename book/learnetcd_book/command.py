@@ -20,7 +20,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.progress import show_elapsed
 from learnetcd_book.printed import command as printed
-from learnetcd_book.workspace import Workspace, workspace
+from learnetcd_book.workspace import Workspace, build_version, workspace
 from learnetcd_lessons.jupyter.lab import require_optional_dependencies
 
 
@@ -68,6 +68,7 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "") -> Path:
         )  # fmt: skip
         assert isinstance(sphinx.builder, StandaloneHTMLBuilder)
         sphinx.builder.search = False  # see `search_page`
+        sphinx.connect("html-page-context", add_build_version)
         sphinx.build()
         if found := warnings.getvalue().strip():
             raise UserError(f"Sphinx reported problems:\n{found}")
@@ -79,3 +80,11 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "") -> Path:
     moved = redirects.pages(has_scenes=has_python)
     work.write({f"html/{path}": text for path, text in moved.items()})
     return html
+
+
+def add_build_version(
+    _sphinx: object, page: str, _template: str, context: dict[str, object], _doctree: object
+) -> None:
+    """Let the search page add the version to the addresses of its scripts."""
+    if page == "search":
+        context["build_version"] = build_version()

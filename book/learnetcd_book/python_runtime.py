@@ -14,6 +14,7 @@ from __future__ import annotations
 import gzip
 import hashlib
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -63,8 +64,16 @@ def install_runtime(folder: Path, pyodide: Path | None = None) -> None:
     if node := shutil.which("node"):
         precompile(node, folder)
     write_bundle(folder)
-    for name in WORKER_SCRIPTS:
-        shutil.copyfile(Path(__file__).parent / "theme" / name, folder / name)
+    write_worker_scripts(folder)
+
+
+def write_worker_scripts(folder: Path) -> None:
+    """Add a version to the worker's imports, so that browsers do not use outdated copies."""
+    theme = Path(__file__).parent / "theme"
+    texts = {name: (theme / name).read_text("utf-8") for name in WORKER_SCRIPTS}
+    version = hashlib.sha256(repr([PYODIDE, texts]).encode()).hexdigest()[:8]
+    for name, text in texts.items():
+        (folder / name).write_text(re.sub(r'from "\./[\w.]+', rf"\g<0>?v={version}", text), "utf-8")
 
 
 def download_pyodide(folder: Path) -> Path:

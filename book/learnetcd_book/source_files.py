@@ -26,7 +26,14 @@ from learnetcd_book.chapter_page import chapter_page, raw_html, transcript_name,
 from learnetcd_book.manual import command_reference
 from learnetcd_book.manual.contents import find_root
 from learnetcd_book.manual.pages import manual_pages
-from learnetcd_book.workspace import Job, Texts, Workspace, digest_of, list_package_files
+from learnetcd_book.workspace import (
+    Job,
+    Texts,
+    Workspace,
+    build_version,
+    digest_of,
+    list_package_files,
+)
 from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import ScenePart
@@ -73,6 +80,7 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
         **(scene_pages.pages() if has_python else {"lists/files.md": ""}),
         "_static/widget.css": styles.style_sheet(),
         "_static/book.js": bundle_script(has_python=has_python),
+        "_static/version.txt": build_version(),
     }
     work.write({f"source/{name}": text for name, text in texts.items()})
 
@@ -143,7 +151,13 @@ def bundle_script(*, has_python: bool) -> str:
     exports += ", Sandbox, drawClientGraph, duration" * has_python
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
-    names = ["excerpt.js", *(["python.js", "work.js"] if has_python else []), "book.js"]
+    version = f'const VERSION = "{build_version()}";'
+    names = [
+        "notices.js",
+        "excerpt.js",
+        *(["python.js", "work.js"] if has_python else []),
+        "book.js",
+    ]
     names += ["playground.js"] if has_python else []
     theme_scripts = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]
-    return "(() => {\n" + "\n".join([widget, flag, *theme_scripts]) + "})();\n"
+    return "(() => {\n" + "\n".join([widget, flag, version, *theme_scripts]) + "})();\n"

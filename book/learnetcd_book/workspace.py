@@ -124,6 +124,11 @@ def common_inputs_digest() -> str:
     return digest_of(code, repr([outline, installed, sys.version]))
 
 
+def build_version() -> str:
+    """Return a digest of the code and the chapters, which identifies a build to browsers."""
+    return digest_of(path for package in PACKAGES for path in list_package_files(package))[:8]
+
+
 def list_package_files(package: str) -> list[Path]:
     """Return the source and data files of a package."""
     found = Path(str(files(package))).rglob("*")

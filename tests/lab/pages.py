@@ -5,6 +5,7 @@ from pathlib import Path
 from learnetcd.stage import Stage
 from learnetcd.widgets.styles import style_sheet
 from learnetcd_book import frames, source_files
+from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal import pages
 from tests.paths import ROOT
@@ -30,6 +31,7 @@ def write_pages(folder: Path, bodies: dict[str, str], *, has_python: bool) -> No
             for name in ("book.css", "playground.css")
         },
         "_static/book.js": source_files.bundle_script(has_python=has_python),
+        "_static/version.txt": build_version(),
         "_static/runs/first-leader.js": run,
     }
     for name, text in texts.items():

@@ -18,11 +18,12 @@ from learnetcd_book import code_editor, frames, listing_runs, notebook_lab, pyth
 from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
+from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.jupyter.notebook import code_cell
 from tests.lab import play_everything
-from tests.lab.conftest import PAGE_ERRORS, external_requests, notebook
+from tests.lab.conftest import PAGE_ERRORS, REQUESTED_URLS, external_requests, notebook
 from tests.lab.pages import write_pages
 from tests.lab.test_lab import save_screenshot
 
@@ -509,6 +510,64 @@ def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browse
         first.get_by_role("button", name="Hint").click()
         expect(warning).to_have_count(0)
         assert first.evaluate(UNTIL_STORED, ["# the third draft", PYTHON_MS])
+
+
+def test_a_page_with_cached_scripts_reports_an_update_and_keeps_the_work(
+    folder: Path, page: Page, tmp_path: Path
+):
+    shutil.copytree(folder, tmp_path, dirs_exist_ok=True, ignore=shutil.ignore_patterns("lab"))
+    static = tmp_path / "_static"
+    for path in static.rglob("*"):
+        os.utime(path, (1e9, 1e9))  # browsers cache an old file for long
+    with bench.serve_folder(tmp_path) as (address, _):
+        open_editor(page, address).evaluate(SET_TEXT, "# before the update")
+        assert page.evaluate(UNTIL_STORED, ["# before the update", PYTHON_MS])
+        notice = page.get_by_text("This site has been updated")
+        expect(notice).to_have_count(0)
+
+        for path in (static / "book.js", static / "version.txt"):
+            path.write_text(path.read_text("utf-8").replace(build_version(), "new"), "utf-8")
+        with (static / "python" / "worker.js").open("a") as worker:
+            worker.write("self.isNew = true;")
+        page.goto(f"{address}/scene.html")
+        with page.expect_navigation():
+            notice.get_by_role("button", name="Reload").click()
+        expect(page.locator(".member")).to_have_count(3)
+        assert f"{address}/_static/runs/first-leader.js?v=new" in REQUESTED_URLS
+
+        assert open_editor(page, address).evaluate(GET_TEXT) == "# before the update"
+        assert page.workers[-1].evaluate("self.isNew")
+        expect(notice).to_have_count(0)
+    assert PAGE_ERRORS == []
+
+
+ANSWER_PERSIST = """
+window.asked = 0;
+navigator.storage.persist = async () => (window.asked++, %s);
+"""
+
+
+@pytest.mark.parametrize("is_granted", [True, False])
+def test_the_first_saved_work_asks_for_persistent_storage_once(
+    is_granted: bool, site: str, page: Page
+):
+    page.add_init_script(ANSWER_PERSIST % json.dumps(is_granted))
+    editor, notice = open_editor(page, site), page.locator(".may-be-evicted")
+    assert page.evaluate("asked") == 0
+    editor.evaluate(SET_TEXT, "# a draft")
+    page.wait_for_function("asked === 1")
+    expect(notice).to_have_count(0 if is_granted else 1)
+    if not is_granted:
+        with page.expect_download():
+            notice.get_by_role("button", name="Export my work").click()
+        notice.get_by_role("button", name="Close").click()
+        expect(notice).to_have_count(0)
+
+    open_editor(page, site).evaluate(SET_TEXT, "# another draft")
+    page.get_by_role("button", name="Check").click()
+    expect(page.get_by_text("Not yet")).to_be_visible(timeout=PYTHON_MS)
+    assert page.evaluate("asked") == 0
+    expect(notice).to_have_count(0)
 
 
 def test_a_notebook_runs_without_a_server(site: str, page: Page):

@@ -91,7 +91,8 @@ function load(name) {
   return (loaded[name] ??= new Promise((resolve) => {
     waiting.set(name, resolve);
     const script = document.createElement("script");
-    script.src = new URL(`runs/${name}.js`, here);
+    script.src = versioned(`runs/${name}.js`);
+    script.onload = script.onerror = checkVersion;
     document.head.append(script);
   }));
 }

@@ -31,7 +31,7 @@ function startPython() {
   starts += 1;
   return new Promise((resolve, reject) => {
     if (location.protocol === "file:") throw new Error(NO_SERVER); // clearer than the browser's error
-    const worker = new Worker(new URL("python/worker.js", here), { type: "module" });
+    const worker = new Worker(versioned("python/worker.js"), { type: "module" });
     const waiting = new Map();
     let requests = 0;
     const send = (request) =>
@@ -46,8 +46,9 @@ function startPython() {
       for (const respond of waiting.values()) respond({ error: "Python was stopped. Try again." });
     };
     worker.onerror = () => reject(new Error(NO_SERVER));
-    worker.onmessage = ({ data: { id, reply, isSaved, ready, failed } }) => {
+    worker.onmessage = ({ data: { id, reply, isSaved, isWork, ready, failed } }) => {
       if (isSaved !== undefined) reportStorage(isSaved);
+      if (isSaved && isWork) storageRequest ??= requestPersistentStorage();
       if (ready) resolve({ send, stop });
       else if (failed) reject(new Error(failed));
       else {
@@ -55,7 +56,7 @@ function startPython() {
         waiting.delete(id);
       }
     };
-  });
+  }).finally(() => void checkVersion());
 }
 
 const QUEUED = "Python is still starting. Your action will follow in a moment.";

@@ -4,12 +4,7 @@
 const LONGEST_MS = 60_000; // the page stops code that runs longer than this
 const ASSEMBLY_MS = 3 * LONGEST_MS; // opening the whole member checks the drafts of all its parts
 const DRAFT_MS = 400; // an editor's text is saved after this pause in typing
-
-function element(name, options = {}, ...children) {
-  const made = Object.assign(document.createElement(name), options);
-  made.append(...children);
-  return made;
-}
+const REMINDER_MS = 30 * 24 * 3600_000; // a request for persistent storage is repeated after this time
 
 // --- unsaved work ---------------------------------------------------------------------------------
 
@@ -18,24 +13,33 @@ const warning = element("div", { className: "not-saved", role: "alert" });
 
 addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
 
-function warn(...parts) {
-  warning.replaceChildren(...parts);
-  document.body.append(warning);
-}
-
 // The worker reports after each request whether the browser has stored the reader's folder.
 function reportStorage(isSaved) {
   if (isSaved) return unsaved.delete(warning) && warning.remove();
   if (unsaved.has(warning)) return;
   unsaved.add(warning);
-  warn("Your work is not saved, because this browser's storage is full or disabled. ", exportButton(element("span")));
+  notify(warning, "Your work is not saved, because this browser's storage is full or disabled. ", exportButton(element("span")));
+}
+
+// Unless its storage is persistent, a browser may evict it; Safari does after seven days without a visit.
+let storageRequest;
+
+async function requestPersistentStorage() {
+  try {
+    if (Date.now() - localStorage.getItem("learnetcd-storage-requested") < REMINDER_MS) return;
+    localStorage.setItem("learnetcd-storage-requested", Date.now());
+  } catch {} // without localStorage, each page asks once
+  if (await navigator.storage?.persist?.().catch(() => false)) return;
+  const notice = element("div", { className: "may-be-evicted", role: "status" });
+  const reply = element("span", {}, "Your work is saved, but this browser may delete it after a week without a visit.");
+  notify(notice, reply, " ", exportButton(reply), " ", closeButton(notice));
 }
 
 async function saveAnswer(exercise, question, letter) {
   const request = { exercise, question, letter };
   unsaved.add(request);
   await ask(request).catch(({ message }) => {
-    warn(`Your answer is not saved. ${message} `, element("button", { type: "button", onclick: () => warning.remove() }, "Close"));
+    notify(warning, `Your answer is not saved. ${message} `, closeButton(warning));
   });
   unsaved.delete(request);
 }
@@ -47,11 +51,12 @@ let aceLoaded;
 // The editor: Ace if the site has it (`code_editor.py`), and otherwise a text area.
 async function makeEditor(label, isPython, onEdit, size = { minLines: 8, maxLines: 40 }) {
   aceLoaded ??= new Promise((resolve) => {
-    document.head.append(element("script", { src: new URL("editor/ace.js", here), onload: resolve, onerror: resolve }));
+    document.head.append(element("script", { src: versioned("editor/ace.js"), onload: resolve, onerror: resolve }));
   });
   await aceLoaded;
   if (!window.ace) return makeTextArea(label, onEdit);
   ace.config.set("basePath", new URL("editor", here).href);
+  ace.config.set("suffix", `.js?v=${VERSION}`);
   const { theme } = document.body.dataset;
   const isDark = theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
   const editor = ace.edit(element("div", { className: "editor" }), {

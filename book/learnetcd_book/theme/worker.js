@@ -4,6 +4,11 @@ import { deleteSnapshot, findSnapshot, restoreSnapshot, saveSnapshot, startFresh
 
 const FOLDER = "/lessons"; // the reader's lesson folder, which is stored in the browser
 
+// The site may have been rebuilt, so a cached file is used only if the server confirms it. Pyodide has no
+// option for that, and fetches its own files.
+const fetchAsUsual = fetch;
+self.fetch = (address, options) => fetchAsUsual(address, { ...options, cache: "no-cache" });
+
 // Several tabs share the stored folder, and each has a copy in memory. Emscripten's own way to save makes
 // the stored folder equal to that copy, which would erase the other tabs' work. So each request reloads the
 // copy first, and afterwards stores only the files that it has changed.
@@ -37,7 +42,7 @@ function storage(FS) {
 
 // Downloads our own packages (`write_bundle` in `python_runtime.py` describes the format).
 async function fetchBundle() {
-  const response = await fetch("learnetcd.bundle", { cache: "no-cache" }); // the site may have been rebuilt
+  const response = await fetch("learnetcd.bundle");
   if (!response.ok) throw new Error(`learnetcd.bundle could not be loaded (HTTP ${response.status}).`);
   const bytes = await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
   const start = new Uint8Array(bytes).indexOf("\n".charCodeAt(0)) + 1;
@@ -100,7 +105,9 @@ addEventListener("message", ({ data: { id, request } }) => {
       reply = JSON.stringify({ error: `Python failed: ${message.trim().split("\n").at(-1)}` });
       deleteSnapshot(); // in case it is the cause
     }
-    postMessage({ id, reply, isSaved: usesFiles ? await files.save() : undefined });
+    // Merely opening an exercise writes files too.
+    const isWork = Boolean(request.letter || request.draft || request.text || request.hears || request.folder);
+    postMessage({ id, reply, isWork, isSaved: usesFiles ? await files.save() : undefined });
   });
 });
 started.then(() => postMessage({ ready: true }), (error) => postMessage({ failed: String(error) }));
