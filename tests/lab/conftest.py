@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
+from learnetcd_book import code_editor, python_runtime
 from tests.paths import ROOT
 from tests.processes import free_port_range
 
@@ -51,6 +52,15 @@ def browser():
         browser = playwright.chromium.launch(executable_path=program, args=OFFLINE_BROWSER_FLAGS)
         yield browser
         browser.close()
+
+
+@pytest.fixture(scope="session")
+def runtime(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Python and the code editor, to be copied to a site's `_static` folder."""
+    folder = tmp_path_factory.mktemp("runtime")
+    python_runtime.install_runtime(folder / "python")
+    code_editor.install_editor(folder / "editor")
+    return folder
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from learnetcd.bench import site as bench
 from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session
-from learnetcd_book import code_editor, frames, listing_runs, notebook_lab, python_runtime
+from learnetcd_book import frames, listing_runs, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
@@ -51,7 +51,7 @@ UNTIL_STORED = """async ([text, longestMs]) => {
 
 
 @pytest.fixture(scope="module")
-def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A small site: a run, two exercises, a scene, a transcript, and the page of links."""
     folder = tmp_path_factory.mktemp("site")
     work = work_area_block("3.3", exercise_by_id("3.3")[1])
@@ -74,8 +74,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / "_static" / "runs" / "reads.js").write_text(script, encoding="utf-8")
     script = frames.incident_script(INCIDENT, Session.open(INCIDENT), "")
     (folder / "_static" / "runs" / f"{INCIDENT}.js").write_text(script, encoding="utf-8")
-    python_runtime.install_runtime(folder / "_static" / "python")
-    code_editor.install_editor(folder / "_static" / "editor")
+    shutil.copytree(runtime, folder / "_static", dirs_exist_ok=True)
     cells = [
         "from learnetcd.widgets import Cluster\n\nCluster(3)",
         'from learnetcd.cli import main\n\nmain(["check", "swarm", "--seeds", "1"])',

@@ -127,6 +127,15 @@ for (const place of document.querySelectorAll(".walk")) {
   unpack(place.dataset.script).then((script) => stage.show(script));
 }
 
+// A listing or table that is wider than the page takes focus, so that the keyboard can scroll it.
+const resized = new ResizeObserver((entries) => {
+  for (const { target } of entries) {
+    if (target.scrollWidth > target.clientWidth) target.tabIndex = 0;
+    else target.removeAttribute("tabindex");
+  }
+});
+for (const block of document.querySelectorAll("article :is(pre, .table-wrapper, div.run)")) resized.observe(block);
+
 // An open stage is loaded when the reader scrolls near it.
 const nearby = new IntersectionObserver((entries) => {
   for (const { target } of entries.filter((entry) => entry.isIntersecting)) {

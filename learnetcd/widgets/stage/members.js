@@ -45,7 +45,10 @@ function disc(moment, member) {
   const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
   const hasStarted = member.membership !== "not started";
   const status = hasStarted ? [role, member.membership].filter(Boolean).join(", ") : member.membership;
-  const label = `${member.name}, ${status}, term ${member.term}${voted ? `, ${vote}` : ""}`;
+  const milliseconds = member.timer_ms != null && `${member.timer_ms.toLocaleString("en-US")} ms`;
+  const showsVote = voted && isElecting;
+  const facts = [!showsVote && milliseconds && `${milliseconds} until its timeout`, voted && vote];
+  const label = [member.name, status, `term ${member.term}`, ...facts].filter(Boolean).join(", ");
   const attributes = {
     key: member.id,
     class: `member ${role}${member.membership ? " absent" : ""}${radius < 44 ? " small" : ""}`,

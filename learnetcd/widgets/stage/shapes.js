@@ -10,7 +10,27 @@ const SVG = "http://www.w3.org/2000/svg";
  * @returns {Shape}
  */
 export function shape(tag, attributes, children = []) {
-  return { tag, attributes, children: Array.isArray(children) ? children.filter((one) => !!one) : children };
+  if (typeof children === "string") return { tag, attributes, children };
+  const made = { tag, attributes, children: children.filter((one) => !!one) };
+  return attributes.role === "button" ? withTextInName(made) : made;
+}
+
+/** A button's name must include its visible text, because that is what a user of voice control says.
+ * @type {(button: Shape) => Shape} */
+function withTextInName(button) {
+  let visible = "";
+  /** Texts run together in the document unless a space separates them. @type {(one: Shape) => Shape[]} */
+  const spaced = (one) => {
+    if (typeof one.children !== "string") return [{ ...one, children: one.children.flatMap(spaced) }];
+    if (one.tag !== "text") return [one];
+    visible += ` ${one.children}`;
+    return [one, shape("g", {}, " ")];
+  };
+  const [made] = spaced(button);
+  const label = button.attributes["aria-label"];
+  const [named, shown] = [label, visible].map((words) => ` ${words} `.replace(/[^\p{L}\p{N}]+/gu, " "));
+  if (!named.includes(shown)) made.attributes = { ...made.attributes, "aria-label": `${label}:${visible}` };
+  return made;
 }
 
 /** Text, centered on a point. @type {(x: number, y: number, words: string, look?: string) => Shape} */
