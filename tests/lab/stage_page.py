@@ -47,7 +47,9 @@ class StagePage:
         expect(self.stage.locator(".member, .board").first).to_be_visible()
 
     def button(self, name: str) -> Locator:
-        return self.stage.get_by_role("button", name=name, exact=True)
+        """The button with this name. In the picture, a name goes on with the visible text."""
+        is_in_picture = ", term " in name or " from S" in name
+        return self.stage.get_by_role("button", name=name, exact=not is_in_picture)
 
     def press(self, *names: str) -> None:
         """Press buttons, and wait for Python's response to each."""
