@@ -11,7 +11,7 @@ from unittest.mock import patch
 from sphinx.application import Sphinx
 
 from learnetcd.simulator.language.library import INCIDENTS
-from learnetcd_book import command, scene_pages, source_files
+from learnetcd_book import command, source_files, start_page
 from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.course import EVENING
@@ -20,7 +20,8 @@ CHAPTER = chapter_by_number(3)
 EXCERPT = EVENING.excerpts[0]
 INCIDENT = INCIDENTS[0]
 PAGES = (
-    *("index", "evening", "playground", "on-call", "walk", "scenes/index", f"scenes/{INCIDENT}"),
+    *("index", "course", "evening", "playground", "on-call", "walk"),
+    *("scenes/index", f"scenes/{INCIDENT}"),
     *(CHAPTER.slug, EXCERPT.chapter.slug, "manual/publishing", "learnetcd.recipes.lock"),
 )
 
@@ -35,6 +36,6 @@ if __name__ == "__main__":
     with (
         patch("sphinx.application.Sphinx", sample_sphinx),
         patch.object(source_files, "chapters", lambda: [EXCERPT.chapter, CHAPTER]),
-        patch.object(source_files, "LIBRARY", (scene_pages.OPENING_SCENE, INCIDENT)),
+        patch.object(source_files, "LIBRARY", (start_page.OPENING_SCENE, INCIDENT)),
     ):
         command.build(Workspace(Path(sys.argv[1])), has_python=True)

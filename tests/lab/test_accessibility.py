@@ -28,6 +28,7 @@ AUDIT = """async (selector) => {
 
 KINDS = {
     "start": ("index.html", ".le-stage"),
+    "course": ("course.html", ".own-files button"),
     "evening": ("evening.html", ".excerpt-list"),
     "excerpt": (evening.address(EXCERPT), ".excerpt-header"),
     "scene list": ("scenes/index.html", ".scene-cards"),
