@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from typing import Any
 
 from learnetcd.session.session import Session
@@ -37,8 +37,13 @@ def storyboard_from_json(fields: dict[str, Any]) -> Storyboard:
     return Storyboard(
         picture=fields["picture"],
         question=fields["question"],
-        captions=tuple(Caption(*caption) for caption in fields["captions"]),
+        captions=tuple(_caption_from_json(caption) for caption in fields["captions"]),
         client_names=dict(fields["client_names"]),
         decisions=tuple(read_code(fields["code"]).decisions[: fields["steps"]]),
         goals=tuple(Goal(*goal) for goal in fields.get("goals", ())),
     )
+
+
+def _caption_from_json(fields: list[Any]) -> Caption:
+    caption = Caption(*fields)
+    return replace(caption, labels=tuple((name, text) for name, text in caption.labels))

@@ -7,8 +7,10 @@ from dataclasses import replace
 
 from learnetcd.core.tracing import elections, membership, replication
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.language.storyboard import Labels
 from learnetcd.simulator.machine import NORMAL_RATE
 from learnetcd.simulator.world import World
+from learnetcd.stage.board import Board, Row, Text
 from learnetcd.stage.frames import client_from_record, client_records
 from learnetcd.stage.labels import short_text
 from learnetcd.stage.model import Frame, Member, Meter
@@ -84,6 +86,37 @@ def with_notes(frame: Frame, world: World, setbacks: Setbacks, wins: Sequence[Me
         return (*recent, *present, *unanswered)[:MAX_NOTES]
 
     return replace(frame, members=tuple(replace(one, notes=notes(one)) for one in frame.members))
+
+
+class Label(Text):
+    """A row's note that the scene's author wrote."""
+
+
+def label_members(frame: Frame, labels: Labels) -> Frame:
+    """Replace the notes of the members that the scene's author has labeled."""
+    members = (
+        replace(one, notes=_texts(labels, one.name)) if one.name in dict(labels) else one
+        for one in frame.members
+    )
+    return replace(frame, members=tuple(members))
+
+
+def label_rows(board: Board, labels: Labels) -> Board:
+    """Replace the notes of the labeled rows. A name that the board lacks gets a row of its own."""
+
+    def labeled(row: Row) -> Row:
+        is_bad = any(part and part.tone == "bad" for part in (row.card, *row.notes))
+        notes = (Label(text, "bad" if is_bad else "plain") for text in _texts(labels, row.label))
+        return replace(row, notes=tuple(notes)) if row.label in dict(labels) else row
+
+    known = {row.label for row in board.rows}
+    added = (Row(f"label {name}", name) for name in dict(labels) if name not in known)
+    description = " ".join([board.description, *(f"{n}: {text}." for n, text in labels if text)])
+    return replace(board, rows=tuple(map(labeled, (*board.rows, *added))), description=description)
+
+
+def _texts(labels: Labels, name: str) -> tuple[str, ...]:
+    return tuple(text for owner, text in labels if owner == name and text)
 
 
 def _brief(text: str, otherwise: str) -> str:

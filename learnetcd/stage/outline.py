@@ -30,7 +30,7 @@ from learnetcd.stage.foreground import only_closes_connections
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.memory import Memory
 from learnetcd.stage.model import Beat
-from learnetcd.stage.notes import with_notes
+from learnetcd.stage.notes import label_members, label_rows, with_notes
 from learnetcd.stage.pictures.catalog import (
     PICTURES,
     RAFT,
@@ -92,6 +92,7 @@ class Passage:
         """`picture` is None for Raft, and `caption` is None unless the author wrote one."""
         self.parts, self.situation, self.last = parts, situation, situation.world.step
         self._picture, self._previous, self._caption = picture, previous, caption
+        self._labels = caption.labels if caption and caption.last == self.last else ()
 
     @cached_property
     def text(self) -> BeatText:
@@ -116,7 +117,8 @@ class Passage:
     @cached_property
     def board(self) -> Board | None:
         """The picture at the end of the beat."""
-        return self._picture.draw(self.situation) if self._picture else None
+        board = self._picture.draw(self.situation) if self._picture else None
+        return label_rows(board, self._labels) if board and self._labels else board
 
     @cached_property
     def beat(self) -> Beat:
@@ -133,7 +135,7 @@ class Passage:
         if len(self.parts) > 1:
             beat = replace(beat, flights=abridge_flights(beat.flights))
         if self._picture is None or self._previous is None:
-            return beat
+            return replace(beat, after=label_members(beat.after, self._labels))
         return replace(beat, flights=(), board=self.board, board_before=self._previous.board)
 
 

@@ -375,6 +375,8 @@ def add_option_explanation(parts: list[Part], explanation: str) -> None:
 
 def add_expected_result(parts: list[Part], number: int, line: str) -> None:
     """Add an expected result to the preceding part."""
+    if line[0] == scene_file.LABEL:
+        raise UserError("a lecture shows the labels of its scenes. Move this line to the scene.")
     (expected,) = scene_file.parse_body_line(number, line)
     match parts[-1:]:
         case [ScenePart() | ActionPart() as part]:

@@ -7,7 +7,7 @@ always shows the facts, but it withholds these comments:
     the meters that count votes, or copies              until a vote on their first majority closes
     a board's warnings, such as a red card              until the next vote has closed
     all meters, the caption, a violated invariant       while the class votes
-    a board's note on a failed request                  while the class votes
+    labels, and a board's note on a failed request      while the class votes
     the scene's title                                   always
 
 They are removed from the data, so the projector, the phones and the terminal all agree. A
@@ -21,6 +21,7 @@ from dataclasses import dataclass, replace
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Frame, Stage, StageView
 from learnetcd.stage.board import Board, Row
+from learnetcd.stage.notes import Label
 
 METER_KINDS = frozenset({"votes", "commit"})
 
@@ -96,8 +97,8 @@ def _row_without_warnings(row: Row, is_voting: bool) -> Row:
         row = replace(row, card=replace(card, lines=lines, tone=tone))
     # A red note reports a failed request, which the class must see as it happens. It goes together
     # with the other notes, because a transaction's branches reveal that its comparison failed.
-    has_failed = any(note.tone == "bad" for note in row.notes)
-    return replace(row, notes=()) if has_failed and is_voting else row
+    is_spoiler = any(note.tone == "bad" or isinstance(note, Label) for note in row.notes)
+    return replace(row, notes=()) if is_spoiler and is_voting else row
 
 
 def _describe(board: Board) -> str:

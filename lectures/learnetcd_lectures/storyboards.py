@@ -68,11 +68,12 @@ class StoryboardWriter:
         """End a part whose lines have all been added."""
         kept = self.storyboard.for_run(self._decisions)
         first, last = len(kept.decisions) + 1, len(self._decisions)
+        in_scene = self._scene.for_run(self._decisions).captions
         if not part.caption:
-            in_scene = self._scene.for_run(self._decisions).captions
             captions = [caption for caption in in_scene if caption.first >= first]
         elif first <= last:
-            captions = [Caption(first, last, part.caption)]
+            labels = next((caption.labels for caption in in_scene if caption.last == last), ())
+            captions = [Caption(first, last, part.caption, labels=labels)]
         else:
             raise UserError(
                 "the caption below this line has nothing to describe, because the cluster does not "

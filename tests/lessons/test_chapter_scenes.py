@@ -34,6 +34,11 @@ def problems(scene: Scene) -> Iterator[str]:
     shown = [beat.caption for beat in beats]
     written = [caption.text for caption in storyboard.captions]
     yield from storyboard.warnings
+    for caption in storyboard.captions:
+        for beat in (beat for beat in beats if beat.last == caption.last):
+            owners = beat.board.rows if beat.board else beat.after.members
+            notes = [getattr(note, "text", note) for owner in owners for note in owner.notes]
+            yield from (f"No label: {t}" for _, t in caption.labels if t and t not in notes)
     if not scene.question:
         yield "It has no question."
     if len(beats) - 1 > LONGER.get(scene.name, MAX_BEATS):

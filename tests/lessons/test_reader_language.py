@@ -49,7 +49,7 @@ def texts_of(chapter):
         scene = chapter.scene(name)
         yield from (scene.claim, scene.question, *(goal.text for goal in scene.goals))
         for line in scene.body:
-            if line.symbol in ("#", '"'):
+            if line.symbol in ("#", '"', "@"):
                 yield re.sub(r"^!? ?until [^:]*:?", "", line.text)
     for quiz in chapter.quizzes:
         yield quiz.question

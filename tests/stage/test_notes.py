@@ -18,7 +18,7 @@ def decisive(name, chapter=1):
     [
         ("one-change-at-a-time", 1, "rejected a second change"),
         ("two-membership-changes", 3, "counted 3 of 5 members"),
-        ("two-membership-changes", 1, "thinks it still leads"),
+        ("fig8-on", 3, "thinks it still leads"),
         ("one-way-cut", 1, "deposed by S3's term"),
         ("one-way-cut", 3, "sends, but cannot receive"),
         ("partial", 1, "deposed 7 times"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
@@ -18,6 +19,8 @@ from learnetcd.simulator.language.storyboard import Storyboard, build_storyboard
 from learnetcd.simulator.share import read_code
 from learnetcd.stage import CLIENT, Stage, scripts
 from learnetcd.stage.beats import MAX_WAVES
+from learnetcd_book.storyboards import storyboard_from_json, storyboard_to_json
+from learnetcd_lectures.spoilers import without_warnings
 from learnetcd_lessons.terminal.pages import played
 
 HEADER = "claim: A claim.\nstart: elect S1\n\n"
@@ -271,3 +274,49 @@ def test_the_scrubber_of_a_board_does_not_label_routine_commits():
     stage = Stage.open("v3-lock-lost")
     assert "committed" not in [stop.label for stop in stage.view().stops]
     assert "committed" in [stop.label for stop in stage.show("raft").stops]
+
+
+# --- labels ---------------------------------------------------------------------------------------
+
+LABELED = LOST_UPDATE.replace('adds b."\n', 'adds b."\n@ Ann: was first\n@ S1: has a+b\n')
+
+
+def test_a_label_replaces_the_notes_of_a_member_for_one_beat():
+    text = f'{HEADER}crash S1\n" One.\n@ S1:\n@ S2: a\n@ S2: b\ncrash S3\n" Two.\n'
+    notes = [[member.notes for member in beat.after.members] for beat in stage_of(text).beats()]
+    assert notes[1:] == [[(), ("a", "b"), ()], [("was the leader",), (), ()]]
+
+
+def test_a_label_goes_on_its_row_or_on_a_new_one_and_is_hidden_during_a_vote():
+    boards = [beat.board for beat in stage_of(LABELED).beats()]
+    notes = {row.label: [note.text for note in row.notes] for row in boards[2].rows}
+    assert (notes["Ann"], notes["S1"]) == (["was first"], ["has a+b"])
+    assert boards[2].description.endswith("Ann: was first. S1: has a+b.")
+    for board in (boards[1], boards[3], without_warnings(boards[2], is_voting=True)):
+        assert "was first" not in repr(board)
+
+
+def test_labels_reach_the_site():
+    session = played(parse("mine", LABELED))
+    sent = storyboard_from_json(json.loads(json.dumps(storyboard_to_json(session))))
+    assert sent.captions == session.history.storyboard.captions
+    assert sent.captions[1].labels == (("Ann", "was first"), ("S1", "has a+b"))
+
+
+def test_a_label_disappears_with_its_caption():
+    text = f'{HEADER}crash S2\n" One.\nrun until S1 leads\n" Lost.\n@ S1: a\n'
+    assert [caption.labels for caption in storyboard(text).captions] == [()]
+
+
+@pytest.mark.parametrize(
+    ("body", "error"),
+    [
+        ("@ S1: a", "has no caption"),
+        ('"\n@ S1: a', "has no caption"),
+        ('" One.\n@ S1 is down', "Expected a name"),
+        (f'" One.\n@ S1: {"a" * 41}', "at most 40 characters"),
+    ],
+)
+def test_an_invalid_label_is_an_error(body: str, error: str):
+    with pytest.raises(UserError, match=error):
+        parse("mine", f"{HEADER}crash S1\n{body}")

@@ -22,6 +22,7 @@ one of these symbols:
 
     #   a note to the reader
     "   the caption of the commands above it; see `storyboard`
+    @   a label in the picture of that caption: `@ S2: missed the write`
     >   the expected state line; `…` matches anything
     |   a trace sentence expected since the last command
     ?   a condition that holds now
@@ -50,7 +51,7 @@ from learnetcd.simulator.incidents import variants
 from learnetcd.simulator.language import conditions, scene_commands, setup_lines
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
 from learnetcd.simulator.language.scene_commands import SceneCommand
-from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_goal
+from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_goal, parse_label
 from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
@@ -75,13 +76,14 @@ TOPICS = (
 PICTURES = ("raft", "store", "kubernetes", "history", "disk", "member", "database")
 """What the stage can show. The last two show one member, as in `disk S2`."""
 
-CAPTION = '"'
+CAPTION, LABEL = '"', "@"
 
 ALERT = "Alert: "
 
 LINE_SYMBOLS = {
     "#": "a note",
     CAPTION: "a caption",
+    LABEL: "a label",
     ">": "a state line",
     "|": "a sentence",
     "?": "a condition",
@@ -472,9 +474,13 @@ def parse_body_line(number: int, line: str) -> Iterator[SceneLine]:
 
 
 def _find_misplaced_captions(body: Iterable[SceneLine]) -> Iterator[tuple[int, str]]:
-    """Report each caption that has no command to describe."""
-    has_command = False
+    """Report each caption that has no command to describe, and each label without a caption."""
+    has_command = has_caption = False
     for line in body:
+        if line.symbol == LABEL and not has_caption:
+            yield line.number, "This label has no caption. Put it directly below one with text."
+        elif line.symbol != LABEL:
+            has_caption = line.symbol == CAPTION and bool(parse_caption(line.text).text)
         if line.symbol == CAPTION:
             caption = parse_caption(line.text)
             if caption.text and not has_command:
@@ -508,6 +514,7 @@ def _check_condition(text: str) -> None:
 
 _CHECKS: dict[str, Callable[[str], object]] = {
     CAPTION: parse_caption,
+    LABEL: parse_label,
     ">": _check_state,
     "!": _check_verdict,
     "=": _check_client,

@@ -1,9 +1,10 @@
-"""The syntax of a scene's goals and captions. `storyboard` explains what they mean.
+"""The syntax of a scene's goals, captions and labels. `storyboard` explains what they mean.
 
     goal: Write web twice ? 2 requests put web=* done
     " Ann reads the list.
     "! Bob overwrites it.
     " until S2 leads: S2 wins the election.
+    @ S1: still thinks it leads
 
 A caption's text is optional in each form.
 """
@@ -17,6 +18,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.language import conditions
 
 SEPARATOR = " ? "
+MAX_LABEL_LENGTH = 40
 UNTIL = re.compile(r"until (.*?)(?::(?: +|$)|$)")
 
 
@@ -36,6 +38,17 @@ def parse_caption(line: str) -> CaptionLine:
     if match := UNTIL.match(text):
         text, until = text[match.end() :], conditions.parse(match[1])
     return CaptionLine(text, line.startswith("!"), until)
+
+
+def parse_label(line: str) -> tuple[str, str]:
+    """Parse what follows `@` into the name of a member or row and its text."""
+    name, colon, text = (part.strip() for part in line.partition(":"))
+    if not (name and colon and len(text) <= MAX_LABEL_LENGTH):
+        raise UserError(
+            f"Expected a name and at most {MAX_LABEL_LENGTH} characters, as in "
+            f"'@ S2: missed the write', found '@ {line}'."
+        )
+    return name, text
 
 
 class Goal(NamedTuple):

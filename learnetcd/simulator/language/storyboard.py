@@ -11,6 +11,7 @@ A `"` line ends a beat, which covers all commands since the previous `"` line, a
 caption. The `#` notes among those commands explain the beat. A bare `"` leaves the commands before
 it as computed beats, and `"!` marks the beat that makes the scene's point. To divide one command
 into several beats, `" until S2 leads: S2 wins.` ends a beat as soon as a condition holds.
+Below a caption, `@ Ann: has an old list` labels a member or a row for that beat.
 
 A storyboard is not part of the run. It applies only as far as a run makes the same decisions as the
 scene, so a written caption disappears when the learner leaves the script.
@@ -26,11 +27,14 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision, Submit, Sync
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language.conditions import Condition
-from learnetcd.simulator.language.scene_file import CAPTION, Scene, SceneLine
+from learnetcd.simulator.language.scene_file import CAPTION, LABEL, Scene, SceneLine
 from learnetcd.simulator.language.scene_runner import SceneRunner, play_unchecked
-from learnetcd.simulator.language.stage_lines import Goal, parse_caption
+from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_label
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
+
+Labels = tuple[tuple[str, str], ...]
+"""Each as the name of a member or row, and a text that replaces its computed notes."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -43,6 +47,7 @@ class Caption:
     text: str
     why: str = ""
     is_decisive: bool = False
+    labels: Labels = ()
 
     def covers(self, step: int) -> bool:
         """Whether a step is part of this beat."""
@@ -124,6 +129,7 @@ class _StoryboardBuilder:
         self.client_names: dict[int, str] = {}
         self._notes: list[str] = []
         self._line_start = self._beat_start = 0
+        self._is_caption_shown = False
         self._replay = World(setup, tracer=discard, judge=InvariantChecker())
         """Follows behind the run, to find where conditions become true."""
 
@@ -138,7 +144,12 @@ class _StoryboardBuilder:
         elif line.symbol == "#":
             self._notes.append(line.text)
         elif line.symbol == CAPTION:
+            known = len(self.captions)
             self._end_beat(line, runner.decisions)
+            self._is_caption_shown = len(self.captions) > known
+        elif line.symbol == LABEL and self._is_caption_shown:
+            labels = (*self.captions[-1].labels, parse_label(line.text))
+            self.captions[-1] = replace(self.captions[-1], labels=labels)
         self._line_start = step
 
     def _end_beat(self, line: SceneLine, decisions: Sequence[Decision]) -> None:

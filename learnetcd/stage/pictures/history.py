@@ -17,7 +17,6 @@ from learnetcd.stage.board import (
     Arrow,
     Board,
     Card,
-    ColumnBand,
     Line,
     Marker,
     Row,
@@ -139,7 +138,7 @@ def draw(situation: BeatContext) -> Board:
         tuple(rows),
         (*values, *bars),
         tuple(lines),
-        (ColumnBand("now", now, now, "tinted"),),
+        (),  # no band marks the present, because the rows' notes would straddle its edge
         tuple(markers),
         tuple(_stale_arrows(chart, values, bars)),
         _description(chart, hidden if chart.has_hidden_calls else 0),
