@@ -133,7 +133,7 @@ SAVE_PROMPT_KEY = Key(
     "open",
     "leave",
     "",
-    "save this run? Type a name, or press Enter to discard it or Esc to cancel",
+    "save this run? Type a name. Enter alone discards it, Esc cancels",
 )
 # fmt: on
 """The prompt that `q` shows when the run is unsaved. It isn't part of the table."""
