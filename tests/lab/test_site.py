@@ -461,6 +461,16 @@ def test_an_incident_is_repaired_on_a_phone_and_ends_with_its_film(site: str, pa
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
 
 
+def test_the_prompt_wraps_long_output(site: str, page: Page):
+    page.goto(f"{site}/incident.html")
+    prompt = page.get_by_role("textbox", name="etcdctl command")
+    prompt.fill("etcdctl endpoint status -w json")
+    prompt.press("Enter")
+    output = page.locator(".printed")
+    expect(output).to_contain_text('"revision"', timeout=PYTHON_MS)
+    assert output.evaluate("output => output.scrollWidth <= output.clientWidth")
+
+
 def open_editor(page: Page, site: str) -> Locator:
     page.goto(f"{site}/index.html")
     page.get_by_text("Solve exercise 3.3 here").click()

@@ -23,11 +23,16 @@ const TERMINAL = /^[A-Za-z][\w-]*\$ /;
 /** @type {PromptState} */
 const EMPTY = { lines: [], ps1: "$ ", history: [], received: 0, commands: [], position: 0, completions: [] };
 
+/** A line of a table, which is not wrapped. */
+const COLUMNS = /^[+|]|\S {2}/;
+
 /** A line of the log, with the name of its terminal highlighted.
  * @param {PromptState["lines"][number]} line */
 function drawLine({ text, label = "" }) {
   const name = label ? [html("span", { className: "terminal" }, label)] : [];
-  return html("div", {}, ...name, text.slice(label.length));
+  const row = html("div", {}, ...name, text.slice(label.length));
+  row.toggleAttribute("data-columns", COLUMNS.test(text));
+  return row;
 }
 
 export class Prompt {
