@@ -79,7 +79,10 @@ def test_a_crash_erases_the_memory_and_the_entries_after_the_last_fsync():
 
 def test_only_a_record_that_is_incomplete_in_the_file_is_shown_as_torn():
     board = chapter_board(6, "torn-write")
-    assert (tiles(board, "WAL")[-1], notes(board, "WAL")) == (("y=he", "dashed"), ["torn"])
+    assert (tiles(board, "WAL")[-1], notes(board, "WAL")) == (
+        ("y=he", "dashed"),
+        ["torn, but never acknowledged"],
+    )
     assert notes(decisive_board(Stage.open("ack-after-sync")), "WAL") == ["never synced"]
 
 
