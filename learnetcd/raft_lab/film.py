@@ -184,7 +184,12 @@ class Camera:
                 code = code_view.view_of(calls[-1], shot.code.member, line)
                 self.shots[number] = replace(shot, code=code)
                 return code
-        return self.shots[numbers[0]].code
+        shot = self.shots[numbers[0]]
+        if shot.code and self.failure.error.is_violation:
+            # The run shows which function is wrong, but not which of its lines.
+            lines = tuple(replace(line, is_decisive=False) for line in shot.code.lines)
+            shot = self.shots[numbers[0]] = replace(shot, code=replace(shot.code, lines=lines))
+        return shot.code
 
     def add_verdict(self, advice: str, code: code_view.CodeView | None) -> None:
         """End with the violation, on the cluster as it is by then."""

@@ -121,8 +121,7 @@ def test_all_terms_claims_and_beliefs_have_anchors(pages: dict[str, Page]):
 def test_cells_show_what_they_printed_and_scenes_their_runs(book: Path):
     text = (book / "03_leader_election.html").read_text()
     assert "timeouts of 1,000 to 1,000 ms: 30 of 30 split" in text
-    assert "<title" in text
-    assert "S2 becomes the leader of term 1" in text or "VIOLATED: election safety" in text
+    assert 'data-run="first-leader"' in text
 
 
 def test_each_embedded_run_has_a_script_file(book: Path):

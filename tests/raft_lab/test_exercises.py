@@ -98,7 +98,9 @@ def test_the_film_steps_and_rewinds_in_the_terminal(mine):
 
     first, last, previous, explained = asyncio.run(asyncio.wait_for(screens(), 60))
     assert film.beats[1].caption in first
-    assert last.count("LEADER") == 2
+    assert last.count("leader, term 1") == 2
+    assert "can_vote = " in last
+    assert "▶" not in last
     assert "Reread Figure 2" in last
     assert film.beats[-2].caption in previous
     assert "violated" not in previous
