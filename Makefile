@@ -91,9 +91,10 @@ slow-tests: $(VENV)/installed-dev
 tests: $(VENV)/installed-dev
 	$(PYTEST) $(ARGS)
 
+# The largest files start first, so that the two workers finish together.
 lab-test: $(VENV)/installed-dev
 	$(call require,npm,npm)
-	$(PYTEST) -n 0 tests/lab $(ARGS)
+	$(PYTEST) -n 2 --loadscope-reorder tests/lab $(ARGS)
 
 # Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 oracle: $(VENV)/installed-dev
