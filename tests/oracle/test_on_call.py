@@ -8,6 +8,8 @@ import json
 import re
 import shlex
 import subprocess
+import sys
+from pathlib import Path
 
 import pytest
 
@@ -48,7 +50,8 @@ class Operator:
     def attempt(self, command):
         """Run a shell command, with all running members as the endpoints."""
         variables = environment() | self.variables
-        variables["PATH"] = f"{self.folder / '.bin'}:{variables['PATH']}"
+        programs = self.folder / ".bin", Path(sys.executable).parent, variables["PATH"]
+        variables["PATH"] = ":".join(map(str, programs))
         variables["ETCDCTL_COMMAND_TIMEOUT"] = "30s"  # a change that timed out can't be repeated
         variables["ETCDCTL_ENDPOINTS"] = ",".join(member.url for member in self.members.values())
         result = subprocess.run(

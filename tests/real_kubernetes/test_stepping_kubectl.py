@@ -49,7 +49,7 @@ def test_kubectl_create_returns_when_its_commit_is_stepped(kubernetes, kubectl):
         assert create.wait(TIMEOUT_S) == 0
     version = kubectl.json("get", "configmap", "hello")["metadata"]["resourceVersion"]
     (client,) = stage.view().beat.after.clients  # the read passed by itself, and is not shown
-    assert client.response.endswith(f"resourceVersion {version}")
+    assert client.response == f"OK, version {version}"
     board = stage.view().beat.board
     assert board.columns[tile_of_hello(board).first] == version
     # By now, a background write may have taken over the card.
