@@ -466,7 +466,7 @@ def test_the_prompt_wraps_long_output(site: str, page: Page):
     prompt = page.get_by_role("textbox", name="etcdctl command")
     prompt.fill("etcdctl endpoint status -w json")
     prompt.press("Enter")
-    output = page.locator(".printed")
+    output = page.locator(".printed:visible")
     expect(output).to_contain_text('"revision"', timeout=PYTHON_MS)
     assert output.evaluate("output => output.scrollWidth <= output.clientWidth")
 
