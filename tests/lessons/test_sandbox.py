@@ -1,5 +1,6 @@
 """Grading a class in bubblewrap. Every submission, file and listener here is the test's own."""
 
+import ast
 import csv
 import io
 import json
@@ -119,7 +120,7 @@ def test_a_class_with_broken_submissions_is_graded(
         "eve": [5, None, 2, 0, 7],
         "gus": [None] * 5,
         "hal": [None] * 5,
-    }
+    }, output.err
     assert "3.3: imports learnetcd.student_code.reference" in rows["cy"]["flags"]
     assert "3.3: could alter its check" in rows["eve"]["flags"]
     assert "handout of ann" in rows["fay"]["flags"]
@@ -128,6 +129,24 @@ def test_a_class_with_broken_submissions_is_graded(
     assert "No submission from: hal." in output.err
     after = {path: path.read_bytes() for path in homework.parent.rglob("*") if path.is_file()}
     assert after == before
+
+
+def test_parallel_grading_never_parses_in_two_threads_at_once(
+    homework: Path, monkeypatch: pytest.MonkeyPatch
+):
+    parse, parsing, overlaps = ast.parse, [], []
+
+    def slow_parse(*args, **kwargs):
+        overlaps.append(len(parsing))
+        parsing.append(None)
+        time.sleep(0.05)
+        parsing.pop()
+        return parse(*args, **kwargs)
+
+    monkeypatch.setattr(ast, "parse", slow_parse)
+    folders = [str(homework.parent / "hw1/students" / name) for name in ("ann", "bob")]
+    assert main(["lesson", "results", "--assignment", str(homework), "--jobs", "2", *folders]) == 0
+    assert set(overlaps) == {0}
 
 
 def test_gradescope_gets_points_and_no_answers(homework: Path, tmp_path: Path):

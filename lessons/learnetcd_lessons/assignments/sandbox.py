@@ -19,7 +19,9 @@ import shutil
 import site
 import subprocess
 import sys
-from collections.abc import Sequence
+import threading
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
@@ -52,6 +54,8 @@ class Sandbox:
     deadline: float | None = None
     """The time by which all checks must end, if a grading service sets one."""
     memory_bytes: int = MEMORY_LIMIT_BYTES
+    caller_lock: threading.Lock | None = None
+    """A lock that the caller holds, and that is released while it waits for a process."""
 
     def run_python(
         self, args: Sequence[str], readable: Path, timeout_s: float, stdin: bytes = b""
@@ -61,11 +65,13 @@ class Sandbox:
         if self.command:
             mounts = ["--ro-bind", str(readable), str(readable), "--remount-ro", "/"]
             command = [*self.command, *mounts, *python]
-            return run_isolated(command, timeout_s, environment=environment("/tmp"), stdin=stdin)
+            with released(self.caller_lock):
+                return run_isolated(command, timeout_s, None, environment("/tmp"), stdin)
         with TemporaryDirectory(prefix="learnetcd-scratch-", ignore_cleanup_errors=True) as scratch:
             if self.fallback_user:
                 shutil.chown(scratch, self.fallback_user)
-            return run_isolated(python, timeout_s, Path(scratch), environment(scratch), stdin)
+            with released(self.caller_lock):
+                return run_isolated(python, timeout_s, Path(scratch), environment(scratch), stdin)
 
     def warning(self) -> str:
         """Say what it means that there is no sandbox."""
@@ -75,6 +81,18 @@ class Sandbox:
             f"There is no sandbox: {self.problem}. Submitted programs run {privileges}, with "
             f"{limits}, but with access to that user's files and to the network."
         )
+
+
+@contextmanager
+def released(lock: threading.Lock | None) -> Iterator[None]:
+    """Release a lock, if there is one, for the duration of the block."""
+    if lock:
+        lock.release()
+    try:
+        yield
+    finally:
+        if lock:
+            lock.acquire()
 
 
 def find_sandbox(fallback_user: str = "") -> Sandbox:

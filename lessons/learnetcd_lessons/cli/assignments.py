@@ -7,6 +7,7 @@ import json
 import os
 import pwd
 import sys
+import threading
 import time
 from dataclasses import replace
 from multiprocessing.pool import ThreadPool
@@ -129,10 +130,17 @@ def grade_class(
     sandbox: Sandbox,
     assignment: Assignment | None,
 ) -> list[scoring.Report]:
-    """Grade several submissions at a time, and return their reports in the given order."""
+    """Grade several submissions at a time, and return their reports in the given order.
+
+    Only the sandboxed processes run in parallel. The threads take turns for everything else,
+    because `ast.parse` is not thread-safe in Python 3.11 (CPython issue 106905).
+    """
+    lock = threading.Lock()
+    sandbox = replace(sandbox, caller_lock=lock)
 
     def grade(paths: list[Path]) -> scoring.Report:
-        return scoring.grade_submission(paths, sandbox, assignment, args.student)
+        with lock:
+            return scoring.grade_submission(paths, sandbox, assignment, args.student)
 
     reports = []
     try:
