@@ -1,12 +1,13 @@
-"""Durations in the Go syntax that etcd's flags accept: `1h2m3.5s`, `100ms`, `0`.
+"""Durations in the Go syntax of etcd's flags and output: `1h2m3.5s`, `100ms`, `0`.
 
-Source: Go's package time, ParseDuration.
+Source: Go's package time, ParseDuration and Duration.String.
 """
 
 from __future__ import annotations
 
 import re
 
+_SECOND_NS = 10**9
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "μs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
 _PIECE = re.compile(rf"(\d+\.?\d*|\.\d+)({'|'.join(_SECONDS)})", re.ASCII)
 
@@ -21,3 +22,21 @@ def parse_duration(text: str) -> float | None:
         return None
     seconds = sum(float(amount) * _SECONDS[unit] for amount, unit in pieces)
     return -seconds if text.startswith("-") else seconds
+
+
+def format_duration(ns: int) -> str:
+    """Format a duration like Go: `1h2m3.5s`, `250ms`."""
+    for unit, unit_ns in (("ns", 1000), ("µs", 1_000_000), ("ms", _SECOND_NS)):
+        if 0 < ns < unit_ns:
+            return f"{_format_decimal(ns, unit_ns // 1000)}{unit}"
+    minutes, ns = divmod(ns, 60 * _SECOND_NS)
+    hours, minutes = divmod(minutes, 60)
+    whole = f"{hours}h{minutes}m" if hours else f"{minutes}m" if minutes else ""
+    return f"{whole}{_format_decimal(ns, _SECOND_NS)}s"
+
+
+def _format_decimal(ns: int, unit_ns: int) -> str:
+    """Format a duration in the given unit, without trailing zeros."""
+    whole, fraction = divmod(ns, unit_ns)
+    digits = f"{fraction:0{len(str(unit_ns)) - 1}}".rstrip("0") if fraction else ""
+    return f"{whole}.{digits}" if digits else str(whole)

@@ -298,7 +298,7 @@ def test_completion_offers_verbs_flags_keys_and_leases(prompt):
         ("etcdctl watch --rev=3 msg > events &", True),
         ("etcdctl txn <<EOF", True),
         ("etcdctl snapshot save backup.db", False),
-        ("etcdctl put x $(date)", False),
+        ("etcdctl put x $(hostname)", False),
         ("curl -s http://127.0.0.1:2379/health", True),
     ],
 )

@@ -22,7 +22,7 @@ from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.roles import Candidate, Follower, Leader, Role
 from learnetcd.core.store import timestamp
 from learnetcd.core.store.event_json import encode_object, encode_string
-from learnetcd.core.store.node import SECOND_NS
+from learnetcd.duration import format_duration
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.api.meters import SendStats
@@ -114,21 +114,3 @@ def format_float(value: float) -> str:
         return mantissa.removesuffix(".0")
     digits, power = mantissa.replace(".", ""), int(exponent)
     return "0." + "0" * (-power - 1) + digits if power < 0 else digits.ljust(power + 1, "0")
-
-
-def format_duration(ns: int) -> str:
-    """Format a duration like Go: `1h2m3.5s`, `250ms`."""
-    for unit, unit_ns in (("ns", 1000), ("µs", 1_000_000), ("ms", SECOND_NS)):
-        if 0 < ns < unit_ns:
-            return f"{format_decimal(ns, unit_ns // 1000)}{unit}"
-    minutes, ns = divmod(ns, 60 * SECOND_NS)
-    hours, minutes = divmod(minutes, 60)
-    whole = f"{hours}h{minutes}m" if hours else f"{minutes}m" if minutes else ""
-    return f"{whole}{format_decimal(ns, SECOND_NS)}s"
-
-
-def format_decimal(ns: int, unit_ns: int) -> str:
-    """Format a duration in the given unit, without trailing zeros."""
-    whole, fraction = divmod(ns, unit_ns)
-    digits = f"{fraction:0{len(str(unit_ns)) - 1}}".rstrip("0") if fraction else ""
-    return f"{whole}.{digits}" if digits else str(whole)

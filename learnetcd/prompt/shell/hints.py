@@ -28,6 +28,7 @@ FILTERS = "The filters here are grep, awk, cut, head, tail, sort, uniq, wc, jq a
 METRICS = "curl -s 127.0.0.1:2379/metrics | grep"
 NO_SYSTEM_FILES = "Members have no such files here. Type `logs S1`, or `ps` for their flags."
 NO_CONTAINERS = "There are no containers here, so the command runs directly."
+SIMULATED_CLOCK = "The clock is simulated, and every run starts at the same time."
 GOING_BACK = "To try again, go back to an earlier step and type a different command there."
 SHELL_BUILTINS = re.compile(
     r"\.|(un)?alias|break|builtin|cd|command|continue|declare|eval|exec|exit|getopts|let|local"
@@ -43,7 +44,6 @@ ADVICE = {
     "ping|mtr|traceroute|ss|netstat": f"For the network's latency, type `{METRICS} round_trip`.",
     "h?top|free|uptime|dmesg": "The host has CPU and memory to spare. Try `logs S1`.",
     "ssh|hostname": "This shell reaches every member. Name one, as in `logs S2` or `stop S2`.",
-    "date": "The clock is simulated. `logs` shows its times, and `time COMMAND` a duration.",
     "service|docker|podman|crictl|pgrep|pkill|killall": "Type `ps`, `logs S1` or `restart S1`.",
     "reboot|iptables|tc|isolate": FAULTS,
     "learnetcd|python3?|kubeadm|openssl|apt(-get)?|brew": "It needs a real machine.",

@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from learnetcd.prompt.cluster import processes
+from learnetcd.prompt.cluster import endpoints, processes
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.prompt.shell.utilities import UsageError
@@ -99,6 +99,8 @@ def kill(context: Context, arguments: list[str]) -> Steps[int]:
             continue
         job = _find_job(context, name)
         if job is None:
+            if endpoints.member_named(name):
+                context.hint(f"`stop {name}` shuts a member down, and `crash {name}` kills it.")
             raise UsageError(f"{name}: no such job")
         if signal in ("INT", "TERM"):
             interrupt(scheduler, job)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import getopt
 import operator
 import re
+import time
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
@@ -32,6 +33,7 @@ COMPARISONS = {
     "-ge": operator.ge,
 }
 MAX_SEQUENCE = 1_000
+DATE_FORMAT = re.compile(r"\+(?:[^%\0]|%[%FHMSTYZabdemsy])*")
 
 
 class UsageError(Exception):
@@ -146,6 +148,22 @@ def _seq(context: Context, arguments: list[str]) -> int:
     return 0
 
 
+def _date(context: Context, arguments: list[str]) -> int:
+    words = parse_options("date", arguments, "u")[1] or ["+%a %b %e %T %Z %Y"]
+    if len(words) > 1 or not DATE_FORMAT.fullmatch(words[0]):
+        raise UnsupportedError("this form of `date`", "Use a format such as `date +%F-%H%M%S`.")
+    world = context.scheduler.world
+    seconds = (world.setup.wall_ms + world.now) // 1000
+    local = {"%s": str(seconds), "%Z": "UTC"}  # `strftime` would use the machine's time zone
+
+    def fill(found: re.Match[str]) -> str:
+        return local.get(found[0]) or time.strftime(found[0], time.gmtime(seconds))
+
+    context.hint_once(hints.SIMULATED_CLOCK)
+    context.stdout.write(re.sub("%.", fill, words[0][1:]) + "\n")
+    return 0
+
+
 # --- variables, files and conditions ------------------------------------------------------------
 
 
@@ -244,6 +262,7 @@ COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     "echo": _echo,
     "printf": _printf,
     "seq": _seq,
+    "date": _date,
     "export": _export,
     "read": _read,
     "unset": _unset,

@@ -1,5 +1,7 @@
 """What an operator looks at: health, metrics, logs, and a database that fills up under load."""
 
+import re
+
 import pytest
 
 from learnetcd.prompt import Prompt
@@ -177,3 +179,18 @@ def test_the_output_is_the_same_after_rewinding_and_in_a_shared_run(cluster):
 )
 def test_a_line_that_does_not_work_says_what_to_type(line, expected):
     assert expected in run(Prompt(Session.open()), line, ("error", "hint"))
+
+
+def test_date_reads_the_clock_of_the_logs(cluster):
+    prompt = cluster()
+    started = run(prompt, "logs S1 | head -1")
+    before, minute, after = run(prompt, "date +%s; date -u '+%F %H:%M'; sleep 3; date +%s").split(
+        "\n"
+    )
+    assert started.startswith(minute)
+    assert int(after) - int(before) == 3
+    assert re.fullmatch(r"Fri Jul 14 02:40:\d\d UTC 2017", run(prompt, "date"))
+
+
+def test_durations_are_printed_as_go_prints_them(cluster):
+    assert re.search(r"took = [1-9]\d*ms$", run(cluster(), "endpoint health --endpoints=S1"))

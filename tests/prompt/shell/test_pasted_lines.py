@@ -92,6 +92,7 @@ def test_tls_gets_one_note(prompt):
         ('put "x', 'Waiting for a closing ". Ctrl+C cancels'),
         ("put 'x\nhelp\nhelp", "Waiting for a closing '"),
         ("for i in 1 2; do put $i v", "Waiting for `done`"),
+        ("kill -9 S1", "`crash S1` kills it"),
         ("txn <<EOF", "Waiting for the line EOF"),
     ],
 )
@@ -100,7 +101,7 @@ def test_a_line_that_cannot_work_as_meant_gets_advice(prompt, line, advice):
 
 
 @pytest.mark.parametrize(
-    "line", ["put a ${x:-2}", 'put a "$(date)"', "date | put a", "printf %f 2 | cat | put a"]
+    "line", ["put a ${x:-2}", 'put a "$(id)"', "id | put a", "printf %f 2 | cat | put a"]
 )
 def test_a_refused_line_stores_nothing(prompt, line):
     prompt.run(line)

@@ -38,6 +38,7 @@ from learnetcd.ctl.v3.failures import REJECTED, error
 from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.go_fields import EMPTY_LINE, Field, Unquoted, format_value, header_fields
 from learnetcd.ctl.v3.output import as_json, print_lines, show_rows
+from learnetcd.duration import format_duration
 
 
 def selected_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
@@ -132,7 +133,7 @@ def describe_active_alarms(client: EndpointClient) -> str:
 
 def format_elapsed_time(began: float) -> str:
     """Format the time that has passed on the monotonic clock."""
-    return f"{(host().now() - began) * 1000:.6f}ms"
+    return format_duration(round((host().now() - began) * 1e9))
 
 
 def format_health(result: Health) -> str:
