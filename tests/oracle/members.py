@@ -4,6 +4,7 @@ import re
 import shlex
 import signal
 import subprocess
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -46,8 +47,11 @@ class Members:
         """Start the members, and make m1 the leader."""
         for process in [self._start(name) for name in self._names]:
             process.wait_until_ready()
-        if self._setup != "alone":
-            wait_until(self._make_m1_lead, "m1 leads", self._processes["m1"].server_log)
+        server_log = self._processes["m1"].server_log
+        if self._setup == "alone":
+            wait_until(self._has_cluster_version, "the cluster has a version", server_log)
+        else:
+            wait_until(self._make_m1_lead, "m1 leads", server_log)
 
     def kill_all(self) -> None:
         for process in self._processes.values():
@@ -91,6 +95,8 @@ class Members:
             self._frozen = self._frozen | {name} if step.text == "^Z" else self._frozen - {name}
             if step.text in ("^C", "^\\"):
                 self._processes[name].exit_code()
+            elif step.text == "^Z":
+                self._wait_until_frozen(self._processes[name])
         for line in expected:
             self._wait_for_log_line(self._processes[name], line)
 
@@ -126,6 +132,11 @@ class Members:
         self._processes[name] = Process(self._command, data, *flags, ports=ports)
         return self._processes[name]
 
+    def _has_cluster_version(self) -> bool:
+        """A member can be ready before it has applied this entry, which the indexes count."""
+        with OPENER.open(f"{self._processes['m1'].url}/version", timeout=TIMEOUT_S) as response:
+            return b"not_decided" not in response.read()
+
     def _make_m1_lead(self) -> bool:
         def etcdctl(*arguments: str) -> str:
             urls = ",".join(process.url for process in self._processes.values())
@@ -144,12 +155,29 @@ class Members:
             etcdctl("move-leader", rows[0][1])
         return len(rows) == len(self._names) and rows[0][4] == "true"
 
+    def _wait_until_frozen(self, process: Process) -> None:
+        """The other threads run on while the one that got the signal waits for its fsync."""
+
+        def is_frozen() -> bool:
+            return {*thread_states(process.process.pid)} == {"T"}
+
+        wait_until(is_frozen, "a member is frozen", process.server_log)
+
     def _wait_for_log_line(self, process: Process, expected: str) -> None:
         def is_logged() -> bool:
             lines = self.with_documented_ports(process.server_log()).splitlines()
             return any(match_output([expected], line, {}) is not None for line in lines)
 
         wait_until(is_logged, f"a member logs {expected!r}", process.server_log)
+
+
+def thread_states(pid: int) -> Iterator[str]:
+    """The state of each thread of a process and of its descendants, as `ps` shows it."""
+    for thread in Path(f"/proc/{pid}/task").glob("*"):
+        with suppress(OSError):  # it has just ended
+            yield (thread / "stat").read_text().rpartition(") ")[2][0]
+            for child in (thread / "children").read_text().split():
+                yield from thread_states(int(child))
 
 
 def _replace_words(text: str, replacements: dict[str, str]) -> str:

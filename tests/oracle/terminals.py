@@ -10,13 +10,12 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+from collections.abc import Callable
 from pathlib import Path
 from tempfile import mkdtemp
 
 from learnetcd.transcript_format import Step, match_output, parse_steps, with_real_ids
-from tests.oracle.members import Members
+from tests.oracle.members import Members, thread_states
 from tests.processes import TIMEOUT_S, environment
 
 SHELL = """trap : INT
@@ -26,7 +25,8 @@ SIGNALS = {"^C": signal.SIGINT, "^Z": signal.SIGSTOP, "fg": signal.SIGCONT}
 BLOCKS = re.compile(r"etcdctl\b[^|>&]* (watch|lock|elect|txn|keep-alive)\b(?!.*(--once|[|<>&]))")
 """The commands that may keep their terminal."""
 ONLY_READS = re.compile(
-    r"(etcdctl\b.* (get|endpoint|list|timetolive)|grep|cat|ls|curl(?!.* -[dX]))\b"
+    r"(etcdctl\b.* (get|endpoint|list|timetolive)|learnetcd ctl cluster-health"
+    r"|grep|cat|ls|curl(?!.* -[dX]))\b"
 )
 LOG_LINE = re.compile(r'^(\{"level":|\d{4}-\d\d-\d\d[ T]\d\d:).*\n', re.M)
 POLL_S = 0.02
@@ -101,15 +101,7 @@ class Terminal:
 
     def is_asleep(self) -> bool:
         """Whether all of its processes wait for something other than a processor or a disk."""
-        return all(state in "STZ" for state in _thread_states(self._shell.pid))
-
-
-def _thread_states(pid: int) -> Iterator[str]:
-    for thread in Path(f"/proc/{pid}/task").glob("*"):
-        with suppress(OSError):  # it has just ended
-            yield (thread / "stat").read_text().rpartition(") ")[2][0]
-            for child in (thread / "children").read_text().split():
-                yield from _thread_states(int(child))
+        return all(state in "STZ" for state in thread_states(self._shell.pid))
 
 
 class Typist:
@@ -162,6 +154,8 @@ class Typist:
             terminal.expected = [*expected]
             self._run(terminal, self._members.process_ids(text) + text)
             return
+        if text == "^C":  # or it would cut off output that is on its way
+            self._wait_until_idle(terminal)
         if not terminal.is_running:
             raise self._mismatch(terminal, f"has ended before `{step.text}`")
         if step.kind == "input":

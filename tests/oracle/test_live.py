@@ -276,7 +276,8 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
     choose_ports(folder, 3)
     terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=("--live", "--data-dir", str(folder)))
     try:
-        assert "h for example requests" in terminal.wait_for("Real members").replace("\n", "")
+        terminal.wait_for("Real members")
+        wait_for(lambda: "h for example requests" in terminal.screen().replace("\n", ""))
         terminal.press("h")
         screen = terminal.wait_for("curl")
         line = screen[screen.index("ETCDCTL_API=3") : screen.index("curl")].strip()

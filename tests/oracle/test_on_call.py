@@ -87,6 +87,9 @@ class Operator:
                 self.members[name].wait_until_ready()
         elif not line.startswith("sleep "):  # `run` waits as long as it has to
             self.run(line)
+            if line.startswith("etcdctl compaction"):  # `--physical` waits for only one member
+                for member in self.members.values():
+                    member.wait_for_log("finished scheduled compaction")
 
     def statuses(self):
         found = json.loads(self.run("etcdctl endpoint status -w json"))
