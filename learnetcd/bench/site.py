@@ -103,9 +103,8 @@ def measure_page(
     browser: Browser, site: Path, path: str = SCENE, visits: int = 2
 ) -> Iterator[Figure]:
     """Visit a page that has a cluster, starting with an empty browser cache."""
-    student = browser.new_context()
-    student.set_default_timeout(1000 * TIMEOUT_S)
-    with serve_folder(site) as (address, sent):
+    with serve_folder(site) as (address, sent), browser.new_context() as student:
+        student.set_default_timeout(1000 * TIMEOUT_S)
         for number in range(1, visits + 1):
             sent.clear()
             tab = student.new_page()
@@ -118,7 +117,6 @@ def measure_page(
             tab.locator(LIVE_SELECTOR).first.wait_for()
             yield page_visit_measurement("... Python responds", began, sent, MAX_INTERACTIVE_S)
             tab.close()
-    student.close()
 
 
 def measure_stage(browser: Browser, site: Path) -> Figure:

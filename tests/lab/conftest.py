@@ -19,7 +19,7 @@ from tests.processes import free_port_range
 
 TIMEOUT_S = 120
 
-expect.set_options(timeout=60_000)
+expect.set_options(timeout=1000 * TIMEOUT_S)
 
 OFFLINE_BROWSER_FLAGS = (
     "--no-sandbox",

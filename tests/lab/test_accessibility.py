@@ -32,7 +32,7 @@ KINDS = {
     "evening": ("evening.html", ".excerpt-list"),
     "excerpt": (evening.address(EXCERPT), ".excerpt-header"),
     "scene list": ("scenes/index.html", ".scene-cards"),
-    "playground": ("playground.html", ".member.leader"),
+    "playground": ("playground.html", ".cluster:not(:has(.loading)) .member.leader"),
     "on-call list": ("on-call.html", ".alerts"),
     "incident": (f"scenes/{INCIDENT}.html", ".alarm"),
     "walk": ("walk.html", ".code-line.decisive"),

@@ -103,7 +103,9 @@ def test_every_shipped_run_plays_to_its_end_with_the_sites_python(
 
 
 def test_time_to_the_first_picture_of_a_page_is_measured(folder: Path, browser: Browser):
+    contexts = browser.contexts
     measurement = next(bench.measure_page(browser, folder, "scene.html"))
+    assert browser.contexts == contexts  # or its Python would compete with later tests
     assert measurement.value.endswith(" s")
     assert "files" in measurement.details
 
@@ -354,6 +356,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     expect(cluster.locator(".pane-head")).to_contain_text("step 2 of 25")
     cluster.focus()
     page.keyboard.press("2")
+    expect(kill).to_have_attribute("title", re.compile("crash S2"))  # this replaces the button
     kill.click()
     expect(cluster.get_by_role("button", name="S2, down, term 1")).to_be_visible()
 
@@ -414,7 +417,7 @@ def test_the_playground_measures_a_shared_cluster_and_ticks_a_level(site: str, p
     page.locator(".member.leader").click()
     page.get_by_role("button", name="Crash S1").click()
     expect(page.locator(".crashed .name")).to_have_text("S1")
-    link = page.url
+    link = page.evaluate("location.href")  # `page.url` learns of a change later
 
     page.get_by_role("button", name="Break it").click()
     page.get_by_role("button", name="Level 2:").click()
@@ -492,6 +495,7 @@ FULL_STORAGE = """() => {
 
 def test_drafts_survive_a_second_tab_and_full_storage(site: str, browser: Browser):
     with browser.new_context() as context:
+        context.set_default_timeout(PYTHON_MS)
         first, second = context.new_page(), context.new_page()
         editors = [open_editor(page, site) for page in (first, second)]
         editors[0].evaluate(SET_TEXT, "# the first draft")
