@@ -21,7 +21,7 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.figures.symbols import ROLES
+from learnetcd.figures.symbols import ROLES, after_crash_text
 from learnetcd.session.views import ClusterView, MemberView, RecordView
 
 WIDTH, LEFT = 620, 66
@@ -51,22 +51,13 @@ def disks(view: ClusterView) -> Figure:
 def _records(member: MemberView) -> tuple[list[RecordView], list[RecordView]]:
     """Return the last records, split into synced and unsynced."""
     records = member.records(VISIBLE_RECORDS)
-    return [record for record in records if record.synced], [
-        record for record in records if not record.synced
-    ]
-
-
-def _describe_after_crash(member: MemberView) -> str:
-    return (
-        f"{'a crash now would leave' if member.alive else 'its disk holds'} {member.after_crash()}"
-    )
+    return [one for one in records if one.synced], [one for one in records if not one.synced]
 
 
 def _describe_disk(member: MemberView) -> str:
     synced, others = (" | ".join(record.text for record in part) for part in _records(member))
-    return f"{member.name}: {synced or 'nothing'} || fsync || {others or 'nothing'}; " + (
-        f"{_describe_after_crash(member)}."
-    )
+    records = f"{synced or 'nothing'} || fsync || {others or 'nothing'}"
+    return f"{member.name}: {records}; {after_crash_text(member)}."
 
 
 def _draw_disk_row(member: MemberView) -> list[Markup]:
@@ -82,7 +73,7 @@ def _draw_disk_row(member: MemberView) -> list[Markup]:
     x += 12
     for record in others:
         x += _draw_record(parts, record, x, room)
-    text = truncate_to_width(_describe_after_crash(member), WIDTH - LEFT - 10, 12)
+    text = truncate_to_width(after_crash_text(member), WIDTH - LEFT - 10, 12)
     return [*parts, draw_text(LEFT, 51, text, "dim", size=12)]
 
 

@@ -9,10 +9,8 @@ attributes (`data-from`, `data-to`), which the notebook widget uses to animate i
 
 from __future__ import annotations
 
-from math import hypot
-
 from learnetcd.core.tracing import member_name
-from learnetcd.figures.geometry import SMALL, lane, right_normal
+from learnetcd.figures.geometry import SMALL, interpolate, lane, right_normal
 from learnetcd.figures.svg import (
     Markup,
     Point,
@@ -73,7 +71,7 @@ def packet_color(packet: PacketView) -> str:
 def draw_packet(view: PacketView, start: Point, end: Point, before: int) -> Markup:
     """Draw a message on its lane, which is solid behind it and dotted ahead of it."""
     part = min(1.0, max(0.0, trip_progress(view) - 0.11 * before))
-    at = (start[0] + part * (end[0] - start[0]), start[1] + part * (end[1] - start[1]))
+    at = interpolate(start, end, part)
     color = packet_color(view)
     sender, receiver = view.link
     name = f"message-{sender}-{receiver}-{view.number}-{view.copy_number}"
@@ -96,9 +94,8 @@ def draw_packet(view: PacketView, start: Point, end: Point, before: int) -> Mark
 
 def draw_arrowhead(start: Point, end: Point, color: str, is_copy: bool) -> Markup:
     """Draw a message's arrowhead, which is hollow for a duplicate."""
-    across, down = end[0] - start[0], end[1] - start[1]
-    length = hypot(across, down) or 1
-    ahead, right = (across / length, down / length), right_normal(start, end)
+    right = right_normal(start, end)
+    ahead = (right[1], -right[0])
     corners = [
         (along * ahead[0] + aside * right[0], along * ahead[1] + aside * right[1])
         for along, aside in ((9, 0), (-7, 7), (-4, 0), (-7, -7))
@@ -121,14 +118,8 @@ def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
         label = count(len(sent), "message")
     width = width_of(label, SMALL) + 8
     from_lane = 4 + 9 * abs(right[1]) + width / 2 * abs(right[0])
-    at = (
-        start[0] + LABEL_POSITION * (end[0] - start[0]),
-        start[1] + LABEL_POSITION * (end[1] - start[1]),
-    )
-    x, y = (
-        at[0] + from_lane * right[0],
-        at[1] + (from_lane if lies_flat else 12) * right[1],
-    )
+    at = interpolate(start, end, LABEL_POSITION)
+    x, y = at[0] + from_lane * right[0], at[1] + (from_lane if lies_flat else 12) * right[1]
     if lies_flat:
         left, farthest = sorted((start[0], end[0]))
         x = min(max(x, left + width / 2), farthest - width / 2)

@@ -57,6 +57,11 @@ def midpoint(point: Point, other: Point) -> Point:
     return ((point[0] + other[0]) / 2, (point[1] + other[1]) / 2)
 
 
+def interpolate(start: Point, end: Point, part: float) -> Point:
+    """Return the point that is a part of the way from `start` to `end`."""
+    return (start[0] + part * (end[0] - start[0]), start[1] + part * (end[1] - start[1]))
+
+
 def right_normal(start: Point, end: Point) -> Point:
     """Return the unit vector pointing to the right of the direction from `start` to `end`."""
     across, down = end[0] - start[0], end[1] - start[1]

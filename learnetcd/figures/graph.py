@@ -10,21 +10,21 @@ Graphviz there is no image, but the text form and the DOT source are still avail
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from textwrap import wrap
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.layout import Layout, Route, layout
 from learnetcd.figures.svg import (
-    HEAD,
     Markup,
     Point,
+    arrowhead,
     draw_backed_text,
     draw_text,
     element,
+    opaque_box,
     picture,
-    polygon,
     value_text,
     width_of,
 )
@@ -144,11 +144,7 @@ def _translate(point: Point, left: float) -> Point:
 
 def _pop_route(routes: list[Route], arrow: Arrow) -> Route:
     """Remove and return an arrow's route, so that parallel arrows get different routes."""
-    route = next(
-        candidate
-        for candidate in routes
-        if (candidate.tail, candidate.head) == (arrow.tail, arrow.head)
-    )
+    route = next(one for one in routes if (one.tail, one.head) == (arrow.tail, arrow.head))
     routes.remove(route)
     return route
 
@@ -156,29 +152,12 @@ def _pop_route(routes: list[Route], arrow: Arrow) -> Route:
 def _draw_box(box: Box, centre: Point) -> Markup:
     (x, y), (width, height) = centre, box_size(box)
     bounds = {"x": x - width / 2, "y": y - height / 2, "width": width, "height": height, "rx": 9}
-    edge = 3 if box.strong else 1.4
     top = y - LINE_HEIGHT * (len(box.lines) - 1) / 2
-    return Markup(
-        element("rect", class_="paper", fill="currentColor", **bounds)
-        + element(
-            "rect",
-            class_=box.color,
-            fill="none",
-            stroke="currentColor",
-            stroke_width=edge,
-            **bounds,
-        )
-        + "".join(
-            draw_text(
-                x,
-                top + LINE_HEIGHT * number,
-                text,
-                box.color if number == 0 else "ink",
-                at="middle",
-            )
-            for number, text in enumerate(box.lines)
-        )
+    lines = (
+        draw_text(x, top + LINE_HEIGHT * row, text, "ink" if row else box.color, at="middle")
+        for row, text in enumerate(box.lines)
     )
+    return Markup(opaque_box(box.color, 3 if box.strong else 1.4, **bounds) + "".join(lines))
 
 
 def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
@@ -192,23 +171,12 @@ def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
         "path", d=path, class_=color, fill="none", stroke="currentColor", stroke_width=1.4,
         stroke_dasharray=dash,
     )  # fmt: skip
-    return Markup(
-        curve + polygon(_arrowhead_corners(points), color) + _draw_arrow_label(arrow, route, left)
-    )
+    _, head = arrowhead(points[-3] if points[-2] == points[-1] else points[-2], points[-1], color)
+    return Markup(curve + head + _draw_arrow_label(arrow, route, left))
 
 
 def _format_point(point: Point) -> str:
     return ",".join(map(value_text, point))
-
-
-def _arrowhead_corners(points: Sequence[Point]) -> tuple[Point, ...]:
-    """Return the corners of an arrowhead aligned with the end of the curve."""
-    (x, y), before = points[-1], points[-2]
-    if before == points[-1]:
-        before = points[-3]
-    length = ((x - before[0]) ** 2 + (y - before[1]) ** 2) ** 0.5 or 1
-    dx, dy = HEAD * (x - before[0]) / length, HEAD * (y - before[1]) / length
-    return ((x, y), (x - dx - dy / 2, y - dy + dx / 2), (x - dx + dy / 2, y - dy - dx / 2))
 
 
 def _draw_arrow_label(arrow: Arrow, route: Route, left: float) -> Markup:
@@ -216,15 +184,13 @@ def _draw_arrow_label(arrow: Arrow, route: Route, left: float) -> Markup:
         return Markup()
     x, y = _translate(route.label_at, left)
     lines = wrap_text(arrow.label, 22)
-    top = y - (LABEL_FONT_SIZE + 2) * (len(lines) - 1) / 2
-    return Markup(
-        "".join(
-            draw_backed_text(
-                x, top + (LABEL_FONT_SIZE + 2) * number, text, "ink", "middle", LABEL_FONT_SIZE
-            )
-            for number, text in enumerate(lines)
-        )
+    pitch = LABEL_FONT_SIZE + 2
+    top = y - pitch * (len(lines) - 1) / 2
+    labels = (
+        draw_backed_text(x, top + pitch * row, text, "ink", "middle", LABEL_FONT_SIZE)
+        for row, text in enumerate(lines)
     )
+    return Markup("".join(labels))
 
 
 # --- the words ------------------------------------------------------------------------------------

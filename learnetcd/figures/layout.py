@@ -22,7 +22,6 @@ from __future__ import annotations
 import shlex
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 from shutil import which
 
@@ -91,7 +90,7 @@ def parse_layout(plain: str) -> Layout:
     centres: dict[str, Point] = {}
     routes: list[Route] = []
     width = height = 0.0
-    for line in join_continued_lines(plain):
+    for line in plain.replace("\\\n", "").splitlines():  # a backslash continues a long line
         match shlex.split(line):
             case ["graph", _, across, down]:
                 width, height = 72 * float(across), 72 * float(down)
@@ -105,8 +104,3 @@ def parse_layout(plain: str) -> Layout:
                     label_at = (72 * float(label[1]), height - 72 * float(label[2]))
                 routes.append(Route(tail, head, tuple(points), label_at))
     return Layout(width, height, centres, tuple(routes))
-
-
-def join_continued_lines(plain: str) -> Iterator[str]:
-    """Yield the output's lines, rejoining those that were split with a trailing backslash."""
-    yield from plain.replace("\\\n", "").splitlines()

@@ -145,62 +145,34 @@ def text_lines(moments: Sequence[LockEvent], lock: str, title: str) -> Iterator[
 
 def draw_run(moments: Sequence[LockEvent], lock: str, title: str, top: float) -> Iterator[Markup]:
     """Render one run as SVG."""
-
-    def event_x_position(index: int) -> float:
-        return LEFT + COLUMN * index
-
+    xs = [LEFT + COLUMN * index for index in range(len(moments))]
     yield draw_text(12, top, title, "strong")
     top += ROW
     yield draw_text(12, top, "ms", "dim", size=SMALL)
-    for index, event in enumerate(moments):
-        yield draw_text(event_x_position(index), top, f"{event.at_ms}", "dim", size=SMALL)
+    for x, event in zip(xs, moments, strict=True):
+        yield draw_text(x, top, f"{event.at_ms}", "dim", size=SMALL)
     top += ROW * 0.9
     yield draw_text(12, top, lock)
-    for index, event in enumerate(moments):
+    for index, (x, event) in enumerate(zip(xs, moments, strict=True)):
         if event.holder:
-            yield line(
-                (event_x_position(index), top), (event_x_position(index + 1), top), "commit", 16
-            )
+            yield line((x, top), (x + COLUMN, top), "commit", 16)
             if index == 0 or moments[index - 1].holder != event.holder:
-                yield draw_backed_text(
-                    event_x_position(index) + 8, top, event.holder, "commit", size=SMALL
-                )
+                yield draw_backed_text(x + 8, top, event.holder, "commit", size=SMALL)
     for row, program in enumerate(holder_names(moments), 1):
         y = top + ROW * row
         yield draw_text(12, y, program)
-        for index, state in enumerate(holding_states(moments, program)):
+        for x, state in zip(xs, holding_states(moments, program), strict=True):
             if state:
-                yield line(
-                    (event_x_position(index), y),
-                    (event_x_position(index + 1), y),
-                    *LINE_STYLES[state],
-                )
-        for index, event in enumerate(moments):
+                yield line((x, y), (x + COLUMN, y), *LINE_STYLES[state])
+        for x, event in zip(xs, moments, strict=True):
             if event.writer == program:
-                color = "ink" if event.succeeded else "fault"
-                yield (
-                    element(
-                        "circle",
-                        cx=event_x_position(index),
-                        cy=y,
-                        r=6,
-                        class_=color,
-                        fill="currentColor",
-                    )
-                    if event.succeeded
-                    else draw_text(
-                        event_x_position(index),
-                        y,
-                        outcome_symbol(event),
-                        color,
-                        at="middle",
-                        size=20,
-                    )
-                )
-                yield draw_backed_text(
-                    event_x_position(index) + 12,
-                    y - 13,
-                    f"{event.key}={program}",
-                    color,
-                    size=SMALL,
-                )
+                yield from _draw_write(event, x, y)
+
+
+def _draw_write(event: LockEvent, x: float, y: float) -> Iterator[Markup]:
+    color = "ink" if event.succeeded else "fault"
+    if event.succeeded:
+        yield element("circle", cx=x, cy=y, r=6, class_=color, fill="currentColor")
+    else:
+        yield draw_text(x, y, outcome_symbol(event), color, at="middle", size=20)
+    yield draw_backed_text(x + 12, y - 13, f"{event.key}={event.writer}", color, size=SMALL)

@@ -23,7 +23,15 @@ from learnetcd.figures.svg import (
     value_text,
     width_of,
 )
-from learnetcd.figures.symbols import CRASHED, ROLES, VOTES, role_details, role_label, timer_text
+from learnetcd.figures.symbols import (
+    CRASHED,
+    ROLES,
+    VOTES,
+    role_details,
+    role_label,
+    timer_text,
+    votes_text,
+)
 from learnetcd.session.views import ClusterView, MemberView
 
 
@@ -48,7 +56,6 @@ class MemberShape:
     def __init__(
         self, view: MemberView, positions: dict[int, Point], longest: int, *, is_selected: bool
     ) -> None:
-        """Position the member."""
         self.view, self.at, self.longest = view, positions[view.id], longest
         self.is_selected = is_selected
         self.count = len(positions)
@@ -146,11 +153,7 @@ class MemberShape:
     def draw_side_labels(self) -> Markup:
         """Draw the votes or leader, and the timer: above the upper members, below the others."""
         view, is_short = self.view, self.count >= MAX_LABELED_MEMBERS
-        status = (
-            f"votes {count_granted_votes(view)} of {view.votes_needed}"
-            if view.votes
-            else role_details(view)
-        )
+        status = votes_text(view) if view.votes else role_details(view)
         lines = [(status, "follower"), (timer_text(view, short=is_short), "dim")]
         if self.count > MAX_LABELED_MEMBERS and not view.votes:
             del lines[0]
@@ -174,11 +177,6 @@ class MemberShape:
             text = f"{member_name(voter)} {VOTES[vote]}" if width > 30 else VOTES[vote]
             tags += draw_tag(x, y, width - 4, text, color, dash="2 3" if vote is None else None)
         return group(*tags, data_target=f"vote {self.view.id}")
-
-
-def count_granted_votes(view: MemberView) -> int:
-    """The number of granted votes."""
-    return sum(1 for _, vote in view.votes if vote)
 
 
 def draw_tag(

@@ -75,7 +75,6 @@ class Chart:
     def __init__(
         self, key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
     ) -> None:
-        """Select the operations and lay them out."""
         self.key, self.verdict = key, verdict
         self.visible = select_operations(history, verdict)
         self.hidden = len(history) - len(self.visible)
@@ -142,19 +141,14 @@ class Chart:
         """Draw a row for each operation."""
         below = [row for text in self.verdict_lines() for row in wrap(text, COLUMNS)]
         bottom = TOP + ROW * len(self.visible) + 22
+        summary = truncate_to_width(self.hidden_summary(), WIDTH - 2 * MARGIN, 13)
         return picture(
             WIDTH,
             bottom + 20 * len(below),
             self.title(),
             " ".join(self.verdict_lines()),
             draw_text(MARGIN, 24, truncate_to_width(self.title(), WIDTH - 2 * MARGIN)),
-            draw_text(
-                MARGIN,
-                48,
-                truncate_to_width(self.hidden_summary(), WIDTH - 2 * MARGIN, 13),
-                "dim",
-                size=13,
-            ),
+            draw_text(MARGIN, 48, summary, "dim", size=13),
             *map(self._draw_operation_bar, self.visible),
             *(
                 draw_text(MARGIN, bottom + 20 * row, text, "dim", size=13)
@@ -178,16 +172,9 @@ class Chart:
         else:
             ends.append(line((end, y - 7), (end, y + 7), color, 2))
         text = describe_operation(operation)
-        at_end = start > WIDTH / 2
+        x, anchor = (end, "end") if start > WIDTH / 2 else (start, "start")
         return group(
-            draw_text(
-                end if at_end else start,
-                y - 21,
-                text,
-                color,
-                at="end" if at_end else "start",
-                size=13,
-            ),
+            draw_text(x, y - 21, text, color, at=anchor, size=13),
             line((start, y), (end, y), color, 3, "5 4" if is_open else ""),
             *ends,
             self._draw_linearization_marker(operation, y),

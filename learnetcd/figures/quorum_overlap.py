@@ -94,7 +94,7 @@ def _draw_table(sets: list[Set], title: str, verdict: str) -> str:
         ]
     for row, column in combinations(range(len(sets)), 2):
         inside.append(_draw_cell(row, column, intersection(sets[row], sets[column])))
-    first, _, rest = verdict.partition(": ") if ": " in verdict else verdict.partition(", ")
+    first, _, rest = verdict.partition(", ")
     for number, label in enumerate(filter(None, (first, rest))):
         inside.append(draw_text(16, height - 40 + 20 * number, label, "dim", size=13))
     return picture(width, height, title, verdict, *inside)

@@ -20,8 +20,7 @@ START = "start"
 
 def draw_role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = False) -> Figure:
     """Draw the roles, including pre-candidate only if `pre_vote` is true."""
-    roles = [role for role, _ in dict.fromkeys(TRANSITIONS)]
-    roles = [role for role in dict.fromkeys(roles) if pre_vote or role != PRE_CANDIDATE]
+    roles = dict.fromkeys(role for role, _ in TRANSITIONS if pre_vote or role != PRE_CANDIDATE)
     arrows = [
         Arrow(before, after, when)
         for (before, after), when in TRANSITIONS.items()

@@ -27,7 +27,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from learnetcd.core.tracing import member_name
-from learnetcd.session.views import MessageView, SpanView, StepView
+from learnetcd.session.views import SpanView, StepView
 
 PARSER = r"(?<step>\d+) (?<ms>\d+) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})"
 """The regular expression that ShiViz uses to parse the log."""
@@ -61,14 +61,9 @@ def vector_clocks(span: SpanView) -> Iterator[tuple[StepView, str, Clock]]:
         clock = at[host]
         clock[host] = clock.get(host, 0) + 1
         if message := arriving.get(step.step):
-            for other, count in after.get(_original_send_step(message, first_sent), {}).items():
+            # A duplicate is made later, but carries the clock of the original.
+            sent_step = first_sent.get((message.link, message.number), 0)
+            for other, count in after.get(sent_step, {}).items():
                 clock[other] = max(count, clock.get(other, 0))
         after[step.step] = clock.copy()
         yield step, host, after[step.step]
-
-
-def _original_send_step(
-    message: MessageView, first_sent: dict[tuple[tuple[int, int], int], int]
-) -> int:
-    """Return the step of the original send; a duplicate is made later but has the same clock."""
-    return first_sent.get((message.link, message.number), 0)

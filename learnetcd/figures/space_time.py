@@ -33,6 +33,7 @@ from learnetcd.figures.svg import (
     element,
     group,
     line,
+    opaque_box,
     picture,
     truncate_to_width,
     width_of,
@@ -77,7 +78,6 @@ class Diagram:
     """The horizontal positions of the members and the vertical positions of the rows."""
 
     def __init__(self, rows: TextDiagram, axis: str) -> None:
-        """Lay out the rows."""
         self.span, self.rows = rows.span, rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
         self.gap = max(MIN_GAP, min(MAX_GAP, gap))
@@ -148,13 +148,8 @@ class Diagram:
     def _draw_headings(self) -> Iterable[Markup]:
         """Draw the title, the members' names above their lines, and the legend at the bottom."""
         yield draw_text(16, 22, truncate_to_width(self.rows.title(), self.width - 32), "ink")
-        yield draw_text(
-            16,
-            self.height - 20,
-            truncate_to_width(LEGEND, self.width - 32, SMALL),
-            "dim",
-            size=SMALL,
-        )
+        legend = truncate_to_width(LEGEND, self.width - 32, SMALL)
+        yield draw_text(16, self.height - 20, legend, "dim", size=SMALL)
         for member in self.span.members:
             yield draw_text(self.x(member), self.top - ROW / 2, member_name(member), at="middle")
 
@@ -229,13 +224,9 @@ class Diagram:
         for step in self.rows.steps:
             markers = sorted(self.rows.markers[step.step], key=lambda marker: marker.member)
             for member, stack in groupby(markers, key=lambda marker: marker.member):
+                draw = self._draw_member_marker if member else self._draw_cluster_marker
                 for number, marker in enumerate(stack):
-                    y = self.y[step.step] + number * PILL
-                    yield (
-                        self._draw_member_marker(marker, y)
-                        if member
-                        else self._draw_cluster_marker(marker, y)
-                    )
+                    yield draw(marker, self.y[step.step] + number * PILL)
             involved = {m.link[1] for m in self.rows.ended[step.step] if m.fate == "delivered"}
             involved |= {message.link[0] for message in self.rows.sent[step.step]}
             for member in sorted(involved - {marker.member for marker in markers}):
@@ -246,13 +237,8 @@ class Diagram:
         """Draw a marker on its member's line."""
         x, color = self.x(marker.member), marker_color(marker)
         width, text = pill_width(marker), pill_text(marker)
-        box = {"x": x - width / 2, "y": y - 10, "width": width, "height": 20, "rx": 10}
-        return group(
-            element("rect", class_="paper", fill="currentColor", **box),
-            element("rect", class_=color, fill="none", stroke="currentColor", **box),
-            draw_text(x, y, text, color, at="middle", size=SMALL),
-            tip=marker.text,
-        )
+        box = opaque_box(color, x=x - width / 2, y=y - 10, width=width, height=20, rx=10)
+        return group(box, draw_text(x, y, text, color, at="middle", size=SMALL), tip=marker.text)
 
     def _draw_cluster_marker(self, marker: MarkerView, y: float) -> Markup:
         """Draw a cluster-wide event as a horizontal line."""

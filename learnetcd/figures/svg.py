@@ -147,16 +147,26 @@ def arrow(
     start: Point, end: Point, look: str = "ink", width: float = 1.6, dash: str = ""
 ) -> Markup:
     """Draw a line with an arrowhead at its end."""
+    neck, head = arrowhead(start, end, look)
+    return Markup(line(start, neck, look, width, dash) + head)
+
+
+def arrowhead(start: Point, end: Point, look: str) -> tuple[Point, Markup]:
+    """Return the point at which an arrow's shaft ends, and its head."""
     across, down = end[0] - start[0], end[1] - start[1]
     length = hypot(across, down) or 1
     across, down = HEAD * across / length, HEAD * down / length
-    neck = (end[0] - across, end[1] - down)
-    corners = (
-        end,
-        (neck[0] - down / 2, neck[1] + across / 2),
-        (neck[0] + down / 2, neck[1] - across / 2),
+    x, y = end[0] - across, end[1] - down
+    corners = end, (x - down / 2, y + across / 2), (x + down / 2, y - across / 2)
+    return (x, y), polygon(corners, look)
+
+
+def opaque_box(look: str, edge: float | None = None, **bounds: float) -> Markup:
+    """Draw an outlined rectangle that hides whatever is behind it."""
+    outline = element(
+        "rect", class_=look, fill="none", stroke="currentColor", stroke_width=edge, **bounds
     )
-    return Markup(line(start, neck, look, width, dash) + polygon(corners, look))
+    return Markup(element("rect", class_="paper", fill="currentColor", **bounds) + outline)
 
 
 def polygon(corners: Iterable[Point], look: str = "ink") -> Markup:

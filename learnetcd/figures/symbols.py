@@ -10,6 +10,7 @@ only difference between symbols, so all are distinguishable in black and white.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from learnetcd.core.tracing import member_name
 from learnetcd.session.views import (
@@ -104,14 +105,24 @@ def timer_text(member: MemberView, *, short: bool = False) -> str:
     return left if short else f"{member.timer.kind} fires in {left}"
 
 
+def votes_text(member: MemberView) -> str:
+    """A candidate's count: `votes 1 of 2`."""
+    return f"votes {sum(1 for _, vote in member.votes if vote)} of {member.votes_needed}"
+
+
+def after_crash_text(member: MemberView) -> str:
+    """What is safe on a member's disk."""
+    verb = "a crash now would leave" if member.alive else "its disk holds"
+    return f"{verb} {member.after_crash()}"
+
+
 def role_details(member: MemberView) -> str:
     """A candidate's votes, a leader's match indexes, or a follower's leader."""
     if not member.alive:
         return ""
     if member.votes:
         tally = " ".join(f"{member_name(voter)} {VOTES[vote]}" for voter, vote in member.votes)
-        granted = sum(1 for _, vote in member.votes if vote)
-        return f"votes {granted} of {member.votes_needed}: {tally}"
+        return f"{votes_text(member)}: {tally}"
     if member.peers:
         matches = (f"{member_name(peer.member)}:{peer.match_index}" for peer in member.peers)
         return f"match {' '.join(matches)}"
@@ -135,6 +146,13 @@ def client_response_text(client: ClientView) -> str:
 def with_citation(narration: Narration) -> str:
     """`S2 voted for S1 in term 1. [Raft §5.2]`."""
     return narration.text + (f" [{narration.citation}]" if narration.citation else "")
+
+
+def without_asides(narrations: Sequence[Narration]) -> list[Narration]:
+    """Leave out the asides, except those of the last step if it has nothing else."""
+    last = [narration for narration in narrations if narration.step == narrations[-1].step]
+    kept = last if all(narration.aside for narration in last) else []
+    return [narration for narration in narrations if not narration.aside or narration in kept]
 
 
 def arrival_text(packet: PacketView) -> str:

@@ -3,9 +3,8 @@
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
 Modules, in reading order: `model`, `labels`, `meters`, `membership`, `frames`, `steps`, `spans`,
-`captions`, `reasons`, `scripts`, `notes`, `memory`, `beats`, `foreground`, `board`,
-`board_motion`, `live_board`, `typist`, `senders`, `outline`, `goals`, `code`, `incident`, `stage`,
-`repair_film`.
+`captions`, `reasons`, `scripts`, `notes`, `memory`, `beats`, `foreground`, `board`, `live_board`,
+`senders`, `outline`, `goals`, `code`, `incident`, `stage`, `repair_film`.
 """
 
 from learnetcd.stage.model import (

@@ -156,3 +156,37 @@ class Board:
     arrows: tuple[Arrow, ...] = ()
     description: str = ""
     """The picture in a few sentences, for screen readers."""
+
+    def is_present(self, column: int) -> bool:
+        """Whether a column is in a tinted band."""
+        return any(b.style == "tinted" and b.first <= column <= b.last for b in self.bands)
+
+    def ends_at_cursor(self, arrow: Arrow) -> bool:
+        """Whether an arrow brings an event from a tile to the cursor of a row."""
+        return any(tile.id == arrow.source for tile in self.tiles) and any(
+            line.is_cursor and line.row == arrow.target for line in self.lines
+        )
+
+    def lane_arrows(self, row: Row) -> list[Arrow]:
+        """The arrows that start or end at the head of a row. Each needs a lane of its own."""
+        arrows = (arrow for arrow in self.arrows if row.id in (arrow.source, arrow.target))
+        return [arrow for arrow in arrows if not self.ends_at_cursor(arrow)]
+
+    def end_columns(self, row: Row) -> list[int]:
+        """The last column of each part on a row, including the events that reach its cursor."""
+        events = {a.source for a in self.arrows if a.target == row.id and self.ends_at_cursor(a)}
+        ends = [tile.last for tile in self.tiles if tile.row == row.id or tile.id in events]
+        ends += [line.last for line in self.lines if line.row == row.id]
+        return ends + [marker.column for marker in self.markers if marker.row == row.id]
+
+
+def group_new_arrows(before: Board, after: Board) -> tuple[list[Arrow], list[Arrow]]:
+    """The new arrows: those that leave the head of a row, and those that leave a tile.
+
+    The first, the requests, travel before the tiles change. The others travel afterward.
+    """
+    old = {(arrow.id, arrow.source, arrow.target) for arrow in before.arrows}
+    new = [arrow for arrow in after.arrows if (arrow.id, arrow.source, arrow.target) not in old]
+    rows = {row.id for row in after.rows}
+    requests = [arrow for arrow in new if arrow.source in rows]
+    return requests, [arrow for arrow in new if arrow.source not in rows]

@@ -38,6 +38,7 @@ from learnetcd.stage.model import MAX_CAPTION_WORDS, Frame
 from learnetcd.stage.reasons import REASONS
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
+from learnetcd.text import join_with_and
 
 BOTH_MAJORITIES = "it needs both the old and the new majority"
 
@@ -67,7 +68,6 @@ class CaptionSubject:
     """The members that a caption is about, as the subject of its sentence."""
 
     def __init__(self, members: Iterable[int]) -> None:
-        """Take one or more member ids."""
         self.members = tuple(sorted(set(members)))
         self.is_plural = len(self.members) > 1
 
@@ -75,8 +75,7 @@ class CaptionSubject:
         """`S1`, `S1 and S3`, `S1, S2 and S3`, or `4 members`."""
         if len(self.members) > 3:
             return f"{len(self.members)} members"
-        *others, last = map(member_name, self.members)
-        return f"{', '.join(others)} and {last}" if others else last
+        return join_with_and(map(member_name, self.members))
 
     def verb(self, conjugate: str) -> str:
         """A regular verb that agrees with this subject."""
@@ -110,9 +109,7 @@ def beat_text(span: Span) -> BeatText:
             cause.event, subject, span
         )
         detail = event_sentence(cause.event, cause.member) if cause.kind == "event" else ""
-    text = _build_text(
-        cause.kind, caption, label, tuple(member_id for member_id in subject.members if member_id)
-    )
+    text = _build_text(cause.kind, caption, label, tuple(filter(None, subject.members)))
     return text._replace(why=f"{detail} {text.why}".strip() or steps[0].sentence or caption)
 
 
@@ -280,11 +277,7 @@ def _election_caption(
         case elections.ElectionStarted(term=term):
             decision = span.causes[0].decision
             timed_out = isinstance(decision, decisions.FireTimer | decisions.Campaign)
-            start = (
-                f"{subject} times out, votes for itself"
-                if timed_out
-                else f"{subject} votes for itself"
-            )
+            start = f"{subject} {'times out, ' if timed_out else ''}votes for itself"
             if isinstance(decision, decisions.Campaign) and _is_election_forced_early(
                 subject.members[0], span.before
             ):
@@ -337,12 +330,8 @@ def _is_election_forced_early(member: int, world: World) -> bool:
 
 
 def _vote_denied_caption(event: elections.VoteRefused, subject: CaptionSubject, span: Span) -> str:
-    rejections = [step.cause.event for step in span.causes if step.cause]
-    candidates = {
-        rejection.candidate
-        for rejection in rejections
-        if isinstance(rejection, elections.VoteRefused)
-    }
+    events = (step.cause.event for step in span.causes if step.cause)
+    candidates = {one.candidate for one in events if isinstance(one, elections.VoteRefused)}
     rejects = f"{subject.with_verb('reject')} {CaptionSubject(candidates)}"
     if len(candidates) > 1:
         rejects = f"{subject.with_verb('reject')} the vote requests"
@@ -376,10 +365,8 @@ def _replication_caption(event: TraceEvent, subject: CaptionSubject, span: Span)
             if _is_joint(world, member):
                 caption = f"{subject} cannot commit yet: {BOTH_MAJORITIES}."
         case log.EntryCommitted(first=first, last=last):
-            entries, them = (
-                _describe_entries(world, member, first, last),
-                "it" if first == last else "them",
-            )
+            entries = _describe_entries(world, member, first, last)
+            them = "it" if first == last else "them"
             caption = f"A majority has {entries} on disk, so {subject} commits {them}."
             label = "committed"
         case log.CommitHeldBack(index=index):

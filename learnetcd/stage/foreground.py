@@ -19,7 +19,6 @@ class BackgroundFilter:
     """Hides background requests from one beat after another."""
 
     def __init__(self) -> None:
-        """No beat has been shown yet."""
         self._last_beat: Beat | None = None
         self._hidden: set[int] = set()
 

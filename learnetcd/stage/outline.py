@@ -38,10 +38,9 @@ from learnetcd.stage.pictures.catalog import (
     picture_of_new_cluster,
 )
 from learnetcd.stage.pictures.picture import BeatContext, Picture
-from learnetcd.stage.senders import name_clients, name_sender
+from learnetcd.stage.senders import in_second_person, name_clients, name_sender
 from learnetcd.stage.spans import Span, recorded_span
 from learnetcd.stage.steps import MINOR_KINDS
-from learnetcd.stage.typist import in_second_person
 
 WINDOW = 1_500
 """A long run is divided into beats only within this many steps of the current one."""

@@ -12,9 +12,16 @@ from dataclasses import replace
 from learnetcd.simulator.decisions import Cancel, Note, Submit
 from learnetcd.stage.model import Beat, Frame
 from learnetcd.stage.spans import Span
-from learnetcd.stage.typist import in_second_person
 
 ANONYMOUS = re.compile(r"^A client(?: of S\d+)?|^kubectl(?= )|(?<=responds to )the client")
+
+
+IRREGULAR = {
+    "You tries ": "You try ",
+    "You's ": "Your ",
+    "You is ": "You are ",
+    "You has ": "You have ",
+}
 
 
 def name_clients(beat: Beat, names: Mapping[int, str]) -> Beat:
@@ -47,3 +54,14 @@ def _request_id(span: Span) -> int:
                 return span.before.clients.last_id + bool(verb)
         return getattr(step.cause and step.cause.event, "request_id", 0)
     return 0
+
+
+def in_second_person(caption: str) -> str:
+    """Correct the grammar of a caption about the user, such as `You writes x=1`."""
+    caption = re.sub(r" (to|disconnects) You(?=[.:])", r" \1 you", caption)
+    if caption.startswith("You "):
+        caption = re.sub(r" and (wait|learn|receive|find|get)s\b", r" and \1", caption)
+    for wrong, right in IRREGULAR.items():
+        if caption.startswith(wrong):
+            return right + caption.removeprefix(wrong)
+    return re.sub(r"^(You \w+)s\b", r"\1", caption)

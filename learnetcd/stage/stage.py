@@ -85,10 +85,8 @@ class Stage:
         with session.lock:
             waiting = session.view().clients if session.is_live else ()  # this also catches up
             outline = self._update(session)
-            picture, step = (
-                self.chosen_picture or outline.default_picture,
-                session.history.timeline.step,
-            )
+            picture = self.chosen_picture or outline.default_picture
+            step = session.history.timeline.step
             passages = outline.lazy_beats(picture)
             stops = tuple(
                 Stop(passage.last, passage.text.label, passage.text.kind) for passage in passages

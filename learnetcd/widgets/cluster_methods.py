@@ -23,7 +23,6 @@ from threading import RLock
 
 from learnetcd.controller.arguments import parse_number
 from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import ExplanationView
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.cluster_map import cluster_map
 from learnetcd.figures.exports import PICTURES, ExportRequest, draw_requested_figure
@@ -247,7 +246,7 @@ class ClusterMethods:
             self.show()
         if explanation is None or notice:
             raise UserError(notice)
-        return to_cell_explanation(explanation)
+        return WhyResult(explanation.title, explanation.lines)
 
     def compare_reads(self, member: int | str, key: str) -> WhyResult:
         """Read a key from a member in each mode, and compare their costs."""
@@ -344,11 +343,6 @@ def parse_target(what: int | str, index: int | None) -> Target:
     if name.startswith("c"):
         return Target("client", index=parse_number(name.removeprefix("c"), "A request"))
     return Target("member", member=parse_member_id(what))
-
-
-def to_cell_explanation(explanation: ExplanationView) -> WhyResult:
-    """Convert the controller's explanation for display in a cell."""
-    return WhyResult(explanation.title, explanation.lines)
 
 
 def draw_current_step(session: Session) -> Figure:

@@ -25,10 +25,12 @@ from learnetcd.figures.cluster_map import (
 )
 from learnetcd.figures.svg import Markup, element
 from learnetcd.figures.symbols import (
+    after_crash_text,
     arrival_text,
     client_response_text,
     for_screen_reader,
     format_ms,
+    without_asides,
 )
 from learnetcd.session.views import ClientView, InvariantView, MemberView, Narration
 from learnetcd.widgets.elements import button, html_list, join_markup, line_marker, paragraph, span
@@ -72,9 +74,7 @@ INTRO_LINES = (
 def render_panes(state: ViewState, prompt: Markup) -> dict[str, str]:
     """Render the whole page; `prompt` is the open prompt, or empty."""
     view = state.view
-    member = next(
-        (candidate for candidate in view.members if candidate.id == state.member), view.members[0]
-    )
+    member = state.selected_member or view.members[0]
     return {
         "head": render_header(state),
         "keys": render_keys(state),
@@ -178,16 +178,10 @@ def render_narration(state: ViewState) -> Markup:
     """Render one sentence per event, oldest first, marking new ones with a star."""
     if not state.narration:
         return Markup("".join(map(paragraph, INTRO_LINES)))
-    relevant = [event for event in state.narration if should_show(event, state.narration)]
+    relevant = without_asides(state.narration)
     new = [event for event in relevant if event.step > state.since]
     visible = relevant[-max(MAX_SENTENCES, len(new)) :]
     return html_list([render_sentence(event, event.step > state.since) for event in visible])
-
-
-def should_show(event: Narration, narration: Sequence[Narration]) -> bool:
-    """Whether to show a sentence; asides appear only if the last step has nothing else."""
-    last = [other for other in narration if other.step == narration[-1].step]
-    return not event.aside or (event in last and all(other.aside for other in last))
 
 
 def render_sentence(event: Narration, is_new: bool) -> Markup:
@@ -287,8 +281,7 @@ def render_explanation(explanation: ExplanationView | None) -> Markup:
 
 def render_disk(member: MemberView) -> Markup:
     """Render what would survive a crash now, followed by the records and the fsync line."""
-    prefix = "a crash now would leave" if member.alive else "its disk holds"
-    lines = [paragraph(f"{member.name}: {prefix} {member.after_crash()}", "strong")]
+    lines = [paragraph(f"{member.name}: {after_crash_text(member)}", "strong")]
     records = member.records(MAX_RECORDS)
     synced = [paragraph(record.text) for record in records if record.synced]
     unsynced = [paragraph(record.text, "fault") for record in records if not record.synced]

@@ -20,21 +20,22 @@ from learnetcd.widgets.elements import button, html_list, join_markup, span
 def render_input(key: Key, selected: str) -> Markup:
     """Render the input field for a key's argument: `C`, then `1|23`."""
     prompt = key.prompt.replace("the selected member", selected)
+    return text_form(prompt, key.action, key.short or key.help, close_button())
+
+
+def text_form(prompt: str, action: str, submit: str, *others: Markup) -> Markup:
+    """A field whose text becomes the argument of an action, and the button that submits it."""
     field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
-    label = element("label", join_markup(span(prompt, ""), field))
-    buttons = element("button", key.short or key.help, type="submit"), close_button()
-    return element("form", label, *buttons, data_act=key.action, class_="question")
+    label = element("label", join_markup(prompt, field))
+    buttons = element("button", submit, type="submit"), *others
+    return element("form", label, *buttons, data_act=action, class_="question")
 
 
 def render_selection_list(selection: SelectionList, rows: Sequence[Row]) -> Markup:
     """Render a selection list, with an input field if free text is allowed."""
     line = Markup()
     if selection.allows_free_text:
-        field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
-        label = element("label", join_markup("or type a command:", field))
-        line = element(
-            "form", label, submit_button("go"), data_act=selection.action, class_="question"
-        )
+        line = text_form("or type a command:", selection.action, "go")
     items: list[Markup] = []
     group = ""
     for row in rows:
@@ -66,11 +67,6 @@ def render_prediction(card: PredictionCard) -> Markup:
         for letter, option in zip(card.answer_keys, card.options, strict=True)
     ]  # fmt: skip
     return element("div", question, html_list(options), class_="choosable")
-
-
-def submit_button(text: str) -> Markup:
-    """The button that submits the typed text."""
-    return element("button", text, type="submit")
 
 
 def close_button() -> Markup:

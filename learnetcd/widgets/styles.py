@@ -7,12 +7,8 @@ own theme switch, so their pages set the theme with `data-ground`.
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from learnetcd.figures.svg import COLOURS, FONT
 from learnetcd.widgets.scripts import source_of
-
-SHEET = Path(__file__).parent / "cluster.css"
 
 
 def style_sheet() -> str:
@@ -30,4 +26,4 @@ def style_sheet() -> str:
     )
     names = ("stage", "goals", "code", "prompt", "raft_editor", "client_graph", "on_call")
     stage_sheets = (source_of(f"stage/{name}.css") for name in names)
-    return "\n".join([*themes, color_rules, SHEET.read_text("utf-8"), *stage_sheets])
+    return "\n".join([*themes, color_rules, source_of("cluster.css"), *stage_sheets])

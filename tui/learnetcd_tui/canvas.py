@@ -25,9 +25,11 @@ __all__ = [
     "Line",
     "Span",
     "Target",
+    "fill",
     "fit",
     "format_ms",
     "last_lines",
+    "paragraph",
     "split_to_width",
     "visible_lines",
     "width_of",
@@ -141,6 +143,11 @@ def wrap(text: str, width: int) -> list[str]:
     return lines
 
 
+def paragraph(text: str, width: int, style: str = "", target: Target | None = None) -> list[Line]:
+    """Wrap text for a pane, with a margin of one column on each side."""
+    return [Line(f" {row}", style, target) for row in wrap(text, width - 2)]
+
+
 def split_to_width(text: str, width: int) -> list[str]:
     """Split text into pieces of at most `width` columns."""
     return chop_cells(text, width) if width_of(text) > width else [text]
@@ -182,3 +189,8 @@ def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:
     if below > 0 and visible:
         visible[-1] = Line(f" ↓ {below + 1} more lines", "key")
     return visible
+
+
+def fill(lines: list[Line], height: int) -> list[Line]:
+    """Pad or truncate to exactly `height` lines."""
+    return [*lines[:height], *([Line()] * (height - len(lines)))]

@@ -14,8 +14,6 @@ from collections.abc import Iterable
 
 from textual import events
 from textual.app import App, ComposeResult
-from textual.strip import Strip
-from textual.widget import Widget
 
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
@@ -25,9 +23,8 @@ from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
-from learnetcd_tui.canvas import Line
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
-from learnetcd_tui.pane import to_strip
+from learnetcd_tui.pane import Pane, WholeScreenPane
 from learnetcd_tui.recovery import EXIT_CODES
 from learnetcd_tui.stage.data_files import DataFilesScreen
 from learnetcd_tui.terminal import is_ascii_only
@@ -53,68 +50,33 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     return application.run() or (70 if application.return_code else 0)
 
 
-class DataFilesView(Widget):
-    """The only widget."""
+class DataFilesApplication(App[int]):
+    """The TUI for a member's files."""
+
+    TITLE = "learnetcd"
+    CSS = "Screen { overflow: hidden; }"
+    ENABLE_COMMAND_PALETTE = False
 
     def __init__(self, screen: DataFilesScreen, *, light: bool, ascii_only: bool) -> None:
-        """Display a screen."""
         super().__init__()
-        self._content, self._light, self._ascii_only = screen, light, ascii_only
-        self._lines: list[Line] = []
+        self._content = screen
+        self._pane = WholeScreenPane(light=light, ascii_only=ascii_only)
+
+    def compose(self) -> ComposeResult:
+        """Mount the pane."""
+        yield self._pane
 
     def press(self, *keys: str) -> None:
         """Handle keys, and draw the result."""
         for key in keys:
             self._content.press(key)
         if self._content.has_quit:
-            self.app.exit(0)
-        self._lines = self._content.draw(*self.size)
-        self.refresh()
-
-    def paste(self, text: str) -> None:
-        """Type text if a prompt is open."""
-        if self._content.prompt:
-            self.press(*text.strip())
+            self.exit(0)
+        self._pane.fill(self._content.draw)
 
     def on_resize(self) -> None:
         """Draw for the new size."""
-        self.press()
-
-    def on_click(self, event: events.Click) -> None:
-        """Press a key that was clicked in the footer."""
-        target = self._lines[event.y].target_at(event.x) if event.y < len(self._lines) else None
-        if target is not None and target.kind == "press":
-            self.press(target.name)
-
-    def on_mouse_scroll_down(self) -> None:
-        """Step forward, or scroll a page down."""
-        self.press("right")
-
-    def on_mouse_scroll_up(self) -> None:
-        """Step back, or scroll a page up."""
-        self.press("left")
-
-    def render_line(self, y: int) -> Strip:
-        """Render one row for Textual."""
-        line = Line().append(self._lines[y]) if y < len(self._lines) else Line()
-        return to_strip(line.fit(self.size.width), light=self._light, ascii_only=self._ascii_only)
-
-
-class DataFilesApplication(App[int]):
-    """The TUI for a member's files."""
-
-    TITLE = "learnetcd"
-    CSS = "DataFilesView { width: 100%; height: 100%; }"
-    ENABLE_COMMAND_PALETTE = False
-
-    def __init__(self, screen: DataFilesScreen, *, light: bool, ascii_only: bool) -> None:
-        """Display a screen."""
-        super().__init__()
-        self._view = DataFilesView(screen, light=light, ascii_only=ascii_only)
-
-    def compose(self) -> ComposeResult:
-        """The view."""
-        yield self._view
+        self.call_after_refresh(self.press)
 
     def on_mount(self) -> None:
         """Restore the terminal if a signal ends the program. There is nothing to save."""
@@ -128,13 +90,21 @@ class DataFilesApplication(App[int]):
         elif event.key in ("ctrl+c", "ctrl+q"):
             self.exit(0)
         else:
-            self._view.press(
-                event.character if event.is_printable and event.character else event.key
-            )
+            self.press(event.character if event.is_printable and event.character else event.key)
 
     def on_paste(self, event: events.Paste) -> None:
-        """Type pasted text into the prompt."""
-        self._view.paste(event.text)
+        """Type pasted text if a prompt is open."""
+        if self._content.prompt:
+            self.press(*event.text.strip())
+
+    def on_pane_clicked(self, event: Pane.Clicked) -> None:
+        """Press a key that was clicked in the footer."""
+        if event.target and event.target.kind == "press":
+            self.press(event.target.name)
+
+    def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
+        """Step or scroll with the mouse wheel."""
+        self.press("right" if event.lines > 0 else "left")
 
 
 def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:

@@ -21,7 +21,6 @@ class FocusState:
     """The focus, the front tabs, the scroll positions and the state of jump mode."""
 
     def __init__(self) -> None:
-        """Start with the focus on the list of next steps."""
         self.recent: tuple[str, ...] = ()
         """The panes that have been brought to the front, most recent first."""
         self.focus = "next"

@@ -98,7 +98,6 @@ class Guide:
     """A sequence of pages and the reader's position in it."""
 
     def __init__(self, pages: Sequence[Page], position: int = 0) -> None:
-        """Open the guide at a page."""
         self.pages = tuple(pages)
         self.position = position
         self.verdict = ""

@@ -14,7 +14,6 @@ class LineEditor:
     """The text on both sides of the cursor."""
 
     def __init__(self) -> None:
-        """Start empty."""
         self.before = ""
         self.after = ""
 

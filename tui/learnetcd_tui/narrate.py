@@ -15,13 +15,12 @@ event, and finishes each response before reading the next line.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields
 from string import ascii_uppercase
 
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
 from learnetcd.controller.lists import LISTS
-from learnetcd.controller.view_state import PredictionCard, ViewState
+from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
 from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.figures.symbols import proxy_text, with_citation
@@ -162,9 +161,7 @@ def print_pane(controller: Controller, name: str, emit: Callable[[str], None]) -
     from learnetcd_tui.contents import CONTENTS  # a slow import that is rarely needed
     from learnetcd_tui.picture import Picture
 
-    picture = Picture(
-        **{field.name: getattr(controller.view_state(), field.name) for field in fields(ViewState)}
-    )
+    picture = Picture.of(controller.view_state())
     for line in CONTENTS[name].draw(picture, *PANE):
         if text := line.text.translate(REMOVE_BORDERS).strip():
             emit(text)

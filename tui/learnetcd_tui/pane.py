@@ -9,7 +9,7 @@ a click by looking up the target at that column of the line.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import groupby
 
 from rich.segment import Segment
@@ -21,7 +21,7 @@ from textual.strip import Strip
 from textual.widget import Widget
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd_tui.canvas import Line, Target
+from learnetcd_tui.canvas import Line, Target, fill
 from learnetcd_tui.layout import PaneLayout, Rect
 from learnetcd_tui.picture import Picture
 from learnetcd_tui.theme import ASCII, style_of
@@ -48,26 +48,21 @@ class Pane(Widget):
     virtual_size = reactive(Size(0, 0), repaint=False)
     """The widget never scrolls itself; a repaint here would lay out and draw every pane twice."""
 
+    @dataclass
     class Clicked(Message):
         """The user clicked on something."""
 
-        def __init__(self, pane: Pane, target: Target | None) -> None:
-            """Record the pane and the clicked target."""
-            super().__init__()
-            self.pane = pane
-            self.target = target
+        pane: Pane
+        target: Target | None
 
+    @dataclass
     class Scrolled(Message):
-        """The user scrolled with the mouse wheel."""
+        """The user scrolled with the mouse wheel; positive `lines` are down."""
 
-        def __init__(self, pane: Pane, lines: int) -> None:
-            """Record the pane and the number of lines (positive is down)."""
-            super().__init__()
-            self.pane = pane
-            self.lines = lines
+        pane: Pane
+        lines: int
 
     def __init__(self, content: PaneSpec, contents: dict[str, PaneSpec]) -> None:
-        """Make an empty pane."""
         super().__init__(id=content.name)
         self.content = content
         self.contents = contents
@@ -107,15 +102,19 @@ class Pane(Widget):
         if self.content.title:
             head = [title_line(self.content, self.contents, picture, layout, inner)]
         body = self.content.draw(picture, inner, height - len(head))
-        rows = [*head, *body][:height]
-        rows += [Line()] * (height - len(rows))
+        rows = fill([*head, *body], height)
         return [Line().append(border).append(row).fit(width) for row in rows]
 
     def render_line(self, y: int) -> Strip:
         """Render one row for Textual."""
         if y >= len(self.lines):
             return Strip.blank(self.rect.width, style_of("", self.light))
-        return to_strip(self.lines[y], light=self.light, ascii_only=self.ascii)
+        segments = []
+        for style, spans in groupby(self.lines[y].spans, key=lambda span: span.style):
+            text = "".join(span.text for span in spans)
+            text = text.translate(ASCII) if self.ascii else text
+            segments.append(Segment(text, style_of(style, self.light)))
+        return Strip(segments, self.lines[y].width)
 
     def on_click(self, event: events.Click) -> None:
         """Notify the application of the clicked target."""
@@ -131,14 +130,19 @@ class Pane(Widget):
         self.post_message(self.Scrolled(self, -1))
 
 
-def to_strip(line: Line, *, light: bool, ascii_only: bool) -> Strip:
-    """Convert a line to Textual's form."""
-    segments = []
-    for style, spans in groupby(line.spans, key=lambda span: span.style):
-        text = "".join(span.text for span in spans)
-        text = text.translate(ASCII) if ascii_only else text
-        segments.append(Segment(text, style_of(style, light)))
-    return Strip(segments, line.width)
+class WholeScreenPane(Pane):
+    """The only pane of an application that draws its lines itself."""
+
+    def __init__(self, *, light: bool, ascii_only: bool) -> None:
+        super().__init__(PaneSpec("stage", "", "", lambda *_: []), {})
+        self.light, self.ascii = light, ascii_only
+
+    def fill(self, draw: Callable[[int, int], list[Line]]) -> None:
+        """Show the lines that `draw` returns for the terminal's width and height."""
+        width, height = self.app.size
+        self.move(Rect(0, 0, width, height))
+        self.lines = [Line().append(line).fit(width) for line in draw(width, height)]
+        self.refresh()
 
 
 def title_line(

@@ -35,28 +35,6 @@ class Picture(ViewState):
     """The stage, unless Inspect is shown."""
 
     @staticmethod
-    def of(
-        state: ViewState,
-        *,
-        focus: str,
-        jumping: bool,
-        scroll: Mapping[str, int],
-        overlay: Overlay | None,
-        prompt: tuple[str, str, str] | None,
-        guide: Guide | None,
-        stage: StageState | None = None,
-    ) -> Picture:
-        """Combine the view state with the TUI's own state."""
-        state_fields = {
-            state_field.name: getattr(state, state_field.name) for state_field in fields(ViewState)
-        }
-        return Picture(
-            **state_fields,
-            focus=focus,
-            jumping=jumping,
-            scroll=scroll,
-            overlay=overlay,
-            prompt=prompt,
-            guide=guide,
-            stage=stage,
-        )
+    def of(state: ViewState) -> Picture:
+        """The view state, with the TUI's own state at its defaults."""
+        return Picture(**{one.name: getattr(state, one.name) for one in fields(ViewState)})

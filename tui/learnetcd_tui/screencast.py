@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import groupby
 
 from rich.color import ColorSystem
@@ -96,15 +97,7 @@ def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line]
 def render_screen(controller: Controller) -> list[Line]:
     """Lay out all panes as the application would, and return one line per row."""
     width, height = SIZE
-    picture = Picture.of(
-        controller.view_state(),
-        focus="story",
-        jumping=False,
-        scroll={},
-        overlay=None,
-        prompt=None,
-        guide=None,
-    )
+    picture = replace(Picture.of(controller.view_state()), focus="story")
     layout = lay_out(width, height, preferred_heights(len(picture.view.members)), ())
     layout = layout.for_api(picture.view.api)
     rows = [Line() for _ in range(height)]

@@ -34,22 +34,18 @@ def next_target(picture: Picture, direction: str) -> Target | None:
         case "members":
             return adjacent_member(picture, by)
         case "flight":
-            return adjacent_target(
-                [flight.click_target(packet) for packet in view.packets], picture, by
-            )
+            targets = [flight.click_target(packet) for packet in view.packets]
         case "clients":
             targets = [Target("client", index=client.id) for client in view.clients]
-            return adjacent_target(targets, picture, by)
         case "story":
-            return adjacent_target(
-                [narration.click_target(sentence) for sentence in picture.narration], picture, by
-            )
+            targets = [narration.click_target(sentence) for sentence in picture.narration]
         case "disk":
-            return adjacent_target(disk.targets(picture), picture, by)
+            targets = disk.targets(picture)
         case "v3":
-            return adjacent_target(v3_store.targets(picture), picture, by)
+            targets = v3_store.targets(picture)
         case _:
             return None
+    return adjacent_target(targets, picture, by)
 
 
 def adjacent_target(targets: Sequence[Target], picture: Picture, by: int) -> Target | None:

@@ -41,82 +41,48 @@ FILLS = {
 }
 """The solid colors of the stage, which are the same in both themes."""
 
-DARK = {
-    "": "#d8dee9 on #10151c",
-    "dim": "#7b8698",
-    "strong": "bold #ffffff",
-    "title": "bold #8fb8de",
-    "rule": "#3a4656",
-    "focus": "bold #10151c on #8fb8de",
-    "key": "bold #f2c879",
-    "leader": "bold #f2c879",
-    "candidate": "bold #7fd1e6",
-    "follower": "#b9c4d4",
-    "down": "#6b7280 strike",
-    "timer": "#7fd1e6",
-    "stored": "#9aa5b5",
-    "durable": "#8fb8de",
-    "committed": "bold #8ccf8f",
-    "applied": "bold #8ccf8f",
-    "conflict": "#f08a7c on #3a1f1f",
-    "changed": "bold #ffd75f",
-    "chosen": "reverse",
-    "wall": "bold #f08a7c",
-    "good": "#8ccf8f",
-    "bad": "bold #ffffff on #b3261e",
-    "warn": "#f2a65a",
-    "comment": "italic #7b8698",
-    "word": "bold #c9a0dc",
-    "here": "bold #ffffff on #2f3d52",
-    "link": "#8a94a6",
-    "cut": "#8f4a44",
-    "vote": "bold #b79cff",
-    "leader-edge": "bold #f2b134",
-    "entry": "bold #7fb2ff",
-    **FILLS,
+STYLES = {
+    "": ("#d8dee9 on #10151c", "#1f2733 on #fbfaf6"),
+    "dim": ("#7b8698", "#6a7280"),
+    "strong": ("bold #ffffff", "bold #000000"),
+    "title": ("bold #8fb8de", "bold #1d4f82"),
+    "rule": ("#3a4656", "#b9bfc8"),
+    "focus": ("bold #10151c on #8fb8de", "bold #fbfaf6 on #1d4f82"),
+    "key": ("bold #f2c879", "bold #8a5300"),
+    "leader": ("bold #f2c879", "bold #8a5300"),
+    "candidate": ("bold #7fd1e6", "bold #0b6b80"),
+    "follower": ("#b9c4d4", "#39424f"),
+    "down": ("#6b7280 strike", "#8b919b strike"),
+    "timer": ("#7fd1e6", "#0b6b80"),
+    "stored": ("#9aa5b5", "#6a7280"),
+    "durable": ("#8fb8de", "#1d4f82"),
+    "committed": ("bold #8ccf8f", "bold #1c6b2a"),
+    "applied": ("bold #8ccf8f", "bold #1c6b2a"),
+    "conflict": ("#f08a7c on #3a1f1f", "#8f1d14 on #f6dcd8"),
+    "changed": ("bold #ffd75f", "bold #a03d00"),
+    "chosen": ("reverse", "reverse"),
+    "wall": ("bold #f08a7c", "bold #b3261e"),
+    "good": ("#8ccf8f", "#1c6b2a"),
+    "bad": ("bold #ffffff on #b3261e", "bold #ffffff on #b3261e"),
+    "warn": ("#f2a65a", "#8a4b00"),
+    "comment": ("italic #7b8698", "italic #6a7280"),
+    "word": ("bold #c9a0dc", "bold #6b2f8a"),
+    "here": ("bold #ffffff on #2f3d52", "bold #000000 on #dfe6ee"),
+    "link": ("#8a94a6", "#7a8494"),
+    "cut": ("#8f4a44", "#d58f89"),
+    "vote": ("bold #b79cff", "bold #6b3fd4"),
+    "leader-edge": ("bold #f2b134", "bold #9a6400"),
+    "entry": ("bold #7fb2ff", "bold #1d5fbf"),
+    **{name: (fill, fill) for name, fill in FILLS.items()},
 }
-
-LIGHT = {
-    "": "#1f2733 on #fbfaf6",
-    "dim": "#6a7280",
-    "strong": "bold #000000",
-    "title": "bold #1d4f82",
-    "rule": "#b9bfc8",
-    "focus": "bold #fbfaf6 on #1d4f82",
-    "key": "bold #8a5300",
-    "leader": "bold #8a5300",
-    "candidate": "bold #0b6b80",
-    "follower": "#39424f",
-    "down": "#8b919b strike",
-    "timer": "#0b6b80",
-    "stored": "#6a7280",
-    "durable": "#1d4f82",
-    "committed": "bold #1c6b2a",
-    "applied": "bold #1c6b2a",
-    "conflict": "#8f1d14 on #f6dcd8",
-    "changed": "bold #a03d00",
-    "chosen": "reverse",
-    "wall": "bold #b3261e",
-    "good": "#1c6b2a",
-    "bad": "bold #ffffff on #b3261e",
-    "warn": "#8a4b00",
-    "comment": "italic #6a7280",
-    "word": "bold #6b2f8a",
-    "here": "bold #000000 on #dfe6ee",
-    "link": "#7a8494",
-    "cut": "#d58f89",
-    "vote": "bold #6b3fd4",
-    "leader-edge": "bold #9a6400",
-    "entry": "bold #1d5fbf",
-    **FILLS,
-}
+"""Each style on a dark and on a light background."""
 
 
 @cache
 def style_of(names: str, light: bool) -> Style:
     """Combine the styles for one or more names, with later names taking precedence."""
-    table = LIGHT if light else DARK
-    style = Style.parse(table[""])
-    for name in names.split():
-        style += Style.parse(table[name])
+    style = Style()
+    for name in ("", *names.split()):
+        on_dark, on_light = STYLES[name]
+        style += Style.parse(on_light if light else on_dark)
     return style

@@ -15,7 +15,7 @@ from learnetcd.figures.stage.stage_sprites import Sprite
 from learnetcd.figures.stage.stage_still import assemble
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Beat
-from learnetcd.stage.board_motion import group_new_arrows
+from learnetcd.stage.board import group_new_arrows
 
 
 class BoardAnimationBuilder(KeyframeAnimation):

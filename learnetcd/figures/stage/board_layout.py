@@ -17,7 +17,7 @@ from typing import NamedTuple
 from unicodedata import east_asian_width
 
 from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box
-from learnetcd.stage.board import Arrow, Board, Row, Text, Tile
+from learnetcd.stage.board import Board, Row, Text, Tile
 from learnetcd.text import shorten
 
 MARGIN, GUTTER = 18, 30
@@ -130,13 +130,6 @@ def lay_out_boards(boards: Sequence[Board], width: float) -> list[BoardLayout]:
     ]
 
 
-def points_to_cursor(board: Board, arrow: Arrow) -> bool:
-    """Whether an arrow brings an event from a tile to the cursor of a row, and so needs no lane."""
-    return any(tile.id == arrow.source for tile in board.tiles) and any(
-        line.is_cursor and line.row == arrow.target for line in board.lines
-    )
-
-
 def has_boxed_notes(row: Row) -> bool:
     """Several lines, such as a transaction, get a frame."""
     return len(row.notes) > 1
@@ -197,14 +190,8 @@ def _stack_rows(
 def _lay_out_row(board: Board, row: Row, edges: Sequence[float], area: _RowArea) -> RowLayout:
     head_right, width, top, min_height = area
     tiles = [tile for tile in board.tiles if tile.row == row.id]
-    lines = [line for line in board.lines if line.row == row.id]
     markers = [marker for marker in board.markers if marker.row == row.id]
-    arrows = [arrow for arrow in board.arrows if row.id in (arrow.source, arrow.target)]
-    in_lanes = [arrow for arrow in arrows if not points_to_cursor(board, arrow)]
-    ends = [*(tile.last for tile in tiles), *(line.last for line in lines)]
-    ends += [marker.column for marker in markers]
-    sources = {arrow.source for arrow in arrows if arrow not in in_lanes}
-    ends += [tile.last for tile in board.tiles if tile.id in sources]
+    in_lanes, ends = board.lane_arrows(row), board.end_columns(row)
 
     notes = _notes_size(row)
     notes_left = _column_edges(edges, 0, max(ends))[1] + 10 if ends else edges[0]
@@ -213,11 +200,7 @@ def _lay_out_row(board: Board, row: Row, edges: Sequence[float], area: _RowArea)
     labels = LINE_HEIGHT * any(marker.label for marker in markers)
     lanes = LANE_HEIGHT * len(in_lanes)
     content = lanes + main + labels + notes.height * is_below
-    card = (
-        0
-        if row.card is None
-        else max(34 + LINE_HEIGHT * len(row.card.lines), 60 * bool(row.card.ring))
-    )
+    card = max(34 + LINE_HEIGHT * len(row.card.lines), 60 * bool(row.card.ring)) if row.card else 0
     height = max(min_height, max(content, card, TILE_HEIGHT) + 16)
 
     start = top + (height - content) / 2

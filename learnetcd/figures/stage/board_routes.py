@@ -13,7 +13,6 @@ from learnetcd.figures.stage.board_layout import (
     TILE_HEIGHT,
     BoardLayout,
     between,
-    points_to_cursor,
     text_width,
 )
 from learnetcd.figures.stage.stage_layout import Box
@@ -85,7 +84,7 @@ def _route_tile_to_row(
     if any(between(x - 1, edge, x + 1, y).overlaps(other) for other in tiles.values()):
         x = tile.x + tile.width / 2 + TILE_GAP / 2  # around the tiles that are in its way
         points = [(x - 26, edge), (x - 26, edge + down * 9), (x, edge + down * 9)]
-    if not points_to_cursor(board, arrow):
+    if not board.ends_at_cursor(arrow):
         return [*points, (x, y), (layout.head_right + 2, y)]
     last = max(line.last for line in board.lines if line.is_cursor and line.row == row_id)
     cursor = layout.span(0, last)[1]

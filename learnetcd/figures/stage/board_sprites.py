@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import groupby
 
+from learnetcd.figures.geometry import interpolate
 from learnetcd.figures.stage.board_layout import (
     AXIS_Y,
     GROUP_TITLE,
@@ -126,10 +127,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
     yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_Y + 4))
     for column, label in enumerate(board.columns):
         if label:
-            is_present = any(
-                band.style == "tinted" and band.first <= column <= band.last for band in board.bands
-            )
-            ink, weight = (INK, 700) if is_present else (DIM, 400)
+            ink, weight = (INK, 700) if board.is_present(column) else (DIM, 400)
             markup = text(0, 0, short_label(label), ink, font_size=14, font_weight=weight)
             at = Box(sum(layout.span(column, column)) / 2, AXIS_Y + 4)
             repeats = board.columns[:column].count(label)
@@ -143,10 +141,8 @@ def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Mar
             yield band.id, text(0, 0, short_label(band.label), color, font_weight=700)
     for marker in board.markers:
         if marker.label:
-            yield (
-                marker.id,
-                text(0, 0, short_label(marker.label), TONES[marker.tone], font_weight=700),
-            )
+            color = TONES[marker.tone]
+            yield marker.id, text(0, 0, short_label(marker.label), color, font_weight=700)
     for arrow in board.arrows:
         if box := boxes.get(arrow.id):
             color = TONES[arrow.tone]
@@ -207,12 +203,8 @@ def draw_arrow(route: Route) -> Markup:
     path = "M{:.1f},{:.1f}".format(*points[0])
     for before, corner, after in zip(points, points[1:], points[2:], strict=False):
         radius = min(14, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
-        curve = (
-            *_point_toward(corner, before, radius),
-            *corner,
-            *_point_toward(corner, after, radius),
-        )
-        path += "L{:.1f},{:.1f}Q{:.1f},{:.1f} {:.1f},{:.1f}".format(*curve)
+        start, end = (_point_toward(corner, other, radius) for other in (before, after))
+        path += "L{:.1f},{:.1f}Q{:.1f},{:.1f} {:.1f},{:.1f}".format(*start, *corner, *end)
     (x0, y0), (x, y) = points[-2:]
     path += "L{:.1f},{:.1f}".format(*_point_toward((x, y), (x0, y0), 6))
     heading = f"translate({x:.1f} {y:.1f}) rotate({math.degrees(math.atan2(y - y0, x - x0)):.0f})"
@@ -223,8 +215,7 @@ def draw_arrow(route: Route) -> Markup:
 
 
 def _point_toward(start: Point, goal: Point, distance: float) -> Point:
-    part = min(1, distance / (math.dist(start, goal) or 1))
-    return start[0] + (goal[0] - start[0]) * part, start[1] + (goal[1] - start[1]) * part
+    return interpolate(start, goal, min(1, distance / (math.dist(start, goal) or 1)))
 
 
 def draw_row_header(row: Row, box: Box) -> Markup:

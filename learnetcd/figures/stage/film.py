@@ -31,7 +31,6 @@ class KeyframeAnimation:
     """The keyframes of all sprites."""
 
     def __init__(self) -> None:
-        """Start without any."""
         self.now = 0.0
         self.tracks: dict[Sprite, list[Keyframe]] = defaultdict(list)
 

@@ -38,7 +38,6 @@ class Commands:
         search: CourseSearch,
         exit_app: Callable[[int], None],
     ) -> None:
-        """Act on `ui`, and offer these lessons."""
         self.ui, self.controller, self.focus_state = ui, ui.controller, ui.focus_state
         self.lessons, self.search_course, self.exit = lessons, search, exit_app
 

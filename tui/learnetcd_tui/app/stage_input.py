@@ -37,7 +37,6 @@ class StageInput:
     """Turns input on the stage into moves of the player, or passes it on to the commands."""
 
     def __init__(self, ui: UiState, commands: Commands) -> None:
-        """Act on `ui`."""
         self.ui, self.controller, self.commands = ui, ui.controller, commands
 
     def handle_console_key(self, pressed: str, character: str | None) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from learnetcd.controller.controller import Controller
 from learnetcd_tui.focus import FocusState
@@ -103,8 +103,8 @@ class UiState:
             focus_state.focus_pane("quiz" if state.card else "")
         if self.picture is not None and state.view != self.picture.view:
             focus_state.send_to_back("start")  # the user has begun
-        self.picture = Picture.of(
-            state,
+        self.picture = replace(
+            Picture.of(state),
             focus=focus_state.focus,
             jumping=focus_state.jumping,
             scroll=dict(focus_state.scroll),

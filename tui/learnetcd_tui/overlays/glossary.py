@@ -90,6 +90,9 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
             pane, Target(kind, member=member.id, index=index), f"{name}, {description}"
         )
 
+    def at_entry(description: str, index: int) -> TermLocation:
+        return make_location(description, "entry", index=index)
+
     yield "member", make_location("with its own row, disk and store")
     yield "term", make_location(f"term {member.term}", "term", index=member.term)
     yield member.role, make_location(f"{member.role} of term {member.term}")
@@ -109,44 +112,26 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
         yield "match index", make_location(progress)
         yield "next index", make_location(progress)
         yield "peer", make_location(progress)
-    if member.last_index:
-        last = member.last_index
-        yield "log", make_location(f"entries {member.first_index} to {last}", "entry", index=last)
-        yield "entry", make_location(f"entry {last}", "entry", index=last)
-        yield "index", make_location(f"the number {last} above its last entry", "entry", index=last)
+    if last := member.last_index:
+        yield "log", at_entry(f"entries {member.first_index} to {last}", last)
+        yield "entry", at_entry(f"entry {last}", last)
+        yield "index", at_entry(f"the number {last} above its last entry", last)
         yield "WAL", make_location("the records on its disk", pane="disk")
         yield "hard state", make_location("the records on its disk", pane="disk")
-    if member.durable_index:
-        yield (
-            "durable",
-            make_location(
-                f"▪ at entry {member.durable_index}", "entry", index=member.durable_index
-            ),
-        )
-    if member.commit_index:
-        committed = make_location(
-            f"committed {member.commit_index}", "entry", index=member.commit_index
-        )
-        yield "commit index", committed
-        yield "commit", committed
-    if member.applied_index:
-        yield (
-            "apply",
-            make_location(
-                f"█ at entry {member.applied_index}", "entry", index=member.applied_index
-            ),
-        )
+    if index := member.durable_index:
+        yield "durable", at_entry(f"▪ at entry {index}", index)
+    if index := member.commit_index:
+        yield "commit index", at_entry(f"committed {index}", index)
+        yield "commit", at_entry(f"committed {index}", index)
+    if index := member.applied_index:
+        yield "apply", at_entry(f"█ at entry {index}", index)
         is_v2 = picture.view.api == "v2"
         yield "store", make_location("its keys", pane="keys" if is_v2 else "v3")
         if is_v2:
             yield "etcd index", make_location("the first line of its v2 keys", pane="keys")
     v3_store = member.v3_store(1)
-    if v3_store.revision > 1:
-        revision = v3_store.revision
-        yield (
-            "revision",
-            make_location(f"revision {revision}", "revision", pane="v3", index=revision),
-        )
+    if (revision := v3_store.revision) > 1:
+        yield "revision", make_location(f"revision {revision}", "revision", "v3", revision)
     for term, is_visible in (
         ("lease", v3_store.leases),
         ("compaction", v3_store.compacted),

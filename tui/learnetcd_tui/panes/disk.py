@@ -12,8 +12,9 @@ Selecting a record, with the arrow keys or a click, expands it to show its field
 
 from __future__ import annotations
 
+from learnetcd.figures.symbols import after_crash_text
 from learnetcd.session.views import MemberView, RecordView
-from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
+from learnetcd_tui.canvas import Line, Target, fit, paragraph, visible_lines
 from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.picture import Picture
 
@@ -28,11 +29,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     member = picture.selected_member
     if member is None:
         return []
-    text = "its disk holds" if not member.alive else "a crash now would leave"
-    head = [
-        Line(f" {row}", "strong")
-        for row in wrap(f"{member.name}: {text} {member.after_crash()}", width - 2)[:3]
-    ]
+    head = paragraph(f"{member.name}: {after_crash_text(member)}", width, "strong")[:3]
     files = draw_files(member, width, max(0, (height - len(head)) // 4))
     lines, selected_line = draw_records(member, picture.selected, width)
     room = max(1, height - len(head) - len(files))

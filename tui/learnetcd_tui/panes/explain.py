@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from learnetcd_tui.canvas import Line, visible_lines, wrap
+from learnetcd_tui.canvas import Line, paragraph, visible_lines, wrap
 from learnetcd_tui.picture import Picture
 
 USAGE_HINT = (
@@ -20,8 +20,8 @@ STYLES = {"+": "good", "-": "wall", "~": "down", " ": ""}
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """The title, then each reason with its sign."""
     if picture.explanation is None:
-        return [Line(f" {row}", "dim") for row in wrap(USAGE_HINT, width - 2)]
-    lines = [Line(f" {row}", "strong") for row in wrap(picture.explanation.title, width - 2)]
+        return paragraph(USAGE_HINT, width, "dim")
+    lines = paragraph(picture.explanation.title, width, "strong")
     cited = ""
     for symbol, sentence, citation in picture.explanation.lines:
         style = STYLES.get(symbol, "")

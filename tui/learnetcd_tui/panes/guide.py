@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from learnetcd.transcript_format import COMMAND
-from learnetcd_tui.canvas import Line, split_to_width, visible_lines, wrap
+from learnetcd_tui.canvas import Line, fill, split_to_width, visible_lines, wrap
 from learnetcd_tui.guide import Page
 from learnetcd_tui.picture import Picture
 
@@ -33,10 +33,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return []
     page, verdict_text = guide.page, guide.verdict
     if picture.stage is None:
-        page, verdict_text = (
-            replace(page, text=adapt_keys_for_inspect(page.text)),
-            adapt_keys_for_inspect(verdict_text),
-        )
+        page = replace(page, text=adapt_keys_for_inspect(page.text))
+        verdict_text = adapt_keys_for_inspect(verdict_text)
     text, verdict = text_lines(page, width), verdict_lines(verdict_text, width)
     keys = " PgDn next page   PgUp previous"
     keys += "   a answer" if guide.page.check_answer else ""
@@ -140,8 +138,3 @@ def item_lines(item: str, room: int) -> list[Line]:
     """Wrap a list item with a hanging indent."""
     first, *others = wrap(item, room - 2)
     return [Line(f" {first}"), *(Line(f"   {line}") for line in others)]
-
-
-def fill(lines: list[Line], height: int) -> list[Line]:
-    """Pad or truncate to exactly `height` lines."""
-    return [*lines[:height], *([Line()] * (height - len(lines)))]

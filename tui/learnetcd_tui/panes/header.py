@@ -21,11 +21,9 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         is_real = picture.cluster_mode is ClusterMode.REAL
         heading.add("  ").add(picture.cluster_mode.value, "focus" if is_real else "warn")
     verdict = safety_summary(picture, width - heading.width - clock.width)
+    scene = " ".join(word for word in view.scene.split() if word not in REDUNDANT_TITLE_WORDS)
     parts = [
-        (
-            " ".join(word for word in view.scene.split() if word not in REDUNDANT_TITLE_WORDS),
-            "strong",
-        ),
+        (scene, "strong"),
         (view.profile, ""),
         ("" if view.is_part else f"seed {view.seed}", "dim"),
         (f"branch {view.branch}", "dim"),

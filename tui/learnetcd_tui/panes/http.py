@@ -20,7 +20,7 @@ from itertools import groupby
 from learnetcd.figures.symbols import client_response_text
 from learnetcd.session.views import ClientView, PieceView
 from learnetcd.text import printable
-from learnetcd_tui.canvas import Line, Target, fit, visible_lines, width_of, wrap
+from learnetcd_tui.canvas import Line, Target, fit, paragraph, visible_lines, width_of, wrap
 from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.picture import Picture
 
@@ -36,7 +36,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return draw_empty_state(picture, width)
     target, exchange = Target("client", index=client.id), client.exchange()
     title = f"c{client.id} {client.text.replace('->', '→')}   {client_response_text(client)}"
-    lines = [Line(f" {row}", "strong", target) for row in wrap(title, width - 2)]
+    lines = paragraph(title, width, "strong", target)
     if not exchange.curl:
         lines.append(Line(f" {exchange.silence or 'etcd has no equivalent request'}", "dim"))
         return lines
@@ -54,9 +54,9 @@ def draw_empty_state(picture: Picture, width: int) -> list[Line]:
         return [Line(" no requests yet: P puts a key, G gets one", "dim")]
     text = "No requests yet. Run one of these in another terminal:"
     then = "It blocks until you step through its commit (.) or run the members (space)."
-    lines = [Line(f" {row}", "strong") for row in wrap(text, width - 2)]
+    lines = paragraph(text, width, "strong")
     lines += draw_shell_commands(picture.example_commands, width)
-    return lines + [Line(f" {row}", "dim") for row in wrap(then, width - 2)]
+    return lines + paragraph(then, width, "dim")
 
 
 def selected_client(picture: Picture) -> ClientView | None:

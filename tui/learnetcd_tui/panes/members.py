@@ -13,7 +13,7 @@ letter for each side. A proxy gets a row below the members (`proxy`).
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
-from learnetcd.figures.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label
+from learnetcd.figures.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label, votes_text
 from learnetcd.session.views import ClusterView, MemberView
 from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of
 from learnetcd_tui.panes.logs import LogWindow, draw_log
@@ -158,10 +158,7 @@ def draw_role_details(picture: Picture, member: MemberView) -> Line:
 
 def draw_votes(picture: Picture, member: MemberView) -> Line:
     """Draw the votes received so far and the number needed."""
-    granted = sum(1 for _, vote in member.votes if vote)
-    line = Line(
-        f"votes {granted} of {member.votes_needed}:", "candidate", Target("vote", member.id)
-    )
+    line = Line(f"{votes_text(member)}:", "candidate", Target("vote", member.id))
     for voter, vote in member.votes:
         if vote is None and len(member.votes) > 3:
             continue  # no room for members that haven't responded

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.figures.symbols import without_asides
 from learnetcd.session.views import Narration
 from learnetcd_tui.canvas import Line, Target, fit, last_lines, width_of, wrap
 from learnetcd_tui.picture import Picture
@@ -35,25 +36,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     narrations = picture.narration[: len(picture.narration) - back]
     lines: list[Line] = []
     for has_citations, has_asides in ((True, True), (False, True), (False, False)):
-        visible = [
-            narration
-            for narration in narrations
-            if has_asides or should_show(narration, narrations)
-        ]
+        visible = narrations if has_asides else without_asides(narrations)
         lines, new_lines = draw_recent_sentences(visible, picture, width, height, has_citations)
         if new_lines <= height:
             break
-    selected = next(
-        (
-            n
-            for n, narration in enumerate(narrations)
-            if click_target(narration) == picture.selected
-        ),
-        None,
-    )
-    if selected is None or any(
-        line.spans[0].target == picture.selected for line in lines[-height:]
-    ):
+    targets = [click_target(narration) for narration in narrations]
+    is_visible = any(line.spans[0].target == picture.selected for line in lines[-height:])
+    if picture.selected not in targets or is_visible:
         return lines[-height:]
     return last_lines(
         len(narrations),
@@ -61,21 +50,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
             narrations[index], narrations[index].step > picture.since, width, picture.selected
         ),
         height,
-        selected,
+        targets.index(picture.selected),
     )
 
 
 def click_target(narration: Narration) -> Target:
     """Return a sentence's click target."""
     return Target("event", index=narration.step, event=narration.event_id)
-
-
-def should_show(narration: Narration, narrations: Sequence[Narration]) -> bool:
-    """Whether to keep a sentence; asides are kept only if the last step has nothing else."""
-    is_last = narration.step == narrations[-1].step
-    return not narration.aside or (
-        is_last and all(n.aside for n in narrations if n.step == narration.step)
-    )
 
 
 def draw_recent_sentences(

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from string import ascii_uppercase
 
-from learnetcd_tui.canvas import Line, Target, visible_lines, wrap
+from learnetcd_tui.canvas import Line, Target, paragraph, visible_lines
 from learnetcd_tui.picture import Picture
 
 NO_QUESTION = "Press A to predict what happens next. The run then shows whether you were right."
@@ -21,17 +21,15 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Question, options, and then the verdict."""
     card = picture.card
     if card is None:
-        return [Line(f" {row}", "dim") for row in wrap(NO_QUESTION, width - 2)]
-    lines = [Line(f" {row}", "strong") for row in wrap(card.question, width - 2)]
+        return paragraph(NO_QUESTION, width, "dim")
+    lines = paragraph(card.question, width, "strong")
     for index, option in enumerate(card.options):
         target = Target("answer", name=ascii_uppercase[index])
         symbol = "▸" if index == card.answer else " "
         line = Line(f" {symbol} ", "key", target).add(f"{ascii_uppercase[index]}  ", "key", target)
         lines.append(line.add(option, "", target))
     is_right = card.verdict.startswith("Right")
-    verdict = [
-        Line(f" {row}", "good" if is_right else "wall") for row in wrap(card.verdict, width - 2)
-    ]
+    verdict = paragraph(card.verdict, width, "good" if is_right else "wall")
     foot = Line(f" {DONE_KEYS if card.verdict else OPEN_KEYS}", "dim")
     foot.right(f"{card.score} ", width, "strong")
     room = height - len(verdict) - 1

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from learnetcd.figures.cluster_map import unchecked_reason
 from learnetcd.session.views import InvariantView
-from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
+from learnetcd_tui.canvas import Line, Target, fit, paragraph, visible_lines, wrap
 from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw each violation with its details and step, and the other invariants' descriptions."""
     if not picture.invariants:
-        return [Line(f" {row}", "dim") for row in wrap(unchecked_reason(picture.view), width - 2)]
+        return paragraph(unchecked_reason(picture.view), width, "dim")
     broken = [invariant for invariant in picture.invariants if invariant.violation]
     lines: list[Line] = []
     for invariant in broken:

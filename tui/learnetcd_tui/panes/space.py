@@ -10,7 +10,7 @@ The diagram follows the run, with the latest step at the bottom. `x` exports it 
 
 from __future__ import annotations
 
-from learnetcd_tui.canvas import Line, last_lines, wrap
+from learnetcd_tui.canvas import Line, last_lines, paragraph
 from learnetcd_tui.picture import Picture
 
 NO_MESSAGES = (
@@ -22,7 +22,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw the column headings and as many recent rows as fit."""
     rows = picture.space_time()
     if not rows:
-        return [Line(f" {row}", "dim") for row in wrap(NO_MESSAGES, width - 2)]
+        return paragraph(NO_MESSAGES, width, "dim")
     head, *rows = rows
     count = max(1, len(rows) - picture.scroll.get("space", 0))
     return [

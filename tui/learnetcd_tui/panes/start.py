@@ -11,7 +11,7 @@ Press n to run the cluster above, or select with ↑↓ and Enter:
 from __future__ import annotations
 
 from learnetcd.controller.start_here import START_HERE
-from learnetcd_tui.canvas import Line, Target, fit, last_lines, wrap
+from learnetcd_tui.canvas import Line, Target, fit, last_lines, paragraph
 from learnetcd_tui.picture import Picture
 
 LESSONS, OWN_CLUSTER = "lessons", "own cluster"
@@ -27,7 +27,7 @@ NAME_WIDTH = max(map(len, ROWS))
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw one line per option, marking the selected one."""
     selected = picture.scroll.get("start", 0)
-    head = [Line(f" {row}", "strong") for row in wrap(INTRODUCTION, width - 2)]
+    head = paragraph(INTRODUCTION, width, "strong")
     lines = []
     for index, (name, sentence) in enumerate(ROWS.items()):
         is_here, target = index == selected, Target("start", index=index)

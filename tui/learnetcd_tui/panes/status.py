@@ -20,10 +20,10 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     first, *others = notice_rows(picture, width) or [""]
     if picture.watched and line.width + width_of(f"   {picture.watched}   {first}") < width:
         line.add(f"   {picture.watched}", "strong")
-    details.add(f"   {picture.speed}", "dim") if picture.speed else None
-    details.add(
-        f"   ? {describe_target(picture, picture.selected)}", "dim"
-    ) if picture.selected else None
+    if picture.speed:
+        details.add(f"   {picture.speed}", "dim")
+    if picture.selected:
+        details.add(f"   ? {describe_target(picture, picture.selected)}", "dim")
     if line.width + details.width + 3 + width_of(first) < width:
         line.append(details)
     if first:

@@ -13,7 +13,7 @@ An input waiting at a gate isn't a task; it is a function that is called when th
 from __future__ import annotations
 
 from learnetcd.session.views import TaskView
-from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
+from learnetcd_tui.canvas import Line, Target, fit, paragraph, visible_lines
 from learnetcd_tui.picture import Picture
 
 NO_TASKS = (
@@ -30,7 +30,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     work = member.work()
     if not work.tasks:
         text = NO_TASKS if member.alive else f"{member.name} is down, so it has no tasks."
-        return [Line(f" {row}", "dim") for row in wrap(text, width - 2)]
+        return paragraph(text, width, "dim")
     target = Target("member", member=member.id)
     lines = [Line(f" inputs waiting at {member.name}:", "strong", target)]
     for gate, about in work.gates:

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
 from learnetcd.session.views import PacketView
-from learnetcd_tui.canvas import Line, visible_lines, wrap
+from learnetcd_tui.canvas import Line, paragraph, visible_lines
 from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.panes.flight import click_target
 from learnetcd_tui.picture import Picture
@@ -30,8 +30,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     size = sum(len(piece.data) for piece in wire.pieces)
     summary = f"{packet.text.replace('->', '→')}, {sender}→{receiver}"
     summary += f", {size} bytes" if size else ""
-    lines = [Line(f" {row}", "strong", target) for row in wrap(summary, width - 2)]
-    lines += [Line(f" {row}", "comment", target) for row in wrap(wire.way, width - 2)]
+    lines = paragraph(summary, width, "strong", target)
+    lines += paragraph(wire.way, width, "comment", target)
     lines += hex_dump(wire.pieces, width, target)
     return visible_lines(lines, picture.scroll.get("wire", 0), height)
 

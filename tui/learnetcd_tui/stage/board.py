@@ -15,8 +15,16 @@ from dataclasses import replace
 from itertools import groupby
 
 from learnetcd.stage import Frame
-from learnetcd.stage.board import Arrow, Board, ColumnBand, Marker, Row, Text, Tile
-from learnetcd.stage.board_motion import group_new_arrows
+from learnetcd.stage.board import (
+    Arrow,
+    Board,
+    ColumnBand,
+    Marker,
+    Row,
+    Text,
+    Tile,
+    group_new_arrows,
+)
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.board_arrows import (
     Path,
@@ -37,7 +45,7 @@ FILLS = {
     "bad": "bad",
 }
 BAND_STYLES = {"tinted": "committed", "hatched": "dim", "framed": "entry"}
-BORDERS = {"outline": "╭─╮│╰╯", "filled": "┏━┓┃┗┛", "dashed": "╭╌╮╎╰╯"}
+BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "dashed": "╭╮╰╯╌╎"}
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
 ROLE_STYLES = {"leader": "leader-edge", "candidate": "vote"}
 
@@ -55,16 +63,10 @@ def draw_board(
     grid = Grid(width, max(height, layout.height))
     _draw_backdrop(grid, board, layout)
     for line in board.lines:
-        cells, y, style = (
-            layout.span(line.first, line.last),
-            layout.rows[line.row].y,
-            TONES[line.tone],
-        )
+        cells, y = layout.span(line.first, line.last), layout.rows[line.row].y
         start = layout.head_width if line.first < 0 else cells.start + 1
-        end = max(start, cells.stop)
-        grid.put(
-            start, y, "━" * (end - start) + "┫" if line.is_cursor else "─" * (end - start), style
-        )
+        length = max(0, cells.stop - start)
+        grid.put(start, y, "━" * length + "┫" if line.is_cursor else "─" * length, TONES[line.tone])
     started = [arrow for arrow in paths if traveled.get(arrow, 1) >= 0]
     started.sort(key=lambda arrow: arrow.tone != "muted")
     draw_arrows(
@@ -140,12 +142,9 @@ def _draw_backdrop(grid: Grid, board: Board, layout: BoardLayout) -> None:
     grid.put(layout.head_width - width_of(name), layout.axis_y, name, "dim")
     for column, label in enumerate(board.columns):
         cells = layout.span(column, column)
-        is_present = any(
-            band.style == "tinted" and band.first <= column <= band.last for band in board.bands
-        )
         text = clip_text(label, len(cells))
         x = cells.start + (len(cells) - width_of(text)) // 2
-        if is_present:
+        if board.is_present(column):
             grid.put(cells.start, layout.axis_y, center_text(text, len(cells)), "here")
         else:
             grid.put(x, layout.axis_y, text, "dim")
@@ -165,12 +164,8 @@ def _draw_band(grid: Grid, band: ColumnBand, board: Board, layout: BoardLayout) 
 def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
     place, width = layout.rows[row.id], layout.head_width
     for number, note in enumerate(row.notes):
-        grid.put(
-            place.notes.x,
-            place.notes.y + number,
-            clip_text(note.text, place.notes.width),
-            _line_style(note),
-        )
+        text = clip_text(note.text, place.notes.width)
+        grid.put(place.notes.x, place.notes.y + number, text, _line_style(note))
     if row.card is None:
         label = clip_text(row.label, width)
         grid.put(width - width_of(label), place.y, label, "strong")
@@ -178,7 +173,7 @@ def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
     style = TONES[row.card.tone] or "link"
     if layout.density.has_boxed_cards:
         border = "filled" if row.card.tone == "bad" else "outline"
-        _draw_box(grid, Box(0, place.top, width, place.height), BORDERS[border], style)
+        grid.box(Box(0, place.top, width, place.height), BORDERS[border], style, style)
     else:
         for y in range(place.top, place.top + place.height):
             grid.put(0, y, "┃" if y > place.top else "┏", style)
@@ -201,15 +196,6 @@ def _line_style(line: Text) -> str:
     return "down" if line.style == "struck" else TONES[line.tone]
 
 
-def _draw_box(grid: Grid, box: Box, border: str, style: str) -> None:
-    top_left, level, top_right, upright, bottom_left, bottom_right = tuple(border)
-    inner = box.width - 2
-    grid.put(box.x, box.y, top_left + level * inner + top_right, style)
-    for y in range(box.y + 1, box.y + box.height - 1):
-        grid.put(box.x, y, upright + " " * inner + upright, style)
-    grid.put(box.x, box.y + box.height - 1, bottom_left + level * inner + bottom_right, style)
-
-
 def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
     style = FILLS[tile.tone] if tile.style == "filled" else TONES[tile.tone]
     text = center_text(tile.text, max(0, box.width - 2))
@@ -217,7 +203,7 @@ def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
         left, right = tuple(BRACKETS[tile.style])
         grid.put(box.x, box.y, clip_text(left + text + right, box.width), style)
     else:
-        _draw_box(grid, box, BORDERS[tile.style], TONES[tile.tone])
+        grid.box(box, BORDERS[tile.style], TONES[tile.tone], TONES[tile.tone])
         grid.put(box.x + 1, box.y + 1, text, style)
     if width_of(tile.text) > box.width - 2:  # the text matters more than its border
         grid.put(box.x, box.y + box.height // 2, center_text(tile.text, box.width), style)
@@ -281,11 +267,8 @@ def _draw_labels(
     for band in board.bands:
         cells, label = layout.span(band.first, band.last), clip_text(band.label, grid.width // 2)
         if label:
-            place_label(
-                label,
-                BAND_STYLES[band.style],
-                horizontal_positions(cells.start + len(cells) // 2, 0, label),
-            )
+            places = horizontal_positions(cells.start + len(cells) // 2, 0, label)
+            place_label(label, BAND_STYLES[band.style], places)
     for marker in board.markers:
         if label := clip_text(marker.label, grid.width // 2):
             places = horizontal_positions(

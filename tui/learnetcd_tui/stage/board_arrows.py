@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from learnetcd.stage.board import Arrow, Board
 from learnetcd_tui.canvas import width_of
-from learnetcd_tui.stage.board_layout import BoardLayout, arrow_ends_at_cursor
+from learnetcd_tui.stage.board_layout import BoardLayout
 from learnetcd_tui.stage.grid import Box, Grid
 
 Position = tuple[int, int]
@@ -87,7 +87,7 @@ def _route_tile_to_row(
     spacing = 2 if tile.width >= 2 * len(siblings) + 1 else 1
     x = tile.x + (tile.width - 1 - spacing * (len(siblings) - 1)) // 2
     corners = _route_out_of_tile(tile, x + spacing * siblings.index(arrow), y, tiles.values())
-    if not arrow_ends_at_cursor(board, arrow):
+    if not board.ends_at_cursor(arrow):
         return [*corners, (layout.head_width - 1, y)]
     last = max(line.last for line in board.lines if line.is_cursor and line.row == row_id)
     cursor = layout.span(0, last).stop

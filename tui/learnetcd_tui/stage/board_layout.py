@@ -8,7 +8,7 @@ from itertools import accumulate
 from typing import NamedTuple
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.stage.board import Arrow, Board, Row, Text, Tile
+from learnetcd.stage.board import Board, Row, Text, Tile
 from learnetcd_tui.canvas import width_of
 from learnetcd_tui.stage.grid import Box
 
@@ -92,13 +92,6 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
         if layout.height <= height:
             break
     return layout
-
-
-def arrow_ends_at_cursor(board: Board, arrow: Arrow) -> bool:
-    """Whether an arrow brings an event from a tile to the cursor of a row, and so needs no lane."""
-    return any(tile.id == arrow.source for tile in board.tiles) and any(
-        line.is_cursor and line.row == arrow.target for line in board.lines
-    )
 
 
 def card_lines(row: Row, count: int) -> list[Text]:
@@ -186,12 +179,7 @@ def _lay_out_row(board: Board, row: Row, layout: BoardLayout, top: int, width: i
     density = layout.density
     tiles = [tile for tile in board.tiles if tile.row == row.id]
     markers = [marker for marker in board.markers if marker.row == row.id]
-    arrows = [arrow for arrow in board.arrows if row.id in (arrow.source, arrow.target)]
-    in_lanes = [arrow for arrow in arrows if not arrow_ends_at_cursor(board, arrow)]
-    sources = {arrow.source for arrow in arrows if arrow not in in_lanes}
-    ends = [tile.last for tile in board.tiles if tile.row == row.id or tile.id in sources]
-    ends += [line.last for line in board.lines if line.row == row.id]
-    ends += [marker.column for marker in markers]
+    in_lanes, ends = board.lane_arrows(row), board.end_columns(row)
 
     notes_width = min(
         width - layout.edges[0], max((width_of(n.text) for n in row.notes), default=0)
@@ -218,5 +206,5 @@ def _lay_out_row(board: Board, row: Row, layout: BoardLayout, top: int, width: i
     y = min(start + border, top + height - 1)
     notes = Box(min(notes_x, width - notes_width), start + notes_y, notes_width, len(row.notes))
     return RowLayout(
-        top, height, y, lanes, start + tile_lines, notes, not (ends or arrows or row.notes)
+        top, height, y, lanes, start + tile_lines, notes, not (ends or in_lanes or row.notes)
     )

@@ -12,7 +12,7 @@ from pathlib import PurePath
 from textwrap import TextWrapper
 
 from learnetcd.code_view import CodeLine, CodeView
-from learnetcd_tui.canvas import Line, width_of, wrap
+from learnetcd_tui.canvas import Line, paragraph, width_of, wrap
 
 GUTTER = 6
 SCROLL_ROWS = 4
@@ -28,13 +28,13 @@ def draw_code(view: CodeView | None, width: int, height: int, scroll: int = 0) -
     """The heading, and the rows around the decisive line, or `scroll` rows further down."""
     if view is None or not view.lines:
         reason = view.summary if view else "This step has no code to show."
-        return [Line(f" {row}", "dim") for row in wrap(reason, width - 2)]
+        return paragraph(reason, width, "dim")
     file = f"  {PurePath(view.path).name}"
     heading = Line(" ").add(f" {view.member} " if view.member else "", "focus").add(" ")
     callers = "".join(f"{caller.rpartition(' ')[2]} › " for caller in view.callers)
     has_room = heading.width + len(callers + view.function + file) + 5 <= width
     heading.add(callers * has_room, "dim").add(view.function, "strong").add(file, "dim")
-    rows = [Line(f" {row}", "comment") for row in wrap(view.summary, width - 2)]
+    rows = paragraph(view.summary, width, "comment")
     ran = [line for line in view.lines if line.is_decisive] or [
         line for line in view.lines if line.ran
     ]

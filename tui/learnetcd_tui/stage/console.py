@@ -42,7 +42,6 @@ class Console:
     """The line being typed, with its history and completions."""
 
     def __init__(self) -> None:
-        """Start with an empty line."""
         self.is_open = True
         self._editor = LineEditor()
         self._recalled = 0

@@ -6,15 +6,14 @@ Its beats are fixed, so they can be stepped, rewound and played, but not changed
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from textual import events
 from textual.app import App, ComposeResult
 
 from learnetcd.stage import Beat, StageView
 from learnetcd.stage.model import Stop
-from learnetcd_tui.canvas import Line
-from learnetcd_tui.layout import Rect
-from learnetcd_tui.pane import Pane, PaneSpec
+from learnetcd_tui.pane import Pane, WholeScreenPane
 from learnetcd_tui.stage.code import scrolled
 from learnetcd_tui.stage.player import READING_S
 from learnetcd_tui.stage.screen import draw_film
@@ -35,8 +34,7 @@ class FilmApplication(App[None]):
         self.film_title, self.beats = title, beats
         self.number, self.elapsed_s, self.code_scroll = 0, 0.0, 0
         self.is_playing = self.is_animating = self.shows_why = False
-        self.pane = Pane(PaneSpec("stage", "", "", lambda *_: []), {})
-        self.pane.light, self.pane.ascii = light, is_ascii_only()
+        self.pane = WholeScreenPane(light=light, ascii_only=is_ascii_only())
 
     def compose(self) -> ComposeResult:
         """Mount the pane."""
@@ -102,7 +100,7 @@ class FilmApplication(App[None]):
 
     def redraw(self) -> None:
         """Draw the current beat. The last one always shows its reason."""
-        at_end, (width, height) = self.number == len(self.beats) - 1, self.size
+        at_end = self.number == len(self.beats) - 1
         has_client = any(beat.after.clients for beat in self.beats)
         view = StageView(
             title=self.film_title,
@@ -121,6 +119,4 @@ class FilmApplication(App[None]):
             shows_code=any(beat.code for beat in self.beats),
             code_scroll=self.code_scroll,
         )
-        self.pane.move(Rect(0, 0, width, height))
-        self.pane.lines = [Line().append(row).fit(width) for row in draw_film(state, width, height)]
-        self.pane.refresh()
+        self.pane.fill(partial(draw_film, state))

@@ -55,7 +55,6 @@ class Grid:
     """Cells of a fixed width and height. Anything outside is clipped."""
 
     def __init__(self, width: int, height: int) -> None:
-        """Start with blank cells."""
         self.width, self.height = width, height
         self._rows = [[BLANK] * width for _ in range(height)]
 
@@ -86,6 +85,18 @@ class Grid:
             if 0 <= column < self.width and 0 <= row < self.height:
                 glyph = "│" if int(x0) == int(x1) else chr(BRAILLE + dots)
                 self._rows[row][column] = Cell(glyph, style, target)
+
+    def box(
+        self, box: Box, border: str, edge: str, fill: str, target: Target | None = None
+    ) -> None:
+        """Draw an empty box with a border such as `╭╮╰╯─│`. `edge` and `fill` are styles."""
+        inner, bottom = box.width - 2, box.y + box.height - 1
+        self.put(box.x, box.y, border[0] + border[4] * inner + border[1], edge, target)
+        self.put(box.x, bottom, border[2] + border[4] * inner + border[3], edge, target)
+        for y in range(box.y + 1, bottom):
+            x = self.put(box.x, y, border[5], edge, target)
+            x = self.put(x, y, " " * inner, fill, target)
+            self.put(x, y, border[5], edge, target)
 
     def lines(self) -> list[Line]:
         """The rows, with neighboring cells of the same style joined."""

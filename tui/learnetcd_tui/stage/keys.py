@@ -8,6 +8,8 @@ from learnetcd_tui.stage.state import StageState
 KeyHint = tuple[str, str, str]
 
 NEXT: KeyHint = ("right", "→", "next")
+BACK: KeyHint = ("left", "←", "back")
+CLOSE: KeyHint = ("escape", "Esc", "close")
 HELP: KeyHint = ("f1", "F1", "help")
 QUIT: KeyHint = ("q", "q", "quit")
 ETCDCTL: KeyHint = ("dollar_sign", "$", "etcdctl")
@@ -35,7 +37,7 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     frame = state.view.beat.after
     down = [other for other in frame.members if not other.up and other.has_started]
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
-    back = ("v", "v", "past") if state.is_live else ("left", "←", "back")
+    back = ("v", "v", "past") if state.is_live else BACK
     if state.is_read_only:
         return [back, QUIT] if state.is_live else [NEXT, back, ("v", "v", "present"), QUIT]
     crash = (
@@ -44,15 +46,9 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     cut = ("H", "H", "heal") if is_cut else ("C", "C", "partition")
     play = ("space", "space", "pause" if state.is_playing else "play")
     if state.shows_code:
-        return [NEXT, back, play, ("down", "↑↓", "scroll"), ("escape", "Esc", "close"), WHY, QUIT]
+        return [NEXT, back, play, ("down", "↑↓", "scroll"), CLOSE, WHY, QUIT]
     if state.shows_why:
-        return [
-            NEXT,
-            back,
-            ("question_mark", "?", "show the code"),
-            ("escape", "Esc", "close"),
-            QUIT,
-        ]
+        return [NEXT, back, ("question_mark", "?", "show the code"), CLOSE, QUIT]
     switch = state.view.switch
     if switch and (state.view.beat.board or state.has_switched):
         # Before the other actions, since a narrow footer leaves out the last ones.
@@ -66,9 +62,9 @@ def film_keys(state: StageState) -> list[KeyHint]:
     """The keys for a run that can only be watched."""
     play = ("space", "space", "pause" if state.is_playing else "play")
     if state.view.beat.kind == "walk":
-        return [NEXT, ("left", "←", "back"), ("down", "↑↓", "scroll the code"), QUIT]
+        return [NEXT, BACK, ("down", "↑↓", "scroll the code"), QUIT]
     details = ("question_mark", "?", "calls and messages")
-    return [NEXT, ("left", "←", "back"), play, ("end", "End", "the failure"), details, QUIT]
+    return [NEXT, BACK, play, ("end", "End", "the failure"), details, QUIT]
 
 
 def selection_keys(state: StageState) -> tuple[str, list[KeyHint]]:
@@ -85,8 +81,6 @@ def selection_keys(state: StageState) -> tuple[str, list[KeyHint]]:
             keys = [("K", "K", "crash"), ("P", "P", "put here"), ("C", "C", "isolate")]
             keys += [("T", "T", "time out")] if member.timer is not None else []
             timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""
-            return f"{member.name}{timer}:  ", [
-                *(keys if member.up else [("U", "U", "restart")]),
-                WHY,
-            ]
+            actions = keys if member.up else [("U", "U", "restart")]
+            return f"{member.name}{timer}:  ", [*actions, WHY]
     return "", []

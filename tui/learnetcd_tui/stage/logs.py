@@ -95,7 +95,7 @@ def _draw_meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]
     """A meter in at most `room` rows."""
     is_vote, gap = meter.kind == "votes", " " if meter.slots * 5 + 2 <= width else ""
     fill = "vote-fill" if is_vote else "commit-fill" if meter.reached else "entry-fill"
-    slots = [(_name_if_fits(frame.name(member), "✓ "), fill) for member in meter.yes]
+    slots = [(name if len(name) == 2 else "✓ ", fill) for name in map(frame.name, meter.yes)]
     slots += [("  ", "dim")] * (meter.slots - len(meter.yes) - len(meter.no))
     slots += [("✗ ", "wall")] * len(meter.no)
     padding = " " * min(2, max(0, (width // meter.slots - 9) // 2))
@@ -117,7 +117,3 @@ def _draw_meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]
     layouts = [[line], [heading, line], [heading, line, result], [heading, majority, line, result]]
     rows = layouts[max(0, min(room, len(layouts)) - 1)]
     return [*rows, Line()] if room > len(rows) else rows
-
-
-def _name_if_fits(name: str, fallback: str) -> str:
-    return name if len(name) == len(fallback) else fallback

@@ -48,7 +48,7 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
         label = center_text(f"{member.name} {role.removeprefix('★ ')}", box.width)
         grid.put(box.x, box.y, label, "focus" if is_selected else fill or "here", target)
         return
-    _draw_border(grid, box, border, edge, fill, target)
+    grid.box(box, border, edge, fill, target)
     middle, bottom = box.y + box.height // 2, box.y + box.height - 1
     if box.height == 3:
         term = f"term {member.term}" if inner > 10 else f"t{member.term}"
@@ -76,7 +76,7 @@ def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
         grid.put(box.x, box.y, center_text(name, box.width), "here", target)
         return
     inner = box.width - 2
-    _draw_border(grid, box, "┌┐└┘─│", "follower", "", target)
+    grid.box(box, "┌┐└┘─│", "follower", "", target)
     grid.put(box.x + 1, box.y, center_text(f" {name} ", inner, "─"), "follower", target)
     if client is not None:
         outcome = (f"✓ {client.response}", "committed")
@@ -88,18 +88,6 @@ def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
             box.x + 1, box.y + 1, center_text(abbreviate(client.request), inner), "strong", target
         )
         grid.put(box.x + (box.width - len(response)) // 2, box.y + 2, response, style, target)
-
-
-def _draw_border(
-    grid: Grid, box: Box, border: str, edge: str, fill: str, target: Target | None
-) -> None:
-    inner, bottom = box.width - 2, box.y + box.height - 1
-    grid.put(box.x, box.y, border[0] + border[4] * inner + border[1], edge, target)
-    grid.put(box.x, bottom, border[2] + border[4] * inner + border[3], edge, target)
-    for y in range(box.y + 1, bottom):
-        x = grid.put(box.x, y, border[5], edge, target)
-        x = grid.put(x, y, " " * inner, fill, target)
-        grid.put(x, y, border[5], edge, target)
 
 
 def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Target | None) -> None:

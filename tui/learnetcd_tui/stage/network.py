@@ -108,13 +108,9 @@ def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
         if not (link.a_to_b and link.b_to_a):
             a, b = boxes[link.a], boxes[link.b]
             x, y = interpolate(*route(a, b), 0.5)
-            arrow = (
-                _direction_arrow(b, a)
-                if link.a_to_b
-                else _direction_arrow(a, b)
-                if link.b_to_a
-                else " "
-            )
+            arrow = " "
+            if link.a_to_b or link.b_to_a:
+                arrow = _direction_arrow(b, a) if link.a_to_b else _direction_arrow(a, b)
             grid.put(
                 int(x) - 1, int(y), f" ✕{arrow}", "wall", Target("link", link=(link.a, link.b))
             )
@@ -171,15 +167,8 @@ def _find_free_positions(messages: list[Message], boxes: Boxes, grid: Grid) -> d
     Of several heartbeats on one link, only one gets a place.
     """
     taken, found = list(boxes.values()), {}
-    messages = list(
-        {
-            message.id
-            if message.label
-            else (message.kind, message.sender, message.receiver): message
-            for message in messages
-        }.values()
-    )
-    for message in sorted(messages, key=lambda message: not message.label):
+    distinct = {m.id if m.label else (m.kind, m.sender, m.receiver): m for m in messages}
+    for message in sorted(distinct.values(), key=lambda message: not message.label):
         if not _is_drawable(message, boxes):
             continue
         path = route(boxes[message.sender], boxes[message.receiver])

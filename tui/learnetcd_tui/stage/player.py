@@ -47,7 +47,6 @@ class Player:
     """The stage of a controller's session, and what the user has opened on it."""
 
     def __init__(self, controller: Controller, *, animates: bool = True) -> None:
-        """Start paused."""
         self.controller = controller
         self.animates = animates
         self.is_touring = False
@@ -108,11 +107,9 @@ class Player:
         view, last_view = self.stage.view(), self._last_view
         if self._replay:
             view = replace(view, beat=self._replay[0])
-        if last_view is None or (view.beat.last, view.beat.kind) != (
-            last_view.beat.last,
-            last_view.beat.kind,
-        ):
-            is_next = last_view is not None and view.beat.first == last_view.beat.last + 1
+        beat, old = view.beat, last_view.beat if last_view else None
+        if old is None or (beat.last, beat.kind) != (old.last, old.kind):
+            is_next = old is not None and beat.first == old.last + 1
             is_wanted, self._animates_next = is_next or self._animates_next, False
             self._is_animating = self.animates and is_wanted and not self.controller.running
             self._has_ended = bool(last_view and is_next and not last_view.at_end and view.at_end)

@@ -6,7 +6,7 @@ from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
 from learnetcd.stage import Frame, StageView
-from learnetcd_tui.canvas import Line, Target, width_of, wrap
+from learnetcd_tui.canvas import Line, Target, fill, width_of, wrap
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
 from learnetcd_tui.stage.code import draw_code
@@ -138,19 +138,15 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
     if not side:
         strip = [_draw_members_in_a_row(frame)]
         code = strip + draw_code(state.view.beat.code, width - 1, height - 1, state.code_scroll)
-        return (code + [Line()] * height)[:height]
+        return fill(code, height)
     if height - logs_height >= MIN_NETWORK_ROWS:
         left = draw_network(state, side, height - logs_height)
         left += draw_panel(state, side, logs_height)
     else:
         left = draw_network(state, side, height)
     code = draw_code(state.view.beat.code, width - side - 4, height, state.code_scroll)
-    return [
-        Line(" ").append(picture).pad_to(side + 2).add("│", "rule").append(text)
-        for picture, text, _ in zip(
-            left + [Line()] * height, code + [Line()] * height, range(height), strict=False
-        )
-    ]
+    rows = zip(fill(left, height), fill(code, height), strict=False)
+    return [Line(" ").append(a).pad_to(side + 2).add("│", "rule").append(b) for a, b in rows]
 
 
 def _draw_members_in_a_row(frame: Frame) -> Line:
@@ -171,8 +167,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
     network_width = width - panel_width - 4
     network = draw_network(state, network_width, height)
-    panel = draw_panel(state, panel_width, height)
-    panel += [Line()] * (height - len(panel))
+    panel = fill(draw_panel(state, panel_width, height), height)
     return [
         Line(" ").append(left).add("   ").append(right)
         for left, right in zip(network, panel, strict=False)
@@ -268,11 +263,7 @@ def draw_key_hints(heading: str, keys: list[tuple[str, str, str]], width: int) -
     keys = list(keys)
 
     def total_width(gap: int) -> int:
-        return (
-            len(heading)
-            + sum(len(label) + len(description) + 1 + gap for _, label, description in keys)
-            - gap
-        )
+        return len(heading) + sum(len(f"{label} {text}") + gap for _, label, text in keys) - gap
 
     while len(keys) > 1 and total_width(1) > width:
         del keys[-2]
@@ -280,7 +271,6 @@ def draw_key_hints(heading: str, keys: list[tuple[str, str, str]], width: int) -
     line = Line(heading, "strong")
     for index, (name, label, description) in enumerate(keys):
         target = Target("press", name=name)
-        line.add(" " * gap if index else "").add(label, "key", target).add(
-            f" {description}", "", target
-        )
+        line.add(" " * gap if index else "")
+        line.add(label, "key", target).add(f" {description}", "", target)
     return line

@@ -13,7 +13,7 @@ from learnetcd.controller.on_call import OnCallView
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.stage import Beat, Frame, Member, StageView
-from learnetcd.stage.board_motion import group_new_arrows
+from learnetcd.stage.board import group_new_arrows
 from learnetcd_tui.canvas import Target
 
 if TYPE_CHECKING:

@@ -30,7 +30,6 @@ class ClientActivityDrawing:
     """The part of the board that shows one client."""
 
     def __init__(self, run: Run, grid: Grid, client: Client) -> None:
-        """Draw the client's row."""
         self._run, self._grid, self._client = run, grid, client
         self._row_id = f"client {client.name}"
         self._notes: list[Text] = []
@@ -70,10 +69,8 @@ class ClientActivityDrawing:
             waiting = Text(f"waiting for S{exchange.record.member}", "muted")
             self._notes += [*_request_notes(exchange, "active"), waiting]
         elif outcome == "unknown" or (outcome == "refused" and not exchange.seen):
-            self._notes += [
-                *_request_notes(exchange, "plain"),
-                Text(failure_text(run, exchange), "bad"),
-            ]
+            failure = Text(failure_text(run, exchange), "bad")
+            self._notes += [*_request_notes(exchange, "plain"), failure]
         elif isinstance(exchange.message, TxnRequest):
             if is_new or outcome == "pending" or not exchange.written:
                 self._notes += transaction_notes(run, exchange, exchange.message)
@@ -218,11 +215,8 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
         if succeeded is None:
             notes.append(Text(condition, "active", "code"))
         else:
-            verdict = (
-                "✓"
-                if succeeded
-                else f"✕ {_describe_actual_value(run, exchange, txn.compare)}".strip()
-            )
+            actual = "" if succeeded else _describe_actual_value(run, exchange, txn.compare)
+            verdict = "✓" if succeeded else f"✕ {actual}".strip()
             text = f"{shorten(condition, NOTE_WIDTH - len(verdict) - 1)} {verdict}"
             notes.append(Text(text, "good" if succeeded else "bad", "code"))
     for word, branch, when in (("then", txn.success, True), ("else", txn.failure, False)):
