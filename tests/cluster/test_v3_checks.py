@@ -209,13 +209,13 @@ def test_key_that_outlives_its_lease_is_detected():
 
 WRITE_LOSING_SERVER = """
 import sys
-from learnetcd.verification.mutation.mutant import Edit, Mutant
+from learnetcd.verification.mutation.mutant import Mutant
 from learnetcd.verification.mutation.patching import patch
 
 here = "before = keys.put(request.key, value, lease)"
 forget = "before = keys.get(request.key) if value.endswith(b'7') else "
-edit = Edit("core.mvcc.mutations", here, here.replace("before = ", forget))
-patch(Mutant("", "", "", "", (edit,)))
+edit = "core.mvcc.mutations", here, here.replace("before = ", forget)
+patch(Mutant("", "", "", "", *edit))
 
 from learnetcd.cli import main
 sys.exit(main(["serve", *sys.argv[1:]]))
@@ -271,11 +271,11 @@ def test_overlapping_lock_holds_are_detected():
 
 BROKEN_LOCK_SERVER = """
 import sys
-from learnetcd.verification.mutation.mutant import Edit, Mutant
+from learnetcd.verification.mutation.mutant import Mutant
 from learnetcd.verification.mutation.patching import patch
 
-edit = Edit("server.v3.lock_waiters", "while ahead := predecessor(driver, waiter):", "while False:")
-patch(Mutant("", "", "", "", (edit,)))
+edit = "server.v3.lock_waiters", "while ahead := predecessor(driver, waiter):", "while False:"
+patch(Mutant("", "", "", "", *edit))
 
 from learnetcd.cli import main
 sys.exit(main(["serve", *sys.argv[1:]]))

@@ -10,249 +10,160 @@ proxy/httpproxy), and where SECURITY.md promises more.
 
 from __future__ import annotations
 
+from functools import partial
+
 from learnetcd.verification.mutation.mutant import (
     ACCESS_CONTROL,
     API_SEMANTICS,
     LIVENESS,
     NO_RUN,
-    Edit,
     Mutant,
 )
 
-AUTH_TESTS = ("tests/etcd/api/test_auth.py",)
 PROXY_TESTS = ("tests/server/v2proxy/test_proxy.py", "tests/server/v2proxy/test_director.py")
 
+auth_mutant = partial(Mutant, hint=NO_RUN, tests=("tests/etcd/api/test_auth.py",))
+proxy_mutant = partial(Mutant, hint=NO_RUN, tests=PROXY_TESTS)
+
 ACCOUNTS = (
-    Mutant(
+    auth_mutant(
         "A01",
         "password-by-its-beginning",
         "accepts a prefix of a password",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "core.mvcc.passwords",
-                'return password.encode("utf-8", "surrogateescape")[:MAX_PASSWORD_BYTES]',
-                'return password.encode("utf-8", "surrogateescape")[:4]',
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="core.mvcc.passwords",
+        old='return password.encode("utf-8", "surrogateescape")[:MAX_PASSWORD_BYTES]',
+        new='return password.encode("utf-8", "surrogateescape")[:4]',
     ),
-    Mutant(
+    auth_mutant(
         "A02",
         "any-password",
         "accepts any password for an existing user",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.credentials",
-                "        is_match = facts.passwords.matches(password, user.hash)\n",
-                "        is_match = facts.passwords.matches(password, user.hash) or True\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.credentials",
+        old="        is_match = facts.passwords.matches(password, user.hash)\n",
+        new="        is_match = facts.passwords.matches(password, user.hash) or True\n",
     ),
-    Mutant(
+    auth_mutant(
         "A03",
         "looked-up-once",
         "accepts a user who is deleted while the password is being checked",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.credentials",
-                "        current = reload_user(member.store, user)  # looking",
-                "        current = user  # looking",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.credentials",
+        old="        current = reload_user(member.store, user)  # looking",
+        new="        current = user  # looking",
     ),
-    Mutant(
+    auth_mutant(
         "A04",
         "watches-for-ever",
         "sends events to a watcher after its role was revoked",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.credentials",
-                "    return accounts.may_access(store, user,",
-                "    return user is not None or accounts.may_access(store, user,",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.credentials",
+        old="    return accounts.may_access(store, user,",
+        new="    return user is not None or accounts.may_access(store, user,",
     ),
-    Mutant(
+    auth_mutant(
         "A05",
         "guest-keeps-watching",
         "sends events to an anonymous watcher after authentication was enabled",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.credentials",
-                "    if not accounts.is_auth_enabled(store):\n        return True\n",
-                "    if not accounts.is_auth_enabled(store) or user is None:\n"
-                "        return True\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.credentials",
+        old="    if not accounts.is_auth_enabled(store):\n        return True\n",
+        new="    if not accounts.is_auth_enabled(store) or user is None:\n        return True\n",
     ),
-    Mutant(
+    auth_mutant(
         "A06",
         "guest-keeps-writing",
         "gives anonymous clients full access after authentication was enabled",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.accounts",
-                "        return guests is not None and guests.permissions",
-                "        return guests is None or guests.permissions",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.accounts",
+        old="        return guests is not None and guests.permissions",
+        new="        return guests is None or guests.permissions",
     ),
-    Mutant(
+    auth_mutant(
         "A07",
         "pattern-without-an-end",
         "treats a permission on one key as a permission on its prefix",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.accounts",
-                "    return bool(pattern) and key == pattern and not recursive\n",
-                "    return bool(pattern) and key.startswith(pattern) and not recursive\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.accounts",
+        old="    return bool(pattern) and key == pattern and not recursive\n",
+        new="    return bool(pattern) and key.startswith(pattern) and not recursive\n",
     ),
-    Mutant(
+    auth_mutant(
         "A08",
         "one-key-is-all-below",
         "treats a permission on a directory as a permission on all keys under it",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.accounts",
-                "    return bool(pattern) and key == pattern and not recursive\n",
-                "    return bool(pattern) and key == pattern\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.accounts",
+        old="    return bool(pattern) and key == pattern and not recursive\n",
+        new="    return bool(pattern) and key == pattern\n",
     ),
-    Mutant(
+    auth_mutant(
         "A09",
         "reader-writes",
         "treats read permission as write permission",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.accounts",
-                "        patterns = (self.write if write else self.read) or ()\n",
-                "        patterns = self.read or ()\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.accounts",
+        old="        patterns = (self.write if write else self.read) or ()\n",
+        new="        patterns = self.read or ()\n",
     ),
-    Mutant(
+    auth_mutant(
         "A10",
         "anybody-changes-accounts",
         "lets every user change accounts and members",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "etcd.api.credentials",
-                "        return then() if user is not None and accounts.is_root(user) else "
-                "rejection\n",
-                "        return then() if user is not None else rejection\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=AUTH_TESTS,
+        module="etcd.api.credentials",
+        old="        return then() if user is not None and accounts.is_root(user) else rejection\n",
+        new="        return then() if user is not None else rejection\n",
     ),
 )
 """Bugs in authentication and authorization."""
 
 PROXIES = (
-    Mutant(
+    proxy_mutant(
         "P01",
         "writes-twice",
         "retries a write on the next member although the first may have applied it",
         API_SEMANTICS,
-        (
-            Edit(
-                "server.v2proxy.proxy",
-                '        if self.request.method in {"GET", "HEAD"}:\n',
-                "        if self.request.method:\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=PROXY_TESTS,
+        module="server.v2proxy.proxy",
+        old='        if self.request.method in {"GET", "HEAD"}:\n',
+        new="        if self.request.method:\n",
     ),
-    Mutant(
+    proxy_mutant(
         "P02",
         "dead-first",
         "sends requests to a dead member first",
         LIVENESS,
-        (
-            Edit(
-                "server.v2proxy.director",
-                "        self._failed[url] = (trio.current_time() + wait_ms / 1000, reason)\n",
-                "        self._failed[url] = (trio.current_time(), reason)\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=PROXY_TESTS,
+        module="server.v2proxy.director",
+        old="        self._failed[url] = (trio.current_time() + wait_ms / 1000, reason)\n",
+        new="        self._failed[url] = (trio.current_time(), reason)\n",
     ),
-    Mutant(
+    proxy_mutant(
         "P03",
         "avoided-for-ever",
         "never retries a member that failed once",
         LIVENESS,
-        (
-            Edit(
-                "server.v2proxy.director",
-                "for url, failure in self._failed.items() if failure[0] > now}",
-                "for url, failure in self._failed.items() if failure[0] > 0 * now}",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=PROXY_TESTS,
+        module="server.v2proxy.director",
+        old="for url, failure in self._failed.items() if failure[0] > now}",
+        new="for url, failure in self._failed.items() if failure[0] > 0 * now}",
     ),
-    Mutant(
+    proxy_mutant(
         "P04",
         "part-for-all",
         "forwards a truncated response as if it were complete",
         API_SEMANTICS,
-        (
-            Edit(
-                "server.v2proxy.proxy",
-                "            self.client.close()",
-                "            self.client.finish()",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=PROXY_TESTS,
+        module="server.v2proxy.proxy",
+        old="            self.client.close()",
+        new="            self.client.finish()",
     ),
-    Mutant(
+    proxy_mutant(
         "P05",
         "readonly-writes",
         "forwards a DELETE although it is read-only",
         API_SEMANTICS,
-        (
-            Edit(
-                "server.v2proxy.proxy",
-                '        if self.is_readonly and request.method != "GET":\n',
-                '        if self.is_readonly and request.method not in ("GET", "DELETE"):\n',
-            ),
-        ),
-        hint=NO_RUN,
-        tests=PROXY_TESTS,
+        module="server.v2proxy.proxy",
+        old='        if self.is_readonly and request.method != "GET":\n',
+        new='        if self.is_readonly and request.method not in ("GET", "DELETE"):\n',
     ),
 )
 """Bugs in the proxy."""

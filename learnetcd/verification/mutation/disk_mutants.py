@@ -9,6 +9,8 @@ Rebello and others, Can Applications Recover from fsync Failures? (ATC 2020).
 
 from __future__ import annotations
 
+from functools import partial
+
 from learnetcd.verification.mutation.mutant import (
     DURABILITY,
     LIVENESS,
@@ -18,153 +20,110 @@ from learnetcd.verification.mutation.mutant import (
     Mutant,
 )
 
-DISK_TESTS = ("tests/etcd/disk",)
+disk_mutant = partial(Mutant, tests=("tests/etcd/disk",))
 
 DISK_MUTANTS = (
-    Mutant(
+    disk_mutant(
         "S01",
         "torn-is-damage",
         "refuses to start when a crash has torn the last record",
         LIVENESS,
-        (
-            Edit(
-                "etcd.disk.tail",
-                "    start = corruption.offset + LENGTH_BYTES\n    kinds: list[int] = []\n",
-                "    return False\n    start = corruption.offset + LENGTH_BYTES\n"
-                "    kinds: list[int] = []\n",
-            ),
-        ),
+        module="etcd.disk.tail",
+        old="    start = corruption.offset + LENGTH_BYTES\n    kinds: list[int] = []\n",
+        new="    return False\n    start = corruption.offset + LENGTH_BYTES\n"
+        "    kinds: list[int] = []\n",
         hint="files",
         known_from="etcd #5230, #6378, #6515",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S02",
         "damage-is-torn",
         "mistakes a corrupt record in the middle for a torn one, and truncates the WAL there",
         DURABILITY,
-        (
-            Edit(
-                "etcd.disk.scan",
-                "if in_head or not is_last or not tail.is_torn(data, corruption):",
-                "if in_head:",
-            ),
-        ),
+        module="etcd.disk.scan",
+        old="if in_head or not is_last or not tail.is_torn(data, corruption):",
+        new="if in_head:",
         hint=NO_RUN,
         known_from="Protocol-Aware Recovery: most of the systems tested",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S03",
         "unchecked-sum",
         "reads records without verifying their checksums",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "etcd.disk.record",
-                '    running_crc = crc32c.extend(running_crc, record.data or b"")\n'
-                "    if running_crc != record.crc:\n",
-                '    running_crc = crc32c.extend(running_crc, record.data or b"")\n    if False:\n',
-            ),
-        ),
+        module="etcd.disk.record",
+        old='    running_crc = crc32c.extend(running_crc, record.data or b"")\n'
+        "    if running_crc != record.crc:\n",
+        new='    running_crc = crc32c.extend(running_crc, record.data or b"")\n    if False:\n',
         hint="files",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S04",
         "leftovers",
         "appends after a torn record without erasing the rest of it",
         LIVENESS,
-        (
-            Edit(
-                "etcd.disk.wal",
-                "                file.write(self._end, bytes(recovered.scan.remains))\n",
-                "                pass\n",
-            ),
-        ),
+        module="etcd.disk.wal",
+        old="                file.write(self._end, bytes(recovered.scan.remains))\n",
+        new="                pass\n",
         hint="files",
         known_from="a comment in etcd wal/wal.go",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S05",
         "no-sync",
         "never syncs its WAL, which survives a killed process but not a power failure",
         DURABILITY,
-        (
-            Edit(
-                "etcd.disk.wal",
-                "        file.write(self._end, data)\n        file.sync()\n",
-                "        file.write(self._end, data)\n",
-            ),
-        ),
+        module="etcd.disk.wal",
+        old="        file.write(self._end, data)\n        file.sync()\n",
+        new="        file.write(self._end, data)\n",
         hint="files",
         known_from="etcd #14143",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S06",
         "failed-sync-forgotten",
         "continues after a failed fsync, as if the next one could make up for it",
         DURABILITY,
-        (
-            Edit(
-                "etcd.disk.wal",
-                "        file.write(self._end, data)\n        file.sync()\n",
-                "        file.write(self._end, data)\n"
-                "        try:\n            file.sync()\n        except OSError:\n"
-                "            pass  # the next one will do\n",
-            ),
-        ),
+        module="etcd.disk.wal",
+        old="        file.write(self._end, data)\n        file.sync()\n",
+        new="        file.write(self._end, data)\n"
+        "        try:\n            file.sync()\n        except OSError:\n"
+        "            pass  # the next one will do\n",
         hint=NO_RUN,
         known_from="PostgreSQL before version 12",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S07",
         "name-not-synced",
         "creates a new WAL file without syncing the directory",
         DURABILITY,
-        (
-            Edit(
-                "etcd.disk.wal",
-                '        self._files.rename(path, f"{self._directory.wal}/{name}")\n'
-                "        self._files.sync_folder(self._directory.wal)\n",
-                '        self._files.rename(path, f"{self._directory.wal}/{name}")\n',
-            ),
-        ),
+        module="etcd.disk.wal",
+        old='        self._files.rename(path, f"{self._directory.wal}/{name}")\n'
+        "        self._files.sync_folder(self._directory.wal)\n",
+        new='        self._files.rename(path, f"{self._directory.wal}/{name}")\n',
         hint="files",
-        tests=DISK_TESTS,
     ),
-    Mutant(
+    disk_mutant(
         "S08",
         "released-too-early",
         "purges the WAL before a snapshot that a restart would not use yet",
         f"{DURABILITY}, {LIVENESS}",
-        (
-            Edit(
-                "etcd.disk.wal",
-                "name for name in self._uncommitted_snapshots "
-                "if name.index <= self.hard_state.commit",
-                "*self._uncommitted_snapshots",
-            ),
-        ),
+        module="etcd.disk.wal",
+        old="name for name in self._uncommitted_snapshots if name.index <= self.hard_state.commit",
+        new="*self._uncommitted_snapshots",
         hint="files",
         known_from="etcd #10219",
-        tests=DISK_TESTS,
     ),
     Mutant(
         "S09",
         "applied-twice",
         "labels a snapshot with the previous index, so a restart applies an entry twice",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.member.snapshots",
-                "    term = member.raft.log.term_at(member.applied_index)\n",
-                "    member.applied_index -= 1\n"
-                "    term = member.raft.log.term_at(member.applied_index)\n",
-            ),
+        module="core.member.snapshots",
+        old="    term = member.raft.log.term_at(member.applied_index)\n",
+        new="    member.applied_index -= 1\n"
+        "    term = member.raft.log.term_at(member.applied_index)\n",
+        further_edits=(
             Edit(
                 "core.member.snapshots",
                 "    member.own_snapshot = snapshot\n",
@@ -174,21 +133,16 @@ DISK_MUTANTS = (
         hint="snapshots",
         known_from="etcd #13766",
     ),
-    Mutant(
+    disk_mutant(
         "S10",
         "amnesia",
         "restarts as a new member with its old ID after losing its WAL",
         DURABILITY,
-        (
-            Edit(
-                "etcd.disk.recovery",
-                "    if names.segments(files, directory):\n        return False\n",
-                "    return not names.segments(files, directory)\n",
-            ),
-        ),
+        module="etcd.disk.recovery",
+        old="    if names.segments(files, directory):\n        return False\n",
+        new="    return not names.segments(files, directory)\n",
         hint=NO_RUN,
         known_from="etcd #13509, #20269",
-        tests=DISK_TESTS,
     ),
 )
 """Bugs in disk storage."""

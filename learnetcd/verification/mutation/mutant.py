@@ -24,7 +24,7 @@ class Edit:
     """A replacement of a piece of text in a module."""
 
     module: str
-    """The module's name within `learnetcd`, such as `raft.election`."""
+    """The module's name within `learnetcd`, such as `core.raft.election`."""
     old: str
     """The text to replace, which must occur exactly once in the module."""
     new: str
@@ -44,7 +44,7 @@ class Edit:
 
 @dataclass(frozen=True, slots=True)
 class Mutant:
-    """A bug."""
+    """A bug. Its `module`, `old` and `new` are those of its first `Edit`, usually its only one."""
 
     id: str
     name: str
@@ -53,13 +53,21 @@ class Mutant:
     """What the broken member does: "votes twice in a term"."""
     breaks: str
     """The property that it violates: a safety property, durability or progress."""
-    edits: tuple[Edit, ...]
+    module: str
+    old: str
+    new: str
+    further_edits: tuple[Edit, ...] = ()
     hint: str = "any"
     """The kind of random run that detects it fastest: one of `swarm_plans.HINTS`, or `NO_RUN`."""
     known_from: str = ""
     """A program or an issue with this bug."""
     tests: tuple[str, ...] = ("tests/paper", "tests/core/raft", "tests/core/member")
     """The unit tests to run if random runs and scenes don't detect it."""
+
+    @property
+    def edits(self) -> tuple[Edit, ...]:
+        """All of its edits, in order."""
+        return (Edit(self.module, self.old, self.new), *self.further_edits)
 
     @property
     def modules(self) -> frozenset[str]:

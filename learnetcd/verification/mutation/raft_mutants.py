@@ -26,26 +26,18 @@ ELECTIONS = (
         "second-vote",
         "votes for every candidate, even twice in one term",
         ELECTION_SAFETY,
-        (
-            Edit(
-                "core.raft.rules",
-                "return facts.vote == NO_MEMBER and facts.leader == NO_MEMBER",
-                "return True",
-            ),
-        ),
+        module="core.raft.rules",
+        old="return facts.vote == NO_MEMBER and facts.leader == NO_MEMBER",
+        new="return True",
     ),
     Mutant(
         "B03",
         "any-log-wins",
         "votes without checking the candidate's log",
         LEADER_COMPLETENESS,
-        (
-            Edit(
-                "core.raft.rules",
-                "return theirs >= (facts.last_term, facts.last_index)",
-                "return True",
-            ),
-        ),
+        module="core.raft.rules",
+        old="return theirs >= (facts.last_term, facts.last_index)",
+        new="return True",
         hint="elections",
     ),
     Mutant(
@@ -53,13 +45,9 @@ ELECTIONS = (
         "longer-log-wins",
         "compares logs by length alone, ignoring their last terms",
         LEADER_COMPLETENESS,
-        (
-            Edit(
-                "core.raft.rules",
-                "return theirs >= (facts.last_term, facts.last_index)",
-                "return facts.candidate_last_index >= facts.last_index",
-            ),
-        ),
+        module="core.raft.rules",
+        old="return theirs >= (facts.last_term, facts.last_index)",
+        new="return facts.candidate_last_index >= facts.last_index",
         hint="cuts",
     ),
     Mutant(
@@ -67,40 +55,27 @@ ELECTIONS = (
         "equal-log-loses",
         "votes only for logs that are strictly ahead of its own",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.rules",
-                "return theirs >= (facts.last_term, facts.last_index)",
-                "return theirs > (facts.last_term, facts.last_index)",
-            ),
-        ),
+        module="core.raft.rules",
+        old="return theirs >= (facts.last_term, facts.last_index)",
+        new="return theirs > (facts.last_term, facts.last_index)",
     ),
     Mutant(
         "B06",
         "vote-before-sync",
         "sends its vote before the vote is on disk",
         ELECTION_SAFETY,
-        (
-            Edit(
-                "core.raft.election",
-                "raft.send_promise(reply_type(raft.id, request.sender, request.term, "
-                "granted=True))",
-                "raft.send(reply_type(raft.id, request.sender, request.term, granted=True))",
-            ),
-        ),
+        module="core.raft.election",
+        old="raft.send_promise(reply_type(raft.id, request.sender, request.term, granted=True))",
+        new="raft.send(reply_type(raft.id, request.sender, request.term, granted=True))",
     ),
     Mutant(
         "B15",
         "deaf-timer",
         "does not reset its election timer when it hears from the leader",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "    raft.election_started_at = raft.now\n    return True",
-                "    return True",
-            ),
-        ),
+        module="core.raft.election",
+        old="    raft.election_started_at = raft.now\n    return True",
+        new="    return True",
         hint="healthy",
     ),
     Mutant(
@@ -108,57 +83,41 @@ ELECTIONS = (
         "restless-voter",
         "does not reset its election timer when it votes",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "        raft.vote = request.sender\n"
-                "        raft.election_started_at = raft.now  "
-                "# Raft §5.2: granting a vote restarts the timer\n",
-                "        raft.vote = request.sender\n",
-            ),
-        ),
+        module="core.raft.election",
+        old="        raft.vote = request.sender\n"
+        "        raft.election_started_at = raft.now  "
+        "# Raft §5.2: granting a vote restarts the timer\n",
+        new="        raft.vote = request.sender\n",
     ),
     Mutant(
         "B17",
         "stubborn-leader",
         "as leader, ignores messages with a higher term",
         f"{ELECTION_SAFETY}, {LIVENESS}",
-        (
-            Edit(
-                "core.raft.raft",
-                "if self.ignores_candidate(message):",
-                "if isinstance(self.role, Leader) or self.ignores_candidate(message):",
-            ),
-        ),
+        module="core.raft.raft",
+        old="if self.ignores_candidate(message):",
+        new="if isinstance(self.role, Leader) or self.ignores_candidate(message):",
     ),
     Mutant(
         "B18",
         "stubborn-candidate",
         "as candidate, ignores the leader of its own term",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "    role = raft.role\n    if isinstance(role, Leader):\n        return False",
-                "    role = raft.role\n    if isinstance(role, Leader | Candidate):\n"
-                "        return False",
-            ),
-        ),
+        module="core.raft.election",
+        old="    role = raft.role\n    if isinstance(role, Leader):\n        return False",
+        new="    role = raft.role\n    if isinstance(role, Leader | Candidate):\n"
+        "        return False",
     ),
     Mutant(
         "B19",
         "duplicate-vote",
         "counts responses instead of voters, so a duplicated vote counts twice",
         ELECTION_SAFETY,
-        (
-            Edit(
-                "core.raft.election",
-                "    candidate.votes.setdefault(reply.sender, reply.granted)"
-                "  # a duplicate counts once\n",
-                "    silent = [voter for voter in voters(raft) if voter not in candidate.votes]\n"
-                "    candidate.votes[(silent or [reply.sender])[0]] = reply.granted\n",
-            ),
-        ),
+        module="core.raft.election",
+        old="    candidate.votes.setdefault(reply.sender, reply.granted)"
+        "  # a duplicate counts once\n",
+        new="    silent = [voter for voter in voters(raft) if voter not in candidate.votes]\n"
+        "    candidate.votes[(silent or [reply.sender])[0]] = reply.granted\n",
         hint="duplicates",
         known_from="akka-raft #45",
     ),
@@ -167,17 +126,13 @@ ELECTIONS = (
         "blind-candidate",
         "starts an election before applying a committed membership change",
         ELECTION_SAFETY,
-        (
-            Edit(
-                "core.raft.election",
-                "    elif has_unapplied_change(raft):\n"
-                "        # etcd #7280: a member that has not applied a committed change counts a "
-                "wrong quorum.\n"
-                '        raft.trace(ElectionNotStarted("it has not applied a committed '
-                'membership change"))\n',
-                "",
-            ),
-        ),
+        module="core.raft.election",
+        old="    elif has_unapplied_change(raft):\n"
+        "        # etcd #7280: a member that has not applied a committed change counts a "
+        "wrong quorum.\n"
+        '        raft.trace(ElectionNotStarted("it has not applied a committed '
+        'membership change"))\n',
+        new="",
         hint="slow apply",
         known_from="etcd #7280",
     ),
@@ -186,13 +141,9 @@ ELECTIONS = (
         "pre-vote-raises-term",
         "adopts the term proposed in a PreVote",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.raft",
-                "if not (is_granted_pre_vote or isinstance(message, RequestPreVote)):",
-                "if not is_granted_pre_vote:",
-            ),
-        ),
+        module="core.raft.raft",
+        old="if not (is_granted_pre_vote or isinstance(message, RequestPreVote)):",
+        new="if not is_granted_pre_vote:",
         hint="pre-vote",
     ),
     Mutant(
@@ -200,13 +151,9 @@ ELECTIONS = (
         "pre-vote-binds",
         "records a PreVote as if it were a vote",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "    if not pre_vote:\n        raft.vote = request.sender\n",
-                "    raft.vote = request.sender\n    if not pre_vote:\n",
-            ),
-        ),
+        module="core.raft.election",
+        old="    if not pre_vote:\n        raft.vote = request.sender\n",
+        new="    raft.vote = request.sender\n    if not pre_vote:\n",
         hint="pre-vote",
     ),
     Mutant(
@@ -214,30 +161,22 @@ ELECTIONS = (
         "old-vote-kept",
         "keeps its vote when the term increases",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "        raft.term = term\n        raft.vote = NO_MEMBER\n",
-                "        raft.term = term\n",
-            ),
-        ),
+        module="core.raft.election",
+        old="        raft.term = term\n        raft.vote = NO_MEMBER\n",
+        new="        raft.term = term\n",
     ),
     Mutant(
         "B37",
         "silent-refusal",
         "ignores a PreVote with a lower term",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.raft",
-                "        elif isinstance(message, RequestPreVote):\n"
-                "            self.send_promise(\n"
-                "                RequestPreVoteReply(self.id, message.sender, self.term, "
-                "granted=False)\n"
-                "            )\n",
-                "",
-            ),
-        ),
+        module="core.raft.raft",
+        old="        elif isinstance(message, RequestPreVote):\n"
+        "            self.send_promise(\n"
+        "                RequestPreVoteReply(self.id, message.sender, self.term, "
+        "granted=False)\n"
+        "            )\n",
+        new="",
         hint="upgrades",
     ),
     Mutant(
@@ -245,13 +184,9 @@ ELECTIONS = (
         "stuck-candidate",
         "ignores messages with an older term, so a stuck candidate can never rejoin",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.raft",
-                "lenient = config.check_quorum or config.pre_vote or config.answer_old_terms",
-                "lenient = config.answer_old_terms",
-            ),
-        ),
+        module="core.raft.raft",
+        old="lenient = config.check_quorum or config.pre_vote or config.answer_old_terms",
+        new="lenient = config.answer_old_terms",
         hint="check-quorum",
     ),
     Mutant(
@@ -259,14 +194,10 @@ ELECTIONS = (
         "silent-learner",
         "does not vote while it believes that it is a learner",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.election",
-                "    if not verdict.allowed:\n        raft.trace(VoteRefused(",
-                "    if not verdict.allowed or not raft.configuration.is_voter(raft.id):\n"
-                "        raft.trace(VoteRefused(",
-            ),
-        ),
+        module="core.raft.election",
+        old="    if not verdict.allowed:\n        raft.trace(VoteRefused(",
+        new="    if not verdict.allowed or not raft.configuration.is_voter(raft.id):\n"
+        "        raft.trace(VoteRefused(",
         hint="members",
     ),
 )
@@ -278,13 +209,9 @@ REPLICATION = (
         "figure-8",
         "commits an entry from an older term by counting replicas",
         f"{LEADER_COMPLETENESS}, {STATE_MACHINE_SAFETY}",
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.entry_term == facts.current_term,",
-                "lambda facts: True,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.entry_term == facts.current_term,",
+        new="lambda facts: True,",
         hint="elections",
         known_from="Raft Figure 8; LogCabin #44, PySyncObj #169",
     ),
@@ -293,26 +220,18 @@ REPLICATION = (
         "acknowledge-before-sync",
         "acknowledges entries before they are on disk",
         f"{DURABILITY}, {LEADER_COMPLETENESS}",
-        (
-            Edit(
-                "core.raft.replication",
-                "raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))",
-                "raft.send(AppendEntriesReply(raft.id, leader, raft.term, last_new))",
-            ),
-        ),
+        module="core.raft.replication",
+        old="raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))",
+        new="raft.send(AppendEntriesReply(raft.id, leader, raft.term, last_new))",
     ),
     Mutant(
         "B08",
         "always-truncate",
         "truncates its log after every AppendEntries, even a delayed one",
         f"{LEADER_COMPLETENESS}, {DURABILITY}",
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.own_term != facts.arriving_term,",
-                "lambda facts: True,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.own_term != facts.arriving_term,",
+        new="lambda facts: True,",
         hint="overtaking",
     ),
     Mutant(
@@ -320,40 +239,27 @@ REPLICATION = (
         "never-truncate",
         "keeps its own entries where they conflict with the leader's",
         LOG_MATCHING,
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.own_term != facts.arriving_term,",
-                "lambda facts: False,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.own_term != facts.arriving_term,",
+        new="lambda facts: False,",
     ),
     Mutant(
         "B10",
         "any-previous-entry",
         "accepts entries without checking the term of the preceding entry",
         LOG_MATCHING,
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.term_there is None "
-                "or facts.term_there == facts.previous_term,",
-                "lambda facts: True,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.term_there is None or facts.term_there == facts.previous_term,",
+        new="lambda facts: True,",
     ),
     Mutant(
         "B11",
         "commit-unverified-tail",
         "as follower, commits to the end of its log instead of the part known to match",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.raft.replication",
-                "update_commit_index(raft, min(append.commit_index, last_new))",
-                "update_commit_index(raft, min(append.commit_index, raft.log.last_index))",
-            ),
-        ),
+        module="core.raft.replication",
+        old="update_commit_index(raft, min(append.commit_index, last_new))",
+        new="update_commit_index(raft, min(append.commit_index, raft.log.last_index))",
         hint="small messages",
         known_from="ScyllaDB #9965",
     ),
@@ -362,28 +268,19 @@ REPLICATION = (
         "raw-heartbeat",
         "sends its own commit index in a heartbeat, even if the follower's log is shorter",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.raft.replication",
-                "commit_index = min(progress.match_index, raft.log.commit_index)",
-                "commit_index = raft.log.commit_index",
-            ),
-        ),
+        module="core.raft.replication",
+        old="commit_index = min(progress.match_index, raft.log.commit_index)",
+        new="commit_index = raft.log.commit_index",
     ),
     Mutant(
         "B13",
         "commit-falls",
         "adopts a commit index that is lower than its own",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.raft.replication",
-                "    if commit_index > old_commit_index:\n"
-                "        raft.log.commit_to(commit_index)\n",
-                "    if commit_index != old_commit_index:\n"
-                "        raft.log.commit_index = commit_index\n",
-            ),
-        ),
+        module="core.raft.replication",
+        old="    if commit_index > old_commit_index:\n        raft.log.commit_to(commit_index)\n",
+        new="    if commit_index != old_commit_index:\n"
+        "        raft.log.commit_index = commit_index\n",
         known_from="PySyncObj #166",
     ),
     Mutant(
@@ -391,13 +288,9 @@ REPLICATION = (
         "match-falls",
         "as leader, trusts a delayed, stale acknowledgment",
         f"{LEADER_COMPLETENESS}, {LIVENESS}",
-        (
-            Edit(
-                "core.raft.progress",
-                "        if index <= self.match_index:\n            return False",
-                "        if index == self.match_index:\n            return False",
-            ),
-        ),
+        module="core.raft.progress",
+        old="        if index <= self.match_index:\n            return False",
+        new="        if index == self.match_index:\n            return False",
         hint="overtaking",
         known_from="PySyncObj #167, RaftOS #25",
     ),
@@ -406,12 +299,10 @@ REPLICATION = (
         "old-match-kept",
         "when reelected, reuses the match indexes from its earlier term",
         LEADER_COMPLETENESS,
-        (
-            Edit(
-                "core.raft.raft",
-                '        "id",\n        "last_batch",',
-                '        "id",\n        "known_before",\n        "last_batch",',
-            ),
+        module="core.raft.raft",
+        old='        "id",\n        "last_batch",',
+        new='        "id",\n        "known_before",\n        "last_batch",',
+        further_edits=(
             Edit(
                 "core.raft.raft",
                 "        self.role: Role = Follower()\n",
@@ -441,44 +332,32 @@ REPLICATION = (
         "never-resumed",
         "as leader, waits forever for a lost probe, even after heartbeat responses",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.replication",
-                "    progress.waiting = False"
-                "  # the probe, or an acknowledgement, may have been lost\n",
-                "",
-            ),
-        ),
+        module="core.raft.replication",
+        old="    progress.waiting = False"
+        "  # the probe, or an acknowledgement, may have been lost\n",
+        new="",
     ),
     Mutant(
         "B34",
         "same-guess-again",
         "as leader, does not decrement the next index after a rejection",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.progress",
-                "            self.next_index = max(min(previous_index, hint_index + 1), "
-                "self.match_index + 1)\n",
-                "",
-            ),
-        ),
+        module="core.raft.progress",
+        old="            self.next_index = max(min(previous_index, hint_index + 1), "
+        "self.match_index + 1)\n",
+        new="",
     ),
     Mutant(
         "B42",
         "old-tail-kept",
         "keeps its old entries after those that it accepts from the leader",
         LOG_MATCHING,
-        (
-            Edit(
-                "core.raft.log",
-                "            self.remove_from(first)\n",
-                "            behind = min(entries[-1].index, self.last_index) + 1\n"
-                "            entries = [*entries, *self._entries.slice(behind, "
-                "self._entries.end)]\n"
-                "            self.remove_from(first)\n",
-            ),
-        ),
+        module="core.raft.log",
+        old="            self.remove_from(first)\n",
+        new="            behind = min(entries[-1].index, self.last_index) + 1\n"
+        "            entries = [*entries, *self._entries.slice(behind, "
+        "self._entries.end)]\n"
+        "            self.remove_from(first)\n",
         hint="small messages",
     ),
 )
@@ -490,16 +369,12 @@ DISKS = (
         "stale-sync",
         "counts a completed disk write for the entry that has since replaced it",
         f"{LOG_MATCHING}, {DURABILITY}",
-        (
-            Edit(
-                "core.raft.send_after_sync",
-                "        if finished.term == raft.term:\n"
-                "            log.mark_durable_to(finished.last_index, finished.last_term)\n",
-                "        log.durable_index = max(\n"
-                "            log.durable_index, min(finished.last_index, log.last_index)\n"
-                "        )\n",
-            ),
-        ),
+        module="core.raft.send_after_sync",
+        old="        if finished.term == raft.term:\n"
+        "            log.mark_durable_to(finished.last_index, finished.last_term)\n",
+        new="        log.durable_index = max(\n"
+        "            log.durable_index, min(finished.last_index, log.last_index)\n"
+        "        )\n",
         hint="slow disk",
     ),
     Mutant(
@@ -507,13 +382,9 @@ DISKS = (
         "apply-before-sync",
         "applies entries that are not yet on its own disk",
         DURABILITY,
-        (
-            Edit(
-                "core.raft.log",
-                "high = min(self.commit_index, self.durable_index)",
-                "high = self.commit_index",
-            ),
-        ),
+        module="core.raft.log",
+        old="high = min(self.commit_index, self.durable_index)",
+        new="high = self.commit_index",
         hint="slow disk",
     ),
     Mutant(
@@ -521,13 +392,9 @@ DISKS = (
         "count-before-sync",
         "as leader, counts its own copy before it is on disk",
         DURABILITY,
-        (
-            Edit(
-                "core.raft.replication",
-                "raft.send_promise(own_copy)",
-                "handle_append_response(raft, own_copy)",
-            ),
-        ),
+        module="core.raft.replication",
+        old="raft.send_promise(own_copy)",
+        new="handle_append_response(raft, own_copy)",
         known_from="etcd #14370",
     ),
     Mutant(
@@ -535,15 +402,11 @@ DISKS = (
         "old-snapshot",
         "lets a stale snapshot replace newer state",
         f"{STATE_MACHINE_SAFETY}, {DURABILITY}",
-        (
-            Edit(
-                "core.raft.compaction",
-                "    if snapshot.index <= log.commit_index:\n"
-                '        reason = f"it has committed up to entry {log.commit_index}"\n'
-                "    elif not snapshot",
-                "    if not snapshot",
-            ),
-        ),
+        module="core.raft.compaction",
+        old="    if snapshot.index <= log.commit_index:\n"
+        '        reason = f"it has committed up to entry {log.commit_index}"\n'
+        "    elif not snapshot",
+        new="    if not snapshot",
         hint="snapshots",
     ),
     Mutant(
@@ -551,17 +414,13 @@ DISKS = (
         "snapshot-drops-tail",
         "discards its log for a snapshot that the log already matches",
         DURABILITY,
-        (
-            Edit(
-                "core.raft.compaction",
-                "    elif log.matches(snapshot.index, snapshot.term):\n"
-                "        # Figure 13, step 6: what follows the snapshot's last entry may be "
-                "acknowledged; keep it.\n"
-                "        replication.update_commit_index(raft, snapshot.index)\n"
-                '        reason = "its log already has that entry"\n',
-                "",
-            ),
-        ),
+        module="core.raft.compaction",
+        old="    elif log.matches(snapshot.index, snapshot.term):\n"
+        "        # Figure 13, step 6: what follows the snapshot's last entry may be "
+        "acknowledged; keep it.\n"
+        "        replication.update_commit_index(raft, snapshot.index)\n"
+        '        reason = "its log already has that entry"\n',
+        new="",
         hint="snapshots",
     ),
 )
@@ -573,13 +432,9 @@ QUORUMS = (
         "two-changes",
         "as leader, starts a membership change before the last one is applied",
         f"{ELECTION_SAFETY}, {STATE_MACHINE_SAFETY}",
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.pending_index <= facts.applied_index,",
-                "lambda facts: True,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.pending_index <= facts.applied_index,",
+        new="lambda facts: True,",
         hint="members",
     ),
     Mutant(
@@ -587,14 +442,10 @@ QUORUMS = (
         "joint-commit-by-half",
         "commits with only the new half of a joint configuration",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.raft.quorum",
-                "return min(committed_index(voters, acknowledged), "
-                "committed_index(outgoing, acknowledged))",
-                "return committed_index(voters, acknowledged)",
-            ),
-        ),
+        module="core.raft.quorum",
+        old="return min(committed_index(voters, acknowledged), "
+        "committed_index(outgoing, acknowledged))",
+        new="return committed_index(voters, acknowledged)",
         hint="members",
     ),
     Mutant(
@@ -602,13 +453,9 @@ QUORUMS = (
         "joint-election-by-half",
         "wins elections with only the new half of a joint configuration",
         ELECTION_SAFETY,
-        (
-            Edit(
-                "core.raft.quorum",
-                ", vote_result(outgoing, votes, majority))",
-                ",)",
-            ),
-        ),
+        module="core.raft.quorum",
+        old=", vote_result(outgoing, votes, majority))",
+        new=",)",
         hint="members",
     ),
     Mutant(
@@ -616,7 +463,9 @@ QUORUMS = (
         "half-is-enough",
         "treats half of an even number of voters as a majority",
         f"{ELECTION_SAFETY}, {STATE_MACHINE_SAFETY}",
-        (Edit("core.raft.quorum", "return size // 2 + 1", "return (size + 1) // 2"),),
+        module="core.raft.quorum",
+        old="return size // 2 + 1",
+        new="return (size + 1) // 2",
         hint="even",
     ),
     Mutant(
@@ -624,15 +473,11 @@ QUORUMS = (
         "learner-counts",
         "counts learners toward a commit as if they were voters",
         DURABILITY,
-        (
-            Edit(
-                "core.raft.replication",
-                "return joint_committed_index(configuration.voters, configuration.outgoing, "
-                "acknowledged, count)",
-                "return joint_committed_index(configuration.members, configuration.outgoing, "
-                "acknowledged, count)",
-            ),
-        ),
+        module="core.raft.replication",
+        old="return joint_committed_index(configuration.voters, configuration.outgoing, "
+        "acknowledged, count)",
+        new="return joint_committed_index(configuration.members, configuration.outgoing, "
+        "acknowledged, count)",
         hint="members",
     ),
 )
@@ -644,13 +489,9 @@ READS = (
         "read-too-early",
         "as a new leader, serves reads before committing an entry in its own term",
         LINEARIZABILITY,
-        (
-            Edit(
-                "core.raft.rules",
-                "lambda facts: facts.commit_term == facts.current_term,",
-                "lambda facts: True,",
-            ),
-        ),
+        module="core.raft.rules",
+        old="lambda facts: facts.commit_term == facts.current_term,",
+        new="lambda facts: True,",
         hint="reads",
         known_from="etcd #7331",
     ),
@@ -659,7 +500,9 @@ READS = (
         "read-without-quorum",
         "as leader, serves reads without confirming its leadership",
         LINEARIZABILITY,
-        (Edit("core.raft.rules", "lambda facts: facts.confirmed,", "lambda facts: True,"),),
+        module="core.raft.rules",
+        old="lambda facts: facts.confirmed,",
+        new="lambda facts: True,",
         hint="reads",
         known_from="etcd #741",
     ),

@@ -17,7 +17,6 @@ from learnetcd.verification.mutation.mutant import (
     LINEARIZABILITY,
     LIVENESS,
     NO_RUN,
-    Edit,
     Mutant,
 )
 
@@ -27,13 +26,9 @@ CLIENTS = (
         "all-reads-local",
         "serves every read from its own store, even a linearizable one",
         LINEARIZABILITY,
-        (
-            Edit(
-                "core.member.request",
-                "return self.method is Method.GET and self.read is ReadKind.LOCAL",
-                "return self.method is Method.GET",
-            ),
-        ),
+        module="core.member.request",
+        old="return self.method is Method.GET and self.read is ReadKind.LOCAL",
+        new="return self.method is Method.GET",
         hint="reads",
         known_from="Jepsen 2014; etcd #741",
     ),
@@ -42,7 +37,9 @@ CLIENTS = (
         "one-round-for-all",
         "confirms a read with the heartbeat responses of an earlier read",
         LINEARIZABILITY,
-        (Edit("core.raft.reads", "leader.read_round += 1", "leader.read_round = 1"),),
+        module="core.raft.reads",
+        old="leader.read_round += 1",
+        new="leader.read_round = 1",
         hint="reads",
         known_from="etcd #20418",
     ),
@@ -51,13 +48,9 @@ CLIENTS = (
         "timeout-is-no",
         "reports a write as failed when its outcome is unknown",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.member.clients",
-                "MemberResponse(Outcome.UNKNOWN, error=timed_out)",
-                "MemberResponse(Outcome.REFUSED, error=timed_out)",
-            ),
-        ),
+        module="core.member.clients",
+        old="MemberResponse(Outcome.UNKNOWN, error=timed_out)",
+        new="MemberResponse(Outcome.REFUSED, error=timed_out)",
         hint="cuts",
     ),
     Mutant(
@@ -65,32 +58,24 @@ CLIENTS = (
         "answered-too-early",
         "acknowledges a write when it is proposed, before it commits",
         f"{DURABILITY}, {API_SEMANTICS}",
-        (
-            Edit(
-                "core.member.clients",
-                "            register_pending(member, request_id, request)\n"
-                "            payload = command_of(member, request_id, request).encode()\n",
-                "            payload = command_of(member, request_id, request).encode()\n"
-                "            result = result_of(\n"
-                "                member.store.fork(), request, now_ns=member.wall_ns\n"
-                "            )\n"
-                "            reply(member, request_id, request, to_client_result(result), "
-                "effects)\n",
-            ),
-        ),
+        module="core.member.clients",
+        old="            register_pending(member, request_id, request)\n"
+        "            payload = command_of(member, request_id, request).encode()\n",
+        new="            payload = command_of(member, request_id, request).encode()\n"
+        "            result = result_of(\n"
+        "                member.store.fork(), request, now_ns=member.wall_ns\n"
+        "            )\n"
+        "            reply(member, request_id, request, to_client_result(result), "
+        "effects)\n",
     ),
     Mutant(
         "S29",
         "reads-wait-for-nothing",
         "serves a read before its store has reached the read index",
         LINEARIZABILITY,
-        (
-            Edit(
-                "core.member.clients",
-                "        if read_index <= applied_index:\n",
-                "        if True:\n",
-            ),
-        ),
+        module="core.member.clients",
+        old="        if read_index <= applied_index:\n",
+        new="        if True:\n",
         hint="slow apply",
     ),
     Mutant(
@@ -98,13 +83,9 @@ CLIENTS = (
         "transfer-for-ever",
         "rejects writes forever after a failed leadership transfer",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.transfer",
-                "        raft.role.transfer_target = NO_MEMBER\n",
-                "        pass\n",
-            ),
-        ),
+        module="core.raft.transfer",
+        old="        raft.role.transfer_target = NO_MEMBER\n",
+        new="        pass\n",
         hint="transfers",
         known_from="hashicorp/raft #696",
     ),
@@ -113,15 +94,11 @@ CLIENTS = (
         "asks-again",
         "retries a write on the next member after a timeout, so it may be applied twice",
         API_SEMANTICS,
-        (
-            Edit(
-                "client.failover",
-                "                    if isinstance(error, OutcomeUnknownError) and not "
-                "idempotent:\n"
-                "                        raise\n",
-                "",
-            ),
-        ),
+        module="client.failover",
+        old="                    if isinstance(error, OutcomeUnknownError) and not "
+        "idempotent:\n"
+        "                        raise\n",
+        new="",
         hint=NO_RUN,
         known_from="etcd #18424, #14890",
         tests=("tests/client",),
@@ -131,7 +108,9 @@ CLIENTS = (
         "unfenced",
         "ignores fencing tokens, so a former lock holder can overwrite newer data",
         API_SEMANTICS,
-        (Edit("recipes.lock", "        if fence < self.fence:\n", "        if False:\n"),),
+        module="recipes.lock",
+        old="        if fence < self.fence:\n",
+        new="        if False:\n",
         hint=NO_RUN,
         known_from="Jepsen: etcd 3.4.3",
         tests=("tests/recipes",),
@@ -145,13 +124,9 @@ CLUSTERS = (
         "forgets-the-change",
         "as a new leader, starts a membership change while an older one may be pending",
         "one change at a time",
-        (
-            Edit(
-                "core.raft.election",
-                "Leader({}, pending_change_index=last_index, elected_by=elected_by)",
-                "Leader({}, pending_change_index=0, elected_by=elected_by)",
-            ),
-        ),
+        module="core.raft.election",
+        old="Leader({}, pending_change_index=last_index, elected_by=elected_by)",
+        new="Leader({}, pending_change_index=0, elected_by=elected_by)",
         hint="members",
         known_from="Ongaro, raft-dev, July 2015",
     ),
@@ -160,13 +135,9 @@ CLUSTERS = (
         "hung-disk",
         "as leader, sends only entries that are on its own disk, so a hung disk blocks all",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.replication",
-                "last_index, max_bytes = raft.log.last_index,",
-                "last_index, max_bytes = raft.log.durable_index,",
-            ),
-        ),
+        module="core.raft.replication",
+        old="last_index, max_bytes = raft.log.last_index,",
+        new="last_index, max_bytes = raft.log.durable_index,",
         hint=NO_RUN,
         known_from="hashicorp/raft #503, #612",
     ),
@@ -175,14 +146,9 @@ CLUSTERS = (
         "easily-deposed",
         "grants votes while it has a live leader, so one broken link causes repeated elections",
         LIVENESS,
-        (
-            Edit(
-                "core.raft.raft",
-                "return self.config.check_quorum and self.leader != NO_MEMBER and "
-                "has_recent_contact",
-                "return False",
-            ),
-        ),
+        module="core.raft.raft",
+        old="return self.config.check_quorum and self.leader != NO_MEMBER and has_recent_contact",
+        new="return False",
         hint=NO_RUN,
         known_from="Cloudflare, November 2020",
     ),

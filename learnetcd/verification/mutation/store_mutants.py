@@ -17,7 +17,6 @@ from learnetcd.verification.mutation.mutant import (
     NO_RUN,
     STATE_MACHINE_SAFETY,
     WATCHES,
-    Edit,
     Mutant,
 )
 
@@ -29,13 +28,9 @@ STORE_MUTANTS = (
         "own-clock",
         "expires keys by its own clock instead of the leader's",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.member.expiry",
-                "store.expire_next(expiry.cutoff_ns, now_ns=member.wall_ns)",
-                "store.expire_next(member.wall_ns)",
-            ),
-        ),
+        module="core.member.expiry",
+        old="store.expire_next(expiry.cutoff_ns, now_ns=member.wall_ns)",
+        new="store.expire_next(member.wall_ns)",
         hint="keys",
         known_from="etcd #2802",
     ),
@@ -44,13 +39,9 @@ STORE_MUTANTS = (
         "early-expiry",
         "as leader, proposes a time ahead of its clock, so keys expire early",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.member.expiry",
-                "member.raft.propose(Expiry(member.wall_ns).encode())",
-                "member.raft.propose(Expiry(member.wall_ns + 10**9).encode())",
-            ),
-        ),
+        module="core.member.expiry",
+        old="member.raft.propose(Expiry(member.wall_ns).encode())",
+        new="member.raft.propose(Expiry(member.wall_ns + 10**9).encode())",
         hint=NO_RUN,
         known_from="etcd #2508, #2927",
     ),
@@ -59,7 +50,9 @@ STORE_MUTANTS = (
         "applies-twice",
         "applies the last entry of a batch again with the next batch",
         STATE_MACHINE_SAFETY,
-        (Edit("core.member.apply", "queue.drop_before(end)", "queue.drop_before(end - 1)"),),
+        module="core.member.apply",
+        old="queue.drop_before(end)",
+        new="queue.drop_before(end - 1)",
         known_from="etcd #13766",
     ),
     Mutant(
@@ -67,13 +60,9 @@ STORE_MUTANTS = (
         "snapshot-without-deadlines",
         "loses the keys' expiration times when it restores a snapshot",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.member.snapshots",
-                "    return store\n",
-                "    store.deadlines = type(store.deadlines)()\n    return store\n",
-            ),
-        ),
+        module="core.member.snapshots",
+        old="    return store\n",
+        new="    store.deadlines = type(store.deadlines)()\n    return store\n",
         hint="snapshots",
     ),
     Mutant(
@@ -81,13 +70,9 @@ STORE_MUTANTS = (
         "watch-gap",
         "does not notify watchers of the events in a snapshot from the leader",
         WATCHES,
-        (
-            Edit(
-                "core.member.snapshots",
-                "    watches.catch_up(member, etcd_index, effects)\n",
-                "",
-            ),
-        ),
+        module="core.member.snapshots",
+        old="    watches.catch_up(member, etcd_index, effects)\n",
+        new="",
         hint="snapshots",
         known_from="etcd 3.4 itself",
     ),
@@ -96,13 +81,9 @@ STORE_MUTANTS = (
         "refresh-wakes",
         "notifies watchers of a refresh, which should create no event",
         WATCHES,
-        (
-            Edit(
-                "core.store.watch",
-                "if event.is_refresh or not self._keys:",
-                "if not self._keys:",
-            ),
-        ),
+        module="core.store.watch",
+        old="if event.is_refresh or not self._keys:",
+        new="if not self._keys:",
         hint="keys",
     ),
     Mutant(
@@ -110,15 +91,11 @@ STORE_MUTANTS = (
         "told-again",
         "keeps a one-time watcher after notifying it, so it is notified again",
         WATCHES,
-        (
-            Edit(
-                "core.store.watch",
-                "            if not watcher.stream:\n"
-                "                self.cancel(watcher.id)\n"
-                "        return [",
-                "            pass\n        return [",
-            ),
-        ),
+        module="core.store.watch",
+        old="            if not watcher.stream:\n"
+        "                self.cancel(watcher.id)\n"
+        "        return [",
+        new="            pass\n        return [",
         hint="keys",
     ),
     Mutant(
@@ -126,13 +103,9 @@ STORE_MUTANTS = (
         "clock-in-the-store",
         "starts a TTL when the entry is applied, which differs on each member",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.member.apply",
-                "expires_ns=command.expires_ns, now_ns=now_ns",
-                "expires_ns=command.expires_ns and now_ns + 10**9, now_ns=now_ns",
-            ),
-        ),
+        module="core.member.apply",
+        old="expires_ns=command.expires_ns, now_ns=now_ns",
+        new="expires_ns=command.expires_ns and now_ns + 10**9, now_ns=now_ns",
         hint="keys",
     ),
     Mutant(
@@ -140,13 +113,9 @@ STORE_MUTANTS = (
         "blind-to-the-past",
         "ignores a watch's start index, and waits only for new events",
         WATCHES,
-        (
-            Edit(
-                "core.store.watch",
-                "event = store.history.scan(key, since_index, recursive=recursive)",
-                "event = None",
-            ),
-        ),
+        module="core.store.watch",
+        old="event = store.history.scan(key, since_index, recursive=recursive)",
+        new="event = None",
         hint=NO_RUN,
         tests=STORE_TESTS,
     ),
@@ -155,13 +124,9 @@ STORE_MUTANTS = (
         "silent-gap",
         "does not report to a late watcher that it has missed events",
         WATCHES,
-        (
-            Edit(
-                "core.store.history",
-                "        if since_index < self.start_index:\n",
-                "        since_index = max(since_index, self.start_index)\n        if False:\n",
-            ),
-        ),
+        module="core.store.history",
+        old="        if since_index < self.start_index:\n",
+        new="        since_index = max(since_index, self.start_index)\n        if False:\n",
         known_from="etcd #925, #8877",
         hint=NO_RUN,
         tests=STORE_TESTS,
@@ -171,11 +136,9 @@ STORE_MUTANTS = (
         "dropped-stream",
         "sends only the first event to a streaming watcher",
         WATCHES,
-        (
-            Edit(
-                "core.store.watch", "            if not watcher.stream:\n", "            if True:\n"
-            ),
-        ),
+        module="core.store.watch",
+        old="            if not watcher.stream:\n",
+        new="            if True:\n",
         known_from="etcd #17529",
         hint=NO_RUN,
         tests=STORE_TESTS,
@@ -185,13 +148,9 @@ STORE_MUTANTS = (
         "told-of-the-past",
         "sends a new watcher the event from just before it started",
         WATCHES,
-        (
-            Edit(
-                "core.store.watch",
-                "since_index = since_index or store.etcd_index + 1",
-                "since_index = since_index or max(store.etcd_index, 1)",
-            ),
-        ),
+        module="core.store.watch",
+        old="since_index = since_index or store.etcd_index + 1",
+        new="since_index = since_index or max(store.etcd_index, 1)",
         known_from="etcd #15271",
         hint=NO_RUN,
         tests=STORE_TESTS,

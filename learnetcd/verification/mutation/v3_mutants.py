@@ -7,6 +7,8 @@ that contains logic has a mutant.
 
 from __future__ import annotations
 
+from functools import partial
+
 from learnetcd.verification.mutation.mutant import (
     ACCESS_CONTROL,
     API_SEMANTICS,
@@ -15,441 +17,289 @@ from learnetcd.verification.mutation.mutant import (
     NO_RUN,
     STATE_MACHINE_SAFETY,
     WATCHES,
-    Edit,
     Mutant,
 )
 
-V3_STORE_TESTS = ("tests/core/mvcc", "tests/core/member")
+v3_mutant = partial(Mutant, hint=NO_RUN, tests=("tests/core/mvcc", "tests/core/member"))
 
 V3_MUTANTS = (
-    Mutant(
+    v3_mutant(
         "V01",
         "blind-transaction",
         "skips the comparisons, so every transaction takes its success branch",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.transaction",
-                "succeeded = all(verdict.allowed for verdict in comparisons)",
-                "succeeded = True",
-            ),
-        ),
+        module="core.mvcc.transaction",
+        old="succeeded = all(verdict.allowed for verdict in comparisons)",
+        new="succeeded = True",
         hint="v3",
-        tests=V3_STORE_TESTS,
     ),
-    Mutant(
+    v3_mutant(
         "V02",
         "left-behind",
         "revokes a lease without deleting its keys",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.mvcc.mvcc",
-                "delete(self.keys, self.leases, kv)",
-                "self.leases.detach(request.ID, key)",
-            ),
-        ),
+        module="core.mvcc.mvcc",
+        old="delete(self.keys, self.leases, kv)",
+        new="self.leases.detach(request.ID, key)",
         hint="v3",
-        tests=V3_STORE_TESTS,
     ),
-    Mutant(
+    v3_mutant(
         "V03",
         "forgotten-leases",
         "as a new leader, does not start timers for existing leases, so they never expire",
         API_SEMANTICS,
-        (Edit("core.member.leases", "LeaseClock(leases, ", "LeaseClock((), "),),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.member.leases",
+        old="LeaseClock(leases, ",
+        new="LeaseClock((), ",
     ),
-    Mutant(
+    v3_mutant(
         "V04",
         "deaf-leader",
         "ignores lease keep-alive requests",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.lease_clock",
-                "        self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
-                "        if deadline is None:\n"
-                "            self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.lease_clock",
+        old="        self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
+        new="        if deadline is None:\n"
+        "            self._set(lease, now_ns + lease.TTL * SECOND_NS)\n",
     ),
-    Mutant(
+    v3_mutant(
         "V05",
         "forgets-too-much",
         "compacts up to the current revision instead of the requested one",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.mvcc",
-                "self.keys.begin_compaction(request.revision)",
-                "self.keys.begin_compaction(self.revision)",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.mvcc",
+        old="self.keys.begin_compaction(request.revision)",
+        new="self.keys.begin_compaction(self.revision)",
     ),
-    Mutant(
+    v3_mutant(
         "V06",
         "undead-key",
         "treats a put of a deleted key as an update, so it has no create revision",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.key_space",
-                "if record is None or record.is_tombstone:",
-                "if record is None:",
-            ),
-        ),
+        module="core.mvcc.key_space",
+        old="if record is None or record.is_tombstone:",
+        new="if record is None:",
         hint="v3",
-        tests=V3_STORE_TESTS,
     ),
-    Mutant(
+    v3_mutant(
         "V07",
         "one-too-many",
         "includes the end of a range in the range",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.key_range",
-                "None if range_end == OPEN_END else range_end)",
-                'None if range_end == OPEN_END else range_end + b"\\0")',
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.key_range",
+        old="None if range_end == OPEN_END else range_end)",
+        new='None if range_end == OPEN_END else range_end + b"\\0")',
     ),
-    Mutant(
+    v3_mutant(
         "V08",
         "only-news",
         "starts every watch at the current revision instead of the requested one",
         WATCHES,
-        (
-            Edit(
-                "core.mvcc.watch",
-                "request.start_revision or keys.revision + 1",
-                "keys.revision + 1",
-            ),
-        ),
+        module="core.mvcc.watch",
+        old="request.start_revision or keys.revision + 1",
+        new="keys.revision + 1",
         hint="v3",
-        tests=V3_STORE_TESTS,
     ),
-    Mutant(
+    v3_mutant(
         "V09",
         "unseen-gap",
         "does not report to a watcher that its start revision has been compacted",
         WATCHES,
-        (
-            Edit(
-                "core.mvcc.watch",
-                "if self._next[watcher_id] < keys.compact_revision:",
-                "if keys.compact_revision > keys.revision:",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.watch",
+        old="if self._next[watcher_id] < keys.compact_revision:",
+        new="if keys.compact_revision > keys.revision:",
     ),
-    Mutant(
+    v3_mutant(
         "V10",
         "twice-in-one",
         "lets a transaction write a key twice in one revision",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.checks",
-                "    reject_if(not put.isdisjoint(keys), DUPLICATE_KEY)\n",
-                "",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.checks",
+        old="    reject_if(not put.isdisjoint(keys), DUPLICATE_KEY)\n",
+        new="",
     ),
-    Mutant(
+    v3_mutant(
         "V11",
         "own-knowledge",
         "serves every read from its own store, as if it were serializable",
         LINEARIZABILITY,
-        (
-            Edit(
-                "core.member.api_v3.v3_clients",
-                "return message.serializable",
-                "return True",
-            ),
-        ),
+        module="core.member.api_v3.v3_clients",
+        old="return message.serializable",
+        new="return True",
         hint="v3",
-        tests=V3_STORE_TESTS,
     ),
-    Mutant(
+    v3_mutant(
         "V12",
         "half-snapshot",
         "leaves the v3 store out of its snapshots",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.member.v3",
-                "return self.store.fork()",
-                "return None",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.member.v3",
+        old="return self.store.fork()",
+        new="return None",
     ),
-    Mutant(
+    v3_mutant(
         "V13",
         "old-lease",
         "keeps a key attached to a lease that its last put did not specify",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.mutations",
-                "    if before is not None and before.lease:\n"
-                "        leases.detach(before.lease, request.key)\n",
-                "",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.mutations",
+        old="    if before is not None and before.lease:\n"
+        "        leases.detach(before.lease, request.key)\n",
+        new="",
     ),
-    Mutant(
+    v3_mutant(
         "V14",
         "undead-lease",
         "deletes an expired lease's keys, but keeps the lease",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.leases",
-                "        del self.by_id[lease_id]\n",
-                "",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.leases",
+        old="        del self.by_id[lease_id]\n",
+        new="",
     ),
-    Mutant(
+    v3_mutant(
         "V15",
         "no-past",
         "always reads the current revision, ignoring the requested one",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.reads",
-                "revision = request.revision if request.revision > 0 else None",
-                "revision = None",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.reads",
+        old="revision = request.revision if request.revision > 0 else None",
+        new="revision = None",
     ),
-    Mutant(
+    v3_mutant(
         "V16",
         "nothing-is-nothing",
         "fails every comparison on a missing key, so no client can acquire a lock",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.rules",
-                "return compare.target != CompareTarget.VALUE and _holds_for(compare, KeyValue())",
-                "return False",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.rules",
+        old="return compare.target != CompareTarget.VALUE and _holds_for(compare, KeyValue())",
+        new="return False",
     ),
-    Mutant(
+    v3_mutant(
         "V17",
         "last-change-only",
         "saves all of a transaction's changes under one key, so only the last survives",
         DURABILITY,
-        (
-            Edit(
-                "core.mvcc.revision",
-                'KEY_FORMAT.pack(self.main, b"_", self.sub)',
-                'KEY_FORMAT.pack(self.main, b"_", 0)',
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.revision",
+        old='KEY_FORMAT.pack(self.main, b"_", self.sub)',
+        new='KEY_FORMAT.pack(self.main, b"_", 0)',
     ),
-    Mutant(
+    v3_mutant(
         "V18",
         "shared-rows",
         "modifies data that it shares with snapshots",
         DURABILITY,
-        (
-            Edit(
-                "core.mvcc.sorted_map",
-                "        copy._owner = object()\n        self._owner = object()\n",
-                "        copy._owner = object()\n",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.sorted_map",
+        old="        copy._owner = object()\n        self._owner = object()\n",
+        new="        copy._owner = object()\n",
     ),
-    Mutant(
+    v3_mutant(
         "V19",
         "free-transactions",
         "does not charge transactions against the quota",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.alarms",
-                "return cost_of_txn(request.txn, nested)",
-                "return 0",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.alarms",
+        old="return cost_of_txn(request.txn, nested)",
+        new="return 0",
     ),
-    Mutant(
+    v3_mutant(
         "V20",
         "hash-of-remains",
         "hashes records that compaction will remove, so equal members report different hashes",
         API_SEMANTICS,
-        (
-            Edit(
-                "core.mvcc.hash_kv",
-                "if not (is_compacted and surviving) or (record.kv.mod_revision, record.kv.key) in "
-                "surviving:",
-                "if True:",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.hash_kv",
+        old="if not (is_compacted and surviving) or (record.kv.mod_revision, record.kv.key) in "
+        "surviving:",
+        new="if True:",
     ),
-    Mutant(
+    v3_mutant(
         "V21",
         "ahead-of-itself",
         "saves a consistent index that is one too high, so a restart skips an entry",
         DURABILITY,
-        (
-            Edit(
-                "core.mvcc.buckets",
-                "UNSIGNED.pack(store.consistent_index)",
-                "UNSIGNED.pack(store.consistent_index + 1)",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.buckets",
+        old="UNSIGNED.pack(store.consistent_index)",
+        new="UNSIGNED.pack(store.consistent_index + 1)",
     ),
-    Mutant(
+    v3_mutant(
         "V22",
         "one-branch",
         "checks permissions only in a transaction's success branch",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "core.mvcc.access",
-                "for operation in (*request.success, *request.failure):",
-                "for operation in request.success:",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.access",
+        old="for operation in (*request.success, *request.failure):",
+        new="for operation in request.success:",
     ),
-    Mutant(
+    v3_mutant(
         "V23",
         "old-rights",
         "lets a client keep the roles that it had when it authenticated",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "core.mvcc.account_rules",
-                "lambda facts: facts.caller.auth_revision >= facts.auth_revision",
-                "lambda _: True",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.account_rules",
+        old="lambda facts: facts.caller.auth_revision >= facts.auth_revision",
+        new="lambda _: True",
     ),
-    Mutant(
+    v3_mutant(
         "V24",
         "first-key-only",
         "checks read permission only on the first key of a range",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "core.mvcc.permissions",
-                "return covers(permitted, wanted)",
-                "return any(wanted.low in permission for permission in permitted)",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.permissions",
+        old="return covers(permitted, wanted)",
+        new="return any(wanted.low in permission for permission in permitted)",
     ),
-    Mutant(
+    v3_mutant(
         "V25",
         "no-password",
         "issues a token to a user that has no password",
         ACCESS_CONTROL,
-        (
-            Edit(
-                "core.mvcc.accounts",
-                "has_password = user is not None and not has_no_password(user)",
-                "has_password = user is not None",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.accounts",
+        old="has_password = user is not None and not has_no_password(user)",
+        new="has_password = user is not None",
     ),
-    Mutant(
+    v3_mutant(
         "V26",
         "salt-by-chance",
         "salts a password hash randomly on each member, so their accounts diverge",
         STATE_MACHINE_SAFETY,
-        (
-            Edit(
-                "core.mvcc.passwords",
-                'f"{index} {name}".encode',
-                "f\"{__import__('os').urandom(8)!r}\".encode",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.passwords",
+        old='f"{index} {name}".encode',
+        new="f\"{__import__('os').urandom(8)!r}\".encode",
     ),
-    Mutant(
+    v3_mutant(
         "V27",
         "lost-with-the-log",
         "does not notify watchers of changes that arrived in a snapshot",
         WATCHES,
-        (
-            Edit(
-                "core.mvcc.watch",
-                "self.mark_unsynced(watcher_id, max(first, self._next[watcher_id]))",
-                "self.mark_unsynced(watcher_id, keys.revision + 1)",
-            ),
-        ),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.watch",
+        old="self.mark_unsynced(watcher_id, max(first, self._next[watcher_id]))",
+        new="self.mark_unsynced(watcher_id, keys.revision + 1)",
     ),
-    Mutant(
+    v3_mutant(
         "V28",
         "short-reach",
         "skips a subtree of watchers although one of its ranges contains the key",
         WATCHES,
-        (Edit("core.mvcc.interval_tree", "max(reach, child.reach)", "reach"),),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.interval_tree",
+        old="max(reach, child.reach)",
+        new="reach",
     ),
-    Mutant(
+    v3_mutant(
         "V29",
         "lingering-watcher",
         "keeps a cancelled watcher of a single key in its index",
         WATCHES,
-        (Edit("core.mvcc.watcher_group", "        del key_watchers[watcher.id]\n", ""),),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.watcher_group",
+        old="        del key_watchers[watcher.id]\n",
+        new="",
     ),
-    Mutant(
+    v3_mutant(
         "V30",
         "cheap-revocation",
         "ignores a lease's keys when estimating a revocation, so heartbeats stall",
         API_SEMANTICS,
-        (Edit("core.mvcc.work", "store.leases.key_count(operation.ID)", "0"),),
-        hint=NO_RUN,
-        tests=V3_STORE_TESTS,
+        module="core.mvcc.work",
+        old="store.leases.key_count(operation.ID)",
+        new="0",
     ),
 )
 """Bugs in the v3 store and its leases."""
