@@ -10,7 +10,7 @@ from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.guard import ENDLESS_LOOP, Program
 from learnetcd.raft_lab.progress import PROGRESS, Goal, HealthyNetwork
 from learnetcd.raft_lab.rules import PropertyError
-from learnetcd.raft_lab.stages import LabTest
+from learnetcd.raft_lab.stages.lab_test import LabTest
 
 SHRINK_STEPS = 40_000
 """The steps that all replays of one failure may take together. Unlike time, this is repeatable."""

@@ -5,7 +5,8 @@ from pathlib import Path
 
 from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.runner import Failure, run_test
-from learnetcd.raft_lab.stages import EVERY_MAJORITY, STAGES, LabTest
+from learnetcd.raft_lab.stages import STAGES
+from learnetcd.raft_lab.stages.lab_test import EVERY_MAJORITY, LabTest
 from learnetcd.verification.tiny.editions import FOLDER
 from tests.raft_lab.mistakes import EMPTY_HEARTBEATS, NO_NO_OP
 

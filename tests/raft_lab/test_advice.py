@@ -9,7 +9,8 @@ from learnetcd.raft_lab.cluster import Cluster
 from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.evidence import false_acknowledgment, first_forbidden_event
 from learnetcd.raft_lab.history import History
-from learnetcd.raft_lab.stages import FAULTS, STAGES
+from learnetcd.raft_lab.stages import STAGES
+from learnetcd.raft_lab.stages.lab_test import FAULTS
 from tests.raft_lab.designs import DESIGNS, HINT, VARIATIONS, edit, load
 from tests.raft_lab.mistakes import AS_IN_ETCD, MISTAKES, NO_NO_OP, OTHER_DESIGNS
 

@@ -1,0 +1,13 @@
+"""The four stages of the lab, and their tests. Every test checks all safety properties throughout.
+
+Modules, in reading order: `lab_test`, `elections`, `replication`, `persistence`, `snapshots`.
+"""
+
+from learnetcd.raft_lab.stages import elections, persistence, replication, snapshots
+
+STAGES = {
+    "elections": elections.STAGE.tests,
+    "replication": replication.STAGE.tests,
+    "persistence": persistence.STAGE.tests,
+    "snapshots": snapshots.STAGE.tests,
+}

@@ -1,0 +1,62 @@
+"""A lab test: a script of faults, followed by a `Goal` on a healthy network."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from itertools import combinations
+
+from learnetcd.raft_lab.cluster import Setup
+from learnetcd.raft_lab.driver import Driver
+from learnetcd.raft_lab.progress import Goal
+from learnetcd.tiny.raft import MAX_ENTRIES
+
+Script = Callable[[Driver], None]
+EVERY_MAJORITY = 8
+"""The seeds that three members need to try each majority with each batch size."""
+CATCH_UP_MESSAGES = 12
+"""How many messages of a follower's catching up are examined one by one."""
+FAULTS = {"election": 2, "proposal": 4, "replication": 5, "delivery": 1, "late_delivery": 3}
+
+
+@dataclass(frozen=True)
+class LabTest:
+    """One named test, which is run once for each seed."""
+
+    name: str
+    script: Script
+    goal: Goal
+    sizes: tuple[int, ...]
+    seeds: int
+    has_log: bool
+
+    def setup(self, seed: int) -> Setup:
+        """The cluster for a seed. Small batches make partly replicated logs common."""
+        size, turn = self.sizes[seed % len(self.sizes)], seed // len(self.sizes)
+        return Setup(size, seed, self.has_log, (MAX_ENTRIES, 1)[turn % 2])
+
+    def goal_for(self, seed: int) -> Goal:
+        """Without a goal of its own, a test tries the whole cluster and then each bare majority."""
+        if self.goal != Goal():
+            return self.goal
+        size, turn = self.setup(seed).size, seed // len(self.sizes) // 2
+        names = [f"m{number}" for number in range(1, size + 1)]
+        minorities = [(), *combinations(names, (size - 1) // 2)]
+        return Goal(absent=" ".join(minorities[turn % len(minorities)]))
+
+
+@dataclass(frozen=True)
+class Stage:
+    """The tests of one stage, in the order in which they run."""
+
+    has_log: bool
+    tests: list[LabTest] = field(default_factory=list)
+
+    def test(
+        self, name: str, goal: Goal | None = None, sizes: tuple[int, ...] = (3,), seeds: int = 2
+    ) -> Callable[[Script], Script]:
+        """Return a decorator that adds a script as the next test."""
+
+        def register(script: Script) -> Script:
+            self.tests.append(LabTest(name, script, goal or Goal(), sizes, seeds, self.has_log))
+            return script
+
+        return register
