@@ -19,7 +19,7 @@ import time
 from argparse import Namespace
 from collections.abc import Iterator
 
-from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.bench.figure import Figure, at_least, print_table
 from learnetcd.garbage_collection import tune_for_search
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.verification.model.model_checker import Search
@@ -72,7 +72,7 @@ def measure_rates(seconds: float = SECONDS) -> Iterator[Figure]:
             f"Model checker, {name}: transitions per second",
             f"{rate:,.0f}",
             f"{search.transitions:,} transitions, {len(search.keys):,} distinct states",
-            missed_goal=describe_missed_goal(rate, goal, f"{goal:,}"),
+            missed_goal=at_least(rate, goal),
         )
 
 

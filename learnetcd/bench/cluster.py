@@ -20,18 +20,18 @@ from functools import partial
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from statistics import median
-from tempfile import TemporaryDirectory
 from typing import Any
 
 from learnetcd.bench.failover import WriteProber
-from learnetcd.bench.figure import Figure, Part, describe_missed_goal, measure
-from learnetcd.bench.http import require_linux_and_etcd
+from learnetcd.bench.figure import Figure, Part, at_most, measure_in_folder
 from learnetcd.bench.load import TIMEOUT_S
 from learnetcd.bench.servers import (
     PROGRAMS,
     Server,
     Throughput,
+    compare_throughput,
     measure_rate,
+    require_linux_and_etcd,
     start_process,
 )
 from learnetcd.server.local.local_member import LocalMember, free_addresses, local_members
@@ -44,8 +44,8 @@ MISSED_WRITES = 10_000
 IDLE_S = 10.0
 MIN_PUT_RATIO = 0.3
 MAX_FAILOVER_RATIO = 1.2
-MAX_CATCH_UP_S = 5.0
-MAX_IDLE_CPU = 0.05
+MAX_CATCH_UP_S = 5
+MAX_IDLE_CPU_PERCENT = 5
 BETWEEN_KILLS_S = 1.0
 """The pause between kills, which lets the cluster stabilize."""
 
@@ -54,8 +54,7 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     require_linux_and_etcd("cluster")
     print("Measuring; this takes a few minutes.\n")
-    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
-        return measure(parts(Path(folder), args.kills))
+    return measure_in_folder(lambda folder: parts(folder, args.kills))
 
 
 def parts(folder: Path, kills: int) -> Iterator[Part]:
@@ -71,10 +70,9 @@ def parts(folder: Path, kills: int) -> Iterator[Part]:
 
 
 class Cluster:
-    """A three-member cluster."""
+    """A running three-member cluster."""
 
     def __init__(self, name: str, folder: Path, members: Sequence[LocalMember]) -> None:
-        """Start them."""
         self.name = name
         self._folder = folder
         self._members = members
@@ -173,7 +171,7 @@ def measure_idle_cpu(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
         "Three idle members",
         f"{100 * used[0]:.1f} %",
         f"of one core in total; etcd: {100 * used[1]:.1f} %",
-        missed_goal=describe_missed_goal(used[0], MAX_IDLE_CPU, "5 %", at_least=False),
+        missed_goal=at_most(100 * used[0], MAX_IDLE_CPU_PERCENT, "%"),
     )
 
 
@@ -184,16 +182,9 @@ def measure_puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
         for cluster in (ours, etcd):
             samples[cluster.name].append(measure_round(cluster))
     mine, theirs = samples[ours.name], samples[etcd.name]
-    pairs = list(zip(mine, theirs, strict=True))
-    ratio = median(sample.per_second / other.per_second for sample, other in pairs)
-    cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
-    yield Figure(
-        f"PUT, {CONNECTIONS} connections: writes per second, etcd = 1",
-        f"{ratio:.2f} x",
-        f"at the leader, median of {ROUNDS} rounds; per unit of CPU time {cpu_ratio:.2f} x",
-        True,
-        describe_missed_goal(ratio, MIN_PUT_RATIO, f"{MIN_PUT_RATIO} x"),
-    )
+    name = f"PUT, {CONNECTIONS} connections: writes per second"
+    details = f"at the leader, median of {ROUNDS} rounds"
+    yield compare_throughput(name, details, mine, theirs, MIN_PUT_RATIO)
     for cluster in (ours, etcd):
         rates = samples[cluster.name]
         yield Figure(
@@ -214,13 +205,12 @@ def measure_round(cluster: Cluster) -> Throughput:
 
 def measure_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     """Measure how long a member takes to catch up after missing many writes."""
-    seconds = {cluster.name: seconds_to_catch_up(cluster) for cluster in (ours, etcd)}
-    mine, theirs = seconds[ours.name], seconds[etcd.name]
+    mine, theirs = seconds_to_catch_up(ours), seconds_to_catch_up(etcd)
     yield Figure(
         f"Catching up on {MISSED_WRITES:,} missed writes",
         f"{mine:.1f} s",
         f"after a restart; {mine / theirs:.1f} x etcd's {theirs:.1f} s",
-        missed_goal=describe_missed_goal(mine, MAX_CATCH_UP_S, "5 s", at_least=False),
+        missed_goal=at_most(mine, MAX_CATCH_UP_S, "s"),
     )
 
 
@@ -254,9 +244,7 @@ def measure_failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figu
         f"{mine / theirs:.2f} x",
         f"median of {kills} kills each; ours {mine:.2f} s, etcd {theirs:.2f} s",
         True,
-        describe_missed_goal(
-            mine / theirs, MAX_FAILOVER_RATIO, f"{MAX_FAILOVER_RATIO} x", at_least=False
-        ),
+        at_most(mine / theirs, MAX_FAILOVER_RATIO, "x"),
     )
 
 

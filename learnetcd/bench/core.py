@@ -17,16 +17,16 @@ import time
 import tracemalloc
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence
-from functools import partial
 from importlib import import_module
 from importlib.util import find_spec
 from statistics import median
 from typing import Any
 
-from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.bench.figure import Figure, at_least, at_most, print_table
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.core.tracing import TraceEvent, Tracer, discard
+from learnetcd.server.local.local_member import free_ports
 from learnetcd.simulator import schedule
 from learnetcd.simulator.decisions import Campaign, Decision, Submit
 from learnetcd.simulator.invariants import InvariantChecker
@@ -50,7 +50,6 @@ EXTRA_MODULES = ("learnetcd_tui.measure",)
 
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
-    seeds = args.seeds
     print("Measuring; this takes about a minute.\n")
     figures: list[Figure] = []
     for measure in (
@@ -59,35 +58,20 @@ def run(args: Namespace) -> int:
         compare_with_pysyncobj,
         measure_seek,
         measure_memory,
-        lambda: measure_determinism(seeds),
-        *extra_benchmarks(),
+        lambda: measure_determinism(args.seeds),
+        measure_other_packages,
     ):
         figures += measure()
     print_table(figures)
     return 0
 
 
-def extra_benchmarks() -> Iterator[Callable[[], Sequence[Figure]]]:
-    """The figures of other packages, such as the terminal UI."""
-    for name in EXTRA_MODULES:
-        package = name.partition(".")[0]
-        if find_spec(package) and find_spec(name):
-            yield partial(timing_measurements, import_module(name).figures)
-
-
-def timing_measurements(
-    measure: Callable[[], Sequence[tuple[str, float, str, int]]],
-) -> list[Figure]:
-    """Make figures of (name, milliseconds, how, at most)."""
-    return [
-        Figure(
-            name,
-            f"{ms:.0f} ms",
-            details,
-            missed_goal=describe_missed_goal(ms, goal, f"{goal} ms", at_least=False),
-        )
-        for name, ms, details, goal in measure()
-    ]
+def measure_other_packages() -> Iterator[Figure]:
+    """The timings of other packages, such as the terminal UI."""
+    for module in EXTRA_MODULES:
+        if find_spec(module.partition(".")[0]) and find_spec(module):
+            for name, ms, details, goal in import_module(module).figures():
+                yield Figure(name, f"{ms:.0f} ms", details, missed_goal=at_most(ms, goal, "ms"))
 
 
 # -- a run that is measured ----------------------------------------------------------------------
@@ -161,14 +145,14 @@ def measure_rates() -> list[Figure]:
             "... with the cluster-wide invariants",
             f"{checked:,.0f}",
             "G1 to G9",
-            missed_goal=describe_missed_goal(checked, 15_000, "15,000"),
+            missed_goal=at_least(checked, 15_000),
         ),
         Figure("... with all invariants", f"{local:,.0f}", "G1 to L11"),
         Figure(
             "... and all trace events",
             f"{full:,.0f}",
             f"{len(events) / steps:.1f} trace events per event",
-            missed_goal=describe_missed_goal(full, 7_000, "7,000"),
+            missed_goal=at_least(full, 7_000),
         ),
     ]
 
@@ -191,7 +175,7 @@ def measure_long_run_cost() -> list[Figure]:
             f"{ratio:.2f} x",
             details,
             True,
-            describe_missed_goal(ratio, 1.1, "1.1 x", at_least=False),
+            at_most(ratio, 1.1, "x"),
         )
     ]
 
@@ -213,7 +197,7 @@ def measure_seek() -> list[Figure]:
             "... maximum",
             f"{max(durations):.1f} ms",
             "the same steps",
-            missed_goal=describe_missed_goal(max(durations), 50, "50 ms", at_least=False),
+            missed_goal=at_most(max(durations), 50, "ms"),
         ),
     ]
 
@@ -229,7 +213,7 @@ def measure_memory() -> list[Figure]:
         tracemalloc.stop()
     bytes_per_event = held / timeline.length
     details = f"a timeline of {steps:,} events, with its frames, logs and stores"
-    goal = describe_missed_goal(bytes_per_event, 500, "500 bytes", at_least=False)
+    goal = at_most(bytes_per_event, 500, "bytes")
     return [
         Figure(
             "Memory per event that can be rewound to",
@@ -259,7 +243,7 @@ def measure_determinism(seeds: int) -> list[Figure]:
     details = (
         "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` sets their number"
     )
-    goal = describe_missed_goal(same, seeds, "all")
+    goal = "" if same >= seeds else "all"
     return [Figure("Same seed, same digest", f"{same:,} of {seeds:,}", details, True, goal)]
 
 
@@ -369,16 +353,3 @@ def tick_until(members: Sequence[Any], reached: Callable[[], bool]) -> None:
         assert time.monotonic() < deadline, "PySyncObj has made no progress for 30 seconds"
         for member in members:
             member.doTick(0.001)
-
-
-def free_ports(count: int) -> list[int]:
-    """Free ports."""
-    import socket
-
-    sockets = [socket.socket() for _ in range(count)]
-    for sock in sockets:
-        sock.bind(("127.0.0.1", 0))
-    ports = [sock.getsockname()[1] for sock in sockets]
-    for sock in sockets:
-        sock.close()
-    return ports

@@ -28,7 +28,6 @@ class WriteProber:
     """Continuously sends writes to a set of members."""
 
     def __init__(self, ports: Sequence[int]) -> None:
-        """Prepare the prober without sending anything."""
         self._ports = cycle(ports)
         self._selector = selectors.DefaultSelector()
         self._sent_at: dict[socket.socket, float] = {}

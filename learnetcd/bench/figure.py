@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
 from learnetcd.errors import UserError
@@ -46,6 +48,12 @@ def measure(parts: Iterable[Part]) -> int:
     return 1 if failed else 0
 
 
+def measure_in_folder(parts: Callable[[Path], Iterable[Part]]) -> int:
+    """Like `measure`, for parts that keep their servers' data in a temporary folder."""
+    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
+        return measure(parts(Path(folder)))
+
+
 @contextmanager
 def collect_failures(failed: list[str], name: str) -> Iterator[None]:
     """Record a failure instead of raising it."""
@@ -81,7 +89,11 @@ def format_measurement(figure: Figure) -> str:
     return f"  {figure.name:<48} {figure.value:>14}   {figure.details}{goal}"
 
 
-def describe_missed_goal(value: float, goal: float, description: str, at_least: bool = True) -> str:
-    """Describe the goal if the value misses it."""
-    reached = value >= goal if at_least else value <= goal
-    return "" if reached else description
+def at_least(value: float, goal: float, unit: str = "") -> str:
+    """Describe the goal if the value is below it."""
+    return "" if value >= goal else f"{goal:,} {unit}".rstrip()
+
+
+def at_most(value: float, goal: float, unit: str) -> str:
+    """Describe the goal if the value is above it."""
+    return "" if value <= goal else f"{goal} {unit}"

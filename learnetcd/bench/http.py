@@ -16,17 +16,16 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from statistics import median
-from tempfile import TemporaryDirectory
 
-from learnetcd.bench.figure import Figure, Part, describe_missed_goal, measure
+from learnetcd.bench.figure import Figure, Part, at_most, measure_in_folder
 from learnetcd.bench.lock import measure_lock
 from learnetcd.bench.proxy import measure_proxy
 from learnetcd.bench.servers import (
     Server,
     Throughput,
-    is_etcd_available,
+    compare_throughput,
     measure_rate,
-    require_linux,
+    require_linux_and_etcd,
     running_server,
 )
 from learnetcd.bench.v3_keys import measure_many_v3_keys
@@ -58,8 +57,8 @@ WORKLOADS = {
     "Range+deadline": ("Range with a deadline", 0.7),
 }
 """Each method's label, and its goal for plain Python. Writes come first, to create the key."""
-MAX_START_S = 0.5
-MAX_LOG_READ_S = 10.0
+MAX_START_MS = 500
+MAX_LOG_READ_S = 10
 MAX_MEMORY_GROWTH = 1.1
 MAX_TLS_COST = 1.2
 
@@ -68,18 +67,7 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     require_linux_and_etcd("http")
     print("Measuring; this takes about four minutes.\n")
-    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
-        return measure(parts(Path(folder), args.writes, args.v3_keys))
-
-
-def require_linux_and_etcd(benchmark: str) -> None:
-    """Fail unless /proc and a real etcd are available."""
-    require_linux(benchmark)
-    if not is_etcd_available():
-        raise UserError(
-            f"`learnetcd bench {benchmark}` compares with the real etcd, but `etcd` was not found."
-            " Install it (on Debian: apt-get install etcd-server) and try again."
-        )
+    return measure_in_folder(lambda folder: parts(folder, args.writes, args.v3_keys))
 
 
 def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
@@ -112,7 +100,7 @@ def measure_startup(ours: Server, etcd: Server) -> Figure:
         f"{1000 * seconds:.0f} ms",
         f"{ours.startup_cpu_seconds:.2f} s of CPU time, mostly imports; etcd: "
         f"{1000 * etcd.startup_seconds:.0f} ms",
-        missed_goal=describe_missed_goal(seconds, MAX_START_S, "500 ms", at_least=False),
+        missed_goal=at_most(1000 * seconds, MAX_START_MS, "ms"),
     )
 
 
@@ -130,16 +118,7 @@ def measure_rates(ours: Server, etcd: Server) -> Iterator[Figure]:
     details = f"one member, {CONNECTIONS} connections, one core; median of {ROUNDS} rounds"
     for method, (label, goal) in WORKLOADS.items():
         mine, theirs = samples[method, "learnetcd"], samples[method, "etcd"]
-        pairs = list(zip(mine, theirs, strict=True))
-        ratio = median(sample.per_second / other.per_second for sample, other in pairs)
-        cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
-        yield Figure(
-            f"{label}: requests per second, etcd = 1",
-            f"{ratio:.2f} x",
-            f"{details}; per unit of CPU time {cpu_ratio:.2f} x",
-            True,
-            describe_missed_goal(ratio, goal, f"{goal} x"),
-        )
+        yield compare_throughput(f"{label}: requests per second", details, mine, theirs, goal)
         for name, results in (("ours", mine), ("etcd", theirs)):
             yield Figure(
                 f"{label}: {name}",
@@ -175,7 +154,7 @@ def measure_tls_cost(folder: Path) -> Figure:
         f"ours is {mine:.2f} times as fast without TLS, etcd {theirs:.2f}; by CPU time "
         f"{cpu_ratio:.2f} x",
         True,
-        describe_missed_goal(cost, MAX_TLS_COST, f"{MAX_TLS_COST} x", at_least=False),
+        at_most(cost, MAX_TLS_COST, "x"),
     )
 
 
@@ -208,7 +187,7 @@ def measure_long_log_startup(folder: Path) -> Figure:
         f"Start with a log of {ENTRIES:,} writes",
         f"{seconds:.1f} s",
         f"read, verified and applied; {cpu_seconds:.1f} s of CPU time",
-        missed_goal=describe_missed_goal(seconds, MAX_LOG_READ_S, "10 s", at_least=False),
+        missed_goal=at_most(seconds, MAX_LOG_READ_S, "s"),
     )
 
 
@@ -253,5 +232,5 @@ def measure_memory_growth(folder: Path, writes: int) -> Figure:
         f"{growth:.2f} x",
         f"the peak of the last quarter ({late // 1024} MiB), relative to the first",
         True,
-        describe_missed_goal(growth, MAX_MEMORY_GROWTH, f"{MAX_MEMORY_GROWTH} x", at_least=False),
+        at_most(growth, MAX_MEMORY_GROWTH, "x"),
     )

@@ -18,8 +18,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
-from learnetcd.bench.figure import Figure, describe_missed_goal
-from learnetcd.bench.servers import Server, Throughput, measure_rate, running_proxy
+from learnetcd.bench.figure import Figure, at_least
+from learnetcd.bench.servers import Server, measure_rate, running_proxy
 
 CONNECTIONS = 32
 ROUNDS = 11
@@ -60,26 +60,19 @@ def measure_proxy(ours: Server, etcd: Server, folder: Path) -> Figure:
         f"{our_get.cpu_ratio:.2f} times the member's; etcd's {etcd_get.cpu_us:.0f} µs, "
         f"{etcd_get.cpu_ratio:.2f} times",
         True,
-        describe_missed_goal(our_get.rate_ratio, GOAL, f"{GOAL} x"),
+        at_least(our_get.rate_ratio, GOAL, "x"),
     )
 
 
 def measure_round(member: Server, proxy: Server) -> dict[str, ProxyCost]:
     """Measure the member directly, and then through its proxy."""
-    return {
-        method: compare_rates(
-            measure_rate(member, method, ROUND_S, CONNECTIONS),
-            measure_rate(proxy, method, ROUND_S, CONNECTIONS),
-        )
-        for method in METHODS
-    }
-
-
-def compare_rates(direct: Throughput, through: Throughput) -> ProxyCost:
-    """Compare the two rates."""
-    return ProxyCost(
-        through.per_second / direct.per_second, through.cpu_us, through.cpu_us / direct.cpu_us
-    )
+    costs = {}
+    for method in METHODS:
+        direct = measure_rate(member, method, ROUND_S, CONNECTIONS)
+        through = measure_rate(proxy, method, ROUND_S, CONNECTIONS)
+        rate_ratio = through.per_second / direct.per_second
+        costs[method] = ProxyCost(rate_ratio, through.cpu_us, through.cpu_us / direct.cpu_us)
+    return costs
 
 
 def median_cost(costs: list[ProxyCost]) -> ProxyCost:

@@ -16,9 +16,14 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from statistics import median
 
 from learnetcd import compiled
-from learnetcd.bench.figure import require_responses
+from learnetcd.bench.figure import (
+    Figure,
+    at_least,
+    require_responses,
+)
 from learnetcd.bench.load import connect, encode_request, read_response
 from learnetcd.errors import UserError
 from learnetcd.server.local.local_member import (
@@ -74,9 +79,14 @@ def require_linux(benchmark: str) -> None:
         raise UserError(f"`learnetcd bench {benchmark}` reads /proc, which only Linux has.")
 
 
-def is_etcd_available() -> bool:
-    """Whether there is a real etcd to compare with, which must have the v2 API."""
-    return etcd_has_v2()
+def require_linux_and_etcd(benchmark: str) -> None:
+    """Fail unless /proc and a real etcd with the v2 API are available."""
+    require_linux(benchmark)
+    if not etcd_has_v2():
+        raise UserError(
+            f"`learnetcd bench {benchmark}` compares with the real etcd, but `etcd` was not found."
+            " Install it (on Debian: apt-get install etcd-server) and try again."
+        )
 
 
 @contextmanager
@@ -209,3 +219,14 @@ def measure_rate(
     used = server.cpu_seconds - before
     responses = require_responses(counted["answers"], seconds)
     return Throughput(responses / counted["seconds"], 1e6 * used / responses)
+
+
+def compare_throughput(
+    name: str, details: str, ours: Sequence[Throughput], etcd: Sequence[Throughput], goal: float
+) -> Figure:
+    """The median ratio of our rate to etcd's, from rounds that were measured in pairs."""
+    pairs = list(zip(ours, etcd, strict=True))
+    ratio = median(sample.per_second / other.per_second for sample, other in pairs)
+    cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
+    details += f"; per unit of CPU time {cpu_ratio:.2f} x"
+    return Figure(f"{name}, etcd = 1", f"{ratio:.2f} x", details, True, at_least(ratio, goal, "x"))

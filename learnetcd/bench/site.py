@@ -23,7 +23,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO
 
-from learnetcd.bench.figure import Figure, describe_missed_goal, measure
+from learnetcd.bench.figure import Figure, at_least, at_most, measure
 from learnetcd.errors import UserError
 from learnetcd.extras import install_command
 from learnetcd.session.session import Session
@@ -95,7 +95,7 @@ def measure_size(site: Path) -> Figure:
         "Size of the folder",
         f"{megabytes:.1f} MB",
         f"{len(sizes)} files",
-        missed_goal=describe_missed_goal(megabytes, MAX_MB, f"{MAX_MB} MB", at_least=False),
+        missed_goal=at_most(megabytes, MAX_MB, "MB"),
     )
 
 
@@ -161,7 +161,7 @@ def measure_frame_rate(tab: Page) -> Figure:
         f"Seven members, on a CPU {SLOWDOWN} times slower",
         f"{rate:.0f} frames/s",
         f"{frame_ms:.1f} ms of the main thread per frame, over {frames:,} frames",
-        missed_goal=describe_missed_goal(rate, MIN_FRAME_RATE, f"{MIN_FRAME_RATE} frames/s"),
+        missed_goal=at_least(rate, MIN_FRAME_RATE, "frames/s"),
     )
 
 
@@ -172,7 +172,7 @@ def page_visit_measurement(name: str, began: float, sent: list[int], max_seconds
         name,
         f"{seconds:.1f} s",
         f"{len(sent)} files, {sum(sent) / 1e6:.1f} MB",
-        missed_goal=describe_missed_goal(seconds, max_seconds, f"{max_seconds} s", at_least=False),
+        missed_goal=at_most(seconds, max_seconds, "s"),
     )
 
 

@@ -18,13 +18,11 @@ from contextlib import closing
 from functools import partial
 from http.client import HTTPConnection, HTTPResponse
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from learnetcd.bench import grpc_load
-from learnetcd.bench.figure import Figure, describe_missed_goal, measure
-from learnetcd.bench.http import require_linux_and_etcd
+from learnetcd.bench.figure import Figure, at_most, measure_in_folder
 from learnetcd.bench.load import connect, encode_request, read_response
-from learnetcd.bench.servers import Server, running_server
+from learnetcd.bench.servers import Server, require_linux_and_etcd, running_server
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
@@ -54,8 +52,7 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     require_linux_and_etcd("stalls")
     print(f"Measuring the longest stall with {KEYS:,} keys of 1 KB; this takes minutes.\n")
-    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
-        return measure([("Stalls", partial(figures, Path(folder)))])
+    return measure_in_folder(lambda folder: [("Stalls", partial(figures, folder))])
 
 
 def figures(folder: Path) -> Iterator[Figure]:
@@ -69,7 +66,7 @@ def figures(folder: Path) -> Iterator[Figure]:
         results.append(stalls | {"Longest stall": max(stalls.values())})
     ours, etcd = results
     for case, seconds in ours.items():
-        goal = describe_missed_goal(seconds, GOAL_S, f"{GOAL_S} s", at_least=False)
+        goal = at_most(seconds, GOAL_S, "s")
         yield Figure(case, f"{seconds:.2f} s", f"etcd: {etcd[case]:.2f} s", missed_goal=goal)
 
 
@@ -111,7 +108,6 @@ class LoadClient:
     """A JSON gateway client that barely parses its responses."""
 
     def __init__(self, port: int) -> None:
-        """Send to the server at this port."""
         self.port = port
         self.post("lease/grant", LeaseGrantRequest(TTL=3600, ID=LEASE))
 

@@ -14,10 +14,9 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from statistics import median
-from tempfile import TemporaryDirectory
 
 from learnetcd import compiled
-from learnetcd.bench.figure import Figure, Part, describe_missed_goal, measure
+from learnetcd.bench.figure import Figure, Part, at_most, measure_in_folder
 from learnetcd.bench.load import connect, encode_request, read_response
 from learnetcd.bench.servers import measure_rate, require_linux, running_server
 from learnetcd.errors import UserError
@@ -40,8 +39,7 @@ def run(other: Path) -> int:
             "`git worktree add FOLDER VERSION`."
         )
     print("Measuring; this takes about a minute.\n")
-    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
-        return measure(parts(Path(folder), (compiled.SOURCE.parent, other)))
+    return measure_in_folder(lambda folder: parts(folder, (compiled.SOURCE.parent, other)))
 
 
 def parts(folder: Path, sources: tuple[Path, Path]) -> Iterator[Part]:
@@ -101,5 +99,5 @@ def ratio_measurement(name: str, samples: Sequence[float], unit: str) -> Figure:
         f"{ratio:.2f} x",
         f"ours {median(ours):,.0f} {unit}, the other {median(others):,.0f} {unit}",
         True,
-        describe_missed_goal(ratio, MAX_RATIO, f"{MAX_RATIO} x", at_least=False),
+        at_most(ratio, MAX_RATIO, "x"),
     )

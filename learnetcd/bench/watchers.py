@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from learnetcd.bench import grpc_load
-from learnetcd.bench.figure import Figure, describe_missed_goal
+from learnetcd.bench.figure import Figure, at_most
 from learnetcd.bench.load import connect, encode_request, read_response
 from learnetcd.bench.servers import Server, start_client
 
@@ -66,20 +66,15 @@ def measure_notifications(api: WatchApi, server: Server, is_ours: bool) -> Itera
     out, _ = waiting.communicate(b"\n")
     took = time.perf_counter() - began
     count = json.loads(out)["told"]
-    goal = (
-        describe_missed_goal(kib_per_watcher, MAX_KIB_PER_WATCHER, "20 KiB", at_least=False)
-        if is_ours
-        else ""
-    )
     yield Figure(
         f"Memory per idle watcher over {api.name}: {server.name}",
         f"{kib_per_watcher:.1f} KiB",
         "resident memory",
-        missed_goal=goal,
+        missed_goal=at_most(kib_per_watcher, MAX_KIB_PER_WATCHER, "KiB") if is_ours else "",
     )
     yield Figure(
         f"Watchers notified over {api.name}: {server.name}",
         f"{count:,}",
         f"of {WATCHERS:,}, all within {took:.1f} s",
-        missed_goal=describe_missed_goal(count, WATCHERS, "all"),
+        missed_goal="" if count >= WATCHERS else "all",
     )

@@ -1,15 +1,24 @@
-"""`learnetcd bench`: selects the package that has the benchmark."""
+"""`learnetcd bench`: import and run the selected benchmark."""
 
 from __future__ import annotations
 
 from argparse import Namespace
 
-from learnetcd.bench import catalog
 from learnetcd.cli.entry_point import import_handler
+
+BENCHMARKS = {
+    "core": "learnetcd.bench.core:run",
+    "check": "learnetcd.bench.checks:run",
+    "http": "learnetcd.bench.http:run",
+    "cluster": "learnetcd.bench.cluster:run",
+    "stalls": "learnetcd.bench.stalls:run",
+    "class": "learnetcd_lectures.measure:run",
+    "site": "learnetcd.bench.site:run",
+}
 
 
 def run(args: Namespace) -> int:
-    """Run a benchmark. That of a lecture is started by name, like `learnetcd class` itself."""
-    if args.what == "class" and args.against is None:
-        return import_handler("learnetcd_lectures.measure:run")(args)
-    return catalog.run(args)
+    """Run a benchmark. Each has many imports of its own, so only that one is imported."""
+    if args.against is not None:
+        return import_handler("learnetcd.bench.versions:run")(args.against)
+    return import_handler(BENCHMARKS[args.what])(args)

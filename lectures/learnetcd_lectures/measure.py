@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from statistics import median
 from urllib.parse import urlsplit
 
-from learnetcd.bench.figure import Figure, describe_missed_goal, print_table
+from learnetcd.bench.figure import Figure, at_most, print_table
 from learnetcd.bench.servers import SERVERS, pin_to_core, start_client
 from learnetcd.session.session import Session, StepSize
 from learnetcd_lectures.room import Question, Room
@@ -67,7 +67,7 @@ def measure_steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Fig
         f"Time for a step to reach {STUDENTS} students",
         f"{longest:.0f} ms",
         f"the longest of {STEPS} steps; median {1000 * median(waits):.0f} ms",
-        missed_goal=describe_missed_goal(longest, MAX_MS, f"{MAX_MS} ms", at_least=False),
+        missed_goal=at_most(longest, MAX_MS, "ms"),
     )
     yield Figure("CPU time per step", f"{1000 * used:.0f} ms", "on one core")
 
@@ -82,7 +82,7 @@ def measure_vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
         "Votes counted when all are sent at once",
         f"{counted}",
         f"of {STUDENTS}, within {1000 * took:.0f} ms",
-        missed_goal=describe_missed_goal(counted, STUDENTS, "all"),
+        missed_goal="" if counted >= STUDENTS else "all",
     )
 
 

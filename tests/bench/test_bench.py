@@ -26,9 +26,10 @@ def test_a_seed_gives_a_repeatable_run():
 
 
 def test_a_goal_that_is_missed_is_named():
-    assert figure.describe_missed_goal(10, 15, "15") == "15"
-    assert figure.describe_missed_goal(10, 5, "5") == ""
-    assert figure.describe_missed_goal(60, 50, "50 ms", at_least=False) == "50 ms"
+    assert figure.at_least(10, 15) == "15"
+    assert figure.at_least(10, 5) == ""
+    assert figure.at_most(60, 50, "ms") == "50 ms"
+    assert figure.at_most(50, 50, "ms") == ""
     line = figure.format_measurement(figure.Figure("Events", "10", "counted", missed_goal="15"))
     assert line.endswith("MISSED: 15")
 

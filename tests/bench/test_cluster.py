@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.bench import cluster, http
+from learnetcd.bench import cluster, servers
 from learnetcd.errors import UserError
 
 
@@ -28,6 +28,6 @@ def test_every_cluster_benchmark_is_measured(tmp_path: Path, monkeypatch: pytest
 
 
 def test_a_missing_etcd_is_reported(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(http, "is_etcd_available", lambda: False)
+    monkeypatch.setattr(servers, "etcd_has_v2", lambda: False)
     with pytest.raises(UserError, match="`learnetcd bench cluster` compares with the real etcd"):
         cluster.run(Namespace(kills=1))

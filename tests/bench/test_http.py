@@ -83,7 +83,7 @@ def test_a_server_starts_with_the_v3_keys_that_are_measured(tmp_path: Path):
 
 
 def test_a_missing_etcd_is_reported_with_the_install_command(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(http, "is_etcd_available", lambda: False)
+    monkeypatch.setattr(servers, "etcd_has_v2", lambda: False)
     with pytest.raises(UserError, match="apt-get install etcd-server"):
         http.run(Namespace(writes=0))
 
