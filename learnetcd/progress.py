@@ -25,7 +25,6 @@ class ProgressLine:
     """A terminal line that is redrawn twice per second."""
 
     def __init__(self) -> None:
-        """Start with nothing displayed."""
         self._last_drawn = 0.0
 
     def show(self, elapsed: float, line: str) -> None:

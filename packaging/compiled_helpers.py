@@ -13,7 +13,6 @@ class LazyDataclassFields:
     """
 
     def __init__(self, types: dict[str, str], defaults: dict[str, Any]) -> None:
-        """Store the class's field declarations."""
         self.types = types
         self.defaults = defaults
 

@@ -87,7 +87,6 @@ class SourceModule:
     """One module of the source."""
 
     def __init__(self, source: Source, name: str, text: str) -> None:
-        """Parse its text."""
         self.source = source
         self.name = name
         self.text = text
@@ -107,10 +106,6 @@ class SourceModule:
             if isinstance(node, ast.ImportFrom) and node.module is not None
             for alias in node.names
         }
-
-    def segment(self, node: ast.AST) -> str:
-        """Return the source of a node as a single line."""
-        return ast.unparse(node)
 
     def fields_of(self, name: str) -> list[Field]:
         """The fields of a dataclass, those of its parents first."""
@@ -133,17 +128,17 @@ class SourceModule:
         for line in node.body:
             if not isinstance(line, ast.AnnAssign) or not isinstance(line.target, ast.Name):
                 continue
-            kind = self.segment(line.annotation)
+            kind = ast.unparse(line.annotation)
             if kind.startswith("ClassVar"):
                 continue
             value, options = line.value, {}
-            if isinstance(value, ast.Call) and self.segment(value.func) == "field":
+            if isinstance(value, ast.Call) and ast.unparse(value.func) == "field":
                 options = {
-                    str(keyword.arg): self.segment(keyword.value) for keyword in value.keywords
+                    str(keyword.arg): ast.unparse(keyword.value) for keyword in value.keywords
                 }
                 default = options.get("default")
             else:
-                default = None if value is None else self.segment(value)
+                default = None if value is None else ast.unparse(value)
             yield Field(line.target.id, kind, default, options, self.name)
 
 
@@ -207,7 +202,7 @@ def expand_module(source_module: SourceModule) -> str:
     for node in source_module.classes.values():
         edits += generate_class_edits(source_module, node)
     for statement in source_module.tree.body:
-        edits += mark_constants_final(source_module, statement)
+        edits += mark_constants_final(statement)
     for function in ast.walk(source_module.tree):
         if isinstance(function, ast.FunctionDef):
             edits += rename_exception_variables(function, lines)
@@ -219,27 +214,20 @@ def expand_module(source_module: SourceModule) -> str:
     return text
 
 
-def mark_constants_final(
-    source_module: SourceModule, statement: ast.stmt
-) -> Iterator[tuple[int, int, str]]:
+def mark_constants_final(statement: ast.stmt) -> Iterator[tuple[int, int, str]]:
     """Mark the constants of a statement as final: `A = 1`, `A: int = 1` or `A, B = range(2)`."""
     match statement:
         case ast.Assign([ast.Name()], ast.Tuple()) | ast.AnnAssign(value=ast.Tuple()):
             return  # the compiler generates incorrect C for unpacking a final tuple
         case ast.Assign([ast.Name(name)], value):
-            constants = [(name, "", source_module.segment(value))]
+            constants = [(name, "", ast.unparse(value))]
         case ast.AnnAssign(ast.Name(name), kind, ast.expr() as value):
-            constants = [(name, f"[{source_module.segment(kind)}]", source_module.segment(value))]
+            constants = [(name, f"[{ast.unparse(kind)}]", ast.unparse(value))]
         case ast.Assign([ast.Tuple(names)], ast.Tuple(values)):
             pairs = zip(names, values, strict=True)
-            constants = [
-                (source_module.segment(name), "", source_module.segment(value))
-                for name, value in pairs
-            ]
+            constants = [(ast.unparse(name), "", ast.unparse(value)) for name, value in pairs]
         case ast.Assign([ast.Tuple(names)], ast.Call(ast.Name("range"), [_])):
-            constants = [
-                (source_module.segment(name), "", str(at)) for at, name in enumerate(names)
-            ]
+            constants = [(ast.unparse(name), "", str(at)) for at, name in enumerate(names)]
         case _:
             return
     if all(name.isupper() and name not in SET_BY_TESTS for name, _, _ in constants):
@@ -252,7 +240,7 @@ def generate_class_edits(
     source_module: SourceModule, node: ast.ClassDef
 ) -> Iterator[tuple[int, int, str]]:
     """Generate the edits for a class."""
-    bases = {source_module.segment(base).split("[")[0].split(".")[-1] for base in node.bases}
+    bases = {ast.unparse(base).split("[")[0].split(".")[-1] for base in node.bases}
     if bases & NOT_COMPILED:
         return
     options = dataclass_options(node)
@@ -265,8 +253,8 @@ def generate_class_edits(
         yield decorator.lineno - 1, decorator.end_lineno, ""
     for line in node.body:
         assert line.end_lineno is not None
-        if isinstance(line, ast.Assign) and source_module.segment(line.value) != "()":
-            name, value = source_module.segment(line.targets[0]), source_module.segment(line.value)
+        if isinstance(line, ast.Assign) and ast.unparse(line.value) != "()":
+            name, value = ast.unparse(line.targets[0]), ast.unparse(line.value)
             text = (
                 f"    {name}: _ClassVar = {f'_Slots({value})' if name == '__slots__' else value}\n"
             )
@@ -277,11 +265,10 @@ def generate_class_edits(
             options is not None
             and isinstance(line, ast.AnnAssign)
             and line.value is not None
-            and not source_module.segment(line.annotation).startswith("ClassVar")
+            and not ast.unparse(line.annotation).startswith("ClassVar")
         ):
-            name, kind = source_module.segment(line.target), source_module.segment(line.annotation)
-            text = f"    {name}: {kind}\n"
-            yield line.lineno - 1, line.end_lineno, text
+            name, kind = ast.unparse(line.target), ast.unparse(line.annotation)
+            yield line.lineno - 1, line.end_lineno, f"    {name}: {kind}\n"
     added = [] if options is None else list(generate_methods(source_module, node, options))
     defined = {line.name for line in node.body if isinstance(line, ast.FunctionDef)}
     if INVARIANT in bases:

@@ -16,10 +16,13 @@ from math import inf
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.figures.operations import draw_operations as drawn
+from learnetcd.figures.operations import draw_operations
 from learnetcd.progress import ProgressLine
-from learnetcd.simulator.histories.history import check_histories, replay_with_recorder
-from learnetcd.simulator.histories.history import key_histories as histories_of
+from learnetcd.simulator.histories.history import (
+    check_histories,
+    key_histories,
+    replay_with_recorder,
+)
 from learnetcd.simulator.histories.v3_history import v3_histories
 from learnetcd.simulator.recording import Recording
 from learnetcd.student_code.trial import load_after_trial
@@ -166,10 +169,10 @@ def report_finding(finding: Report, own: str | None = None) -> None:
 def draw_history(recording: Recording, path: Path) -> None:
     """Draw the non-linearizable history in a file next to the recording."""
     world, recorder = replay_with_recorder(recording.setup, recording.decisions)
-    histories = histories_of(world, recorder) | v3_histories(world, recorder)
+    histories = key_histories(world, recorder) | v3_histories(world, recorder)
     for key, operations, verdict in check_histories(histories):
         if verdict.stuck is not None:
-            path.write_text(drawn(key, operations, verdict).svg + "\n", encoding="utf-8")
+            path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
             print(f"  {path}     shows the response that is not linearizable")
             return
 
@@ -201,7 +204,7 @@ def run_crashes(args: Namespace) -> int:
 
 def format_crash_test_progress(tally: runner.CrashStatistics) -> str:
     """Summarize the crash tests so far."""
-    workloads = "1 workload" if tally.workloads == 1 else f"{tally.workloads:,} workloads"
+    workloads = count(tally.workloads, "workload")
     losses = "1 loss" if tally.loss else "no data lost"
     points = count(tally.points, "crash point")
     return f"{points} in {workloads} on a data directory, {tally.elapsed:.0f} s, {losses}"

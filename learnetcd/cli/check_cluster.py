@@ -15,7 +15,7 @@ import time
 from argparse import Namespace
 from pathlib import Path
 
-from learnetcd.figures.operations import draw_operations as drawn
+from learnetcd.figures.operations import draw_operations
 from learnetcd.server.local.local_member import require_compatible_etcd
 from learnetcd.text import count
 from learnetcd.verification.fault_injection.fault_test import (
@@ -46,7 +46,7 @@ def run(args: Namespace) -> int:
             print(f"  {finding}")
         for key, operations, verdict in outcome.non_linearizable[:MAX_PICTURES]:
             path = folder / f"{key.strip('/').replace('/', '-')}.svg"
-            path.write_text(drawn(key, operations, verdict).svg + "\n", encoding="utf-8")
+            path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
             print(f"{path} shows the response about {key} that is not linearizable.")
         print(f"\nThe members' data and server logs are in {folder}.")
         return 1

@@ -43,13 +43,13 @@ def main(words: Sequence[str] | None = None) -> int:
         exec("")
         return 130
     except BrokenPipeError:
-        streams.discard_stdout()
+        streams.redirect_to_devnull(sys.stdout)
         return 141
     except OSError as error:
         if error.filename is not None:
             return print_error(f"{error.filename}: {error.strerror}.", exit_code=2)
         if error.errno in streams.DISK_FULL_ERRNOS:
-            streams.discard_stdout()
+            streams.redirect_to_devnull(sys.stdout)
             return print_error(f"Cannot write the output: {error.strerror}.", exit_code=2)
         return report_internal_error(error)
     except Exception as error:  # the last place before a traceback

@@ -163,9 +163,7 @@ def trace_formatters(settings: Settings) -> Formatters | None:
 
 def serve_and_record(settings: Settings) -> int:
     """Run a member, and record its inputs."""
-    from learnetcd.simulator.live_recorder import (
-        LiveRecorder,  # loaded only for a recording
-    )
+    from learnetcd.simulator.live_recorder import LiveRecorder  # loaded only for a recording
 
     def make_recorder(start: MemberStart, write: Write) -> LiveRecorder:
         return LiveRecorder(

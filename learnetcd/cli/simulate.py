@@ -33,11 +33,10 @@ from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import Scene, SceneLine
 from learnetcd.simulator.language.scene_runner import SceneResult, SceneRunner, play, play_unchecked
 from learnetcd.simulator.language.storyboard import build_storyboard
-from learnetcd.simulator.recording import TRUNCATED_MESSAGE, Recording
+from learnetcd.simulator.recording import TRUNCATED_MESSAGE, Recording, make_recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import open_recording
 from learnetcd.simulator.statelines import state_lines
-from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.text import escape_terminal_codes, printable, printable_lines, user_path
 
@@ -167,10 +166,8 @@ def check_not_exists(path: Path) -> None:
 
 def record(result: SceneResult, path: Path) -> None:
     """Write a recording of the run, for `replay` and the terminal UI."""
-    timeline = Timeline(result.scene.setup)
-    for decision in result.decisions:
-        timeline.decide(decision)
-    path.write_text(Recording.from_timeline(timeline, result.scene.name).text(), encoding="utf-8")
+    recording = make_recording(result.scene.setup, result.decisions, result.scene.name)
+    path.write_text(recording.text(), encoding="utf-8")
     print(f"\nrecorded: {path} ({len(result.decisions):,} steps)")
 
 

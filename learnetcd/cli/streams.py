@@ -57,11 +57,6 @@ def replace_with_ascii(error: UnicodeError) -> tuple[str, int]:
     return "".join(ASCII_REPLACEMENTS.get(letter, "?") for letter in letters), error.end
 
 
-def discard_stdout() -> None:
-    """Send the rest of the output to /dev/null, so that Python's flush at exit can't fail."""
-    redirect_to_devnull(sys.stdout)
-
-
 def discard_stderr_if_closed() -> None:
     """Drop output that a closed terminal did not take.
 
@@ -74,5 +69,5 @@ def discard_stderr_if_closed() -> None:
 
 
 def redirect_to_devnull(stream: TextIO) -> None:
-    """Redirect a stream to /dev/null."""
+    """Discard the rest of a stream's output, so that Python's flush at exit can't fail."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

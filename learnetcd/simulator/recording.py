@@ -285,6 +285,14 @@ def check_single_line(title: str) -> None:
         raise UserError("The title of a recording must be a single line.")
 
 
+def make_recording(setup: Setup, decisions: Iterable[Decision], title: str) -> Recording:
+    """Replay decisions to make a recording of them."""
+    timeline = Timeline(setup)
+    for decision in decisions:
+        timeline.decide(decision)
+    return Recording.from_timeline(timeline, title)
+
+
 def make_checkpoint(world: World, last: bool) -> RunCheckpoint:
     """Hash a state. The `last` mark covers entire logs; the others cover only recent entries."""
     return RunCheckpoint(world.step, world.now, world.checkpoint_digest(whole=last), last)

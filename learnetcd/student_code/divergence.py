@@ -15,7 +15,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from functools import partial
 
 from learnetcd.core.raft.overrides import Overrides
 from learnetcd.core.tracing import member_name
@@ -24,9 +25,8 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision, Deliver, ImpossibleDecisionError
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.recording import Recording, make_recording
 from learnetcd.simulator.setup import V2, Setup
-from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.student_code import random_workload
 from learnetcd.student_code.adapters import build_overrides
@@ -99,12 +99,8 @@ class Divergence:
         """Record the run using the reference implementation."""
         if self.setup is None:
             return None
-        timeline = Timeline(self.setup)
-        for decision in self.decisions:
-            timeline.decide(decision)
-        return Recording.from_timeline(
-            timeline, f"where your {self.function} differs from the reference"
-        )
+        title = f"where your {self.function} differs from the reference"
+        return make_recording(self.setup, self.decisions, title)
 
 
 PAYLOAD = re.compile(r"""payload=b(['"])(?:\\.|(?!\1)[^\\])+\1""")
@@ -114,25 +110,16 @@ MAX_CALL_LENGTH = 240
 """Longer arguments, such as whole logs, are not shown; the explanation cites what matters."""
 
 
+@dataclass(eq=False)
 class DivergenceFound(Exception):
     """Raised to end a run at the first disagreement."""
 
-    def __init__(
-        self,
-        function: str,
-        description: str,
-        *,
-        is_fault: bool,
-        results: tuple[str, ...] = (),
-        call: str = "",
-    ) -> None:
-        """`description` describes it, as in "yours granted the vote, but the reference ..."."""
-        super().__init__(description)
-        self.function = function
-        self.description = description
-        self.is_fault = is_fault
-        self.results = results
-        self.call = call
+    function: str
+    description: str
+    """For example, "yours granted the vote, but the reference ..."."""
+    is_fault: bool
+    results: tuple[str, ...] = ()
+    call: str = ""
 
 
 def first_divergence(
@@ -207,7 +194,8 @@ def runs(scenes: Iterable[str | Scene], seeds: Iterable[int]) -> Iterator[Run]:
         loaded_scene = replace(loaded_scene, setup=replace(loaded_scene.setup, api=V2))
         yield f"the scene {loaded_scene.name}", loaded_scene.setup, scene_decisions(loaded_scene)
     for seed in seeds:
-        yield f"random run {seed}", random_workload.random_setup(seed), random_decisions(seed)
+        decisions = partial(random_workload.decisions, seed=seed)
+        yield f"random run {seed}", random_workload.random_setup(seed), decisions
 
 
 def scene_decisions(scene: Scene) -> Callable[[World], Iterator[Decision]]:
@@ -226,11 +214,6 @@ def scene_decisions(scene: Scene) -> Callable[[World], Iterator[Decision]]:
                 yield decision
 
     return decisions
-
-
-def random_decisions(seed: int) -> Callable[[World], Iterator[Decision]]:
-    """The decisions of a random run."""
-    return lambda world: random_workload.decisions(world, seed)
 
 
 def find_divergence_in_run(

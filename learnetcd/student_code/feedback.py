@@ -341,11 +341,7 @@ def why_sync(args: CallArguments, yours: bool, ours: bool) -> str:
 def describe_read_log(result: ReadLog, other: ReadLog) -> str:
     """Describe the result of `read_log`."""
     found = f"found {len(result.records)} records up to byte {result.end}"
-    return (
-        f"{found}, followed by a corrupt one"
-        if result.broken
-        else (f"{found}, followed by the end")
-    )
+    return f"{found}, followed by {'a corrupt one' if result.broken else 'the end'}"
 
 
 def why_read_log(args: CallArguments, yours: ReadLog, ours: ReadLog) -> str:

@@ -28,7 +28,7 @@ from learnetcd.student_code.guarded_call import (
     line_of,
 )
 from learnetcd.student_code.parts import FUNCTIONS, PARTS
-from learnetcd.text import read_text
+from learnetcd.text import join_with_and, read_text
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -122,6 +122,5 @@ def _check_parts_complete(path: Path, found: Mapping[str, object]) -> None:
     for part in PARTS.values():
         missing = [function.name for function in part.functions if function.name not in found]
         if missing and len(missing) < len(part.functions):
-            *others, last = (function.name for function in part.functions)
-            required = f"{', '.join(others)} and {last}"
+            required = join_with_and(function.name for function in part.functions)
             raise UserError(f"{path}: {part.name} needs {required}, but {missing[0]} is missing.")

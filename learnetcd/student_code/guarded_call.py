@@ -19,6 +19,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any
 
@@ -79,7 +80,6 @@ class StepCounter:
     """Counts the instructions executed by the code in one file."""
 
     def __init__(self, file: str, line: int) -> None:
-        """Start the count at 0."""
         self.file = file
         self.last = line
         """The most recently executed line."""
@@ -108,12 +108,8 @@ def error_text(error: BaseException) -> str:
 
 def line_of(traceback: TracebackType | None, file: str) -> int:
     """Return the innermost line of `file` in a traceback, or 0 if it doesn't appear."""
-    line = 0
-    while traceback is not None:
-        if traceback.tb_frame.f_code.co_filename == file:
-            line = traceback.tb_lineno
-        traceback = traceback.tb_next
-    return line
+    lines = [line for frame, line in walk_tb(traceback) if frame.f_code.co_filename == file]
+    return lines[-1] if lines else 0
 
 
 def format_error(function: Callable[..., object], line: int, what: str) -> str:

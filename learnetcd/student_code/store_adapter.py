@@ -34,17 +34,13 @@ def build_store_adapter(invoke: Invoker) -> Callable[..., Event | EtcdError]:
     def execute(
         store: Store, request: KeyRequest, *, expires_ns: int | None = None, now_ns: int = 0
     ) -> Event | EtcdError:
-        def execute_normally() -> Event | EtcdError:
-            return result_of(store, request, expires_ns=expires_ns, now_ns=now_ns)
-
         path = namespace.to_store_key(request.path)
-        if not is_simple_write(request) or not is_file_path(store, path):
-            return execute_normally()
-        existing, command = key_at(store, path), command_of(request)
-        result = invoke("apply", existing, command)
-        if result == reference.apply(existing, command):
-            return execute_normally()
-        return apply_divergent_result(store, path, existing, result)
+        if is_simple_write(request) and is_file_path(store, path):
+            existing, command = key_at(store, path), command_of(request)
+            result = invoke("apply", existing, command)
+            if result != reference.apply(existing, command):
+                return apply_divergent_result(store, path, existing, result)
+        return result_of(store, request, expires_ns=expires_ns, now_ns=now_ns)
 
     return execute
 

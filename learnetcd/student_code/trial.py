@@ -118,25 +118,17 @@ def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
 def child() -> None:
     """The entry point of the trial process."""
     options = json.loads(sys.argv[1])
+    path, seconds, alone = options.pop("path"), options.pop("seconds"), options.pop("alone")
     set_resource_limits(MEMORY_LIMIT)
-    faulthandler.dump_traceback_later(options["seconds"], exit=True)
-    report: dict[str, object] = {}
+    faulthandler.dump_traceback_later(seconds, exit=True)
     try:
-        student_code = load(Path(options["path"]))
-        if options["alone"]:
+        student_code = load(Path(path))
+        if alone:
             call_each_once(student_code)
-        found = first_divergence(
-            student_code,
-            options["scenes"],
-            options["storms"],
-            cases=options["cases"],
-            without=options["without"],
-        )
+        found = first_divergence(student_code, **options)
+        report = divergence_json(found) if found else {}
     except UserError as error:
         report = {"refused": str(error)}
-    else:
-        if found is not None:
-            report = divergence_json(found)
     faulthandler.cancel_dump_traceback_later()
     Path(sys.argv[2]).write_text(json.dumps(report), encoding="utf-8")
     exit_immediately()

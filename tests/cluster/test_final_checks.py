@@ -190,9 +190,7 @@ def test_non_linearizable_history_is_drawn_next_to_the_logs(
         Operation("c1", 3.0, 4.0, get, KeyResponse(False, None)),
     ]
     verdict = run_final_checks(history, {"m1": make_store(SECOND)})
-    outcome = FaultTestResult(
-        findings=verdict.check_v2_history, non_linearizable=verdict.non_linearizable
-    )
+    outcome = FaultTestResult(findings=verdict.findings, non_linearizable=verdict.non_linearizable)
     monkeypatch.setattr(check_cluster, "run_fault_test", lambda *_: outcome)
     monkeypatch.setattr(check_cluster.tempfile, "mkdtemp", lambda prefix: str(tmp_path))
     assert check_cluster.run(Namespace(seed=1, minutes=1.0, etcd=0)) == 1

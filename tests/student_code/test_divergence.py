@@ -1,5 +1,6 @@
 """Where a reader's file and the reference first part, and what is said about it."""
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -21,7 +22,6 @@ from learnetcd.student_code.divergence import (
     SCENES,
     find_divergence_in_run,
     first_divergence,
-    random_decisions,
     runs,
 )
 from learnetcd.student_code.parts import FUNCTIONS
@@ -125,7 +125,10 @@ def test_scenes_and_random_runs_call_each_student_function(name):
         assert calls, title
     calls.clear()
     find_divergence_in_run(
-        "storm", random_workload.random_setup(3), random_decisions(3), build_overrides([name], call)
+        "storm",
+        random_workload.random_setup(3),
+        partial(random_workload.decisions, seed=3),
+        build_overrides([name], call),
     )
     assert len(calls) > 5 or name == "start_change"  # the members of a storm stay the same
 

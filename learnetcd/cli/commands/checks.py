@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentParser
+from argparse import ArgumentParser, ArgumentTypeError
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.cli.commands.row import (
-    Command,
-    add_own_code_option,
-    invalid_value_error,
-    positive_int,
-)
+from learnetcd.cli.commands.row import Command, add_own_code_option, positive_int
 
 
 def add_exercise_options(parser: ArgumentParser) -> None:
@@ -20,7 +15,7 @@ def add_exercise_options(parser: ArgumentParser) -> None:
         "file",
         metavar="FILE",
         nargs="?",
-        help=("a Python file with your implementation of parts of a member"),
+        help="a Python file with your implementation of parts of a member",
     )
     parser.add_argument("--scene", metavar="NAME", help="compare in this scene only")
     parser.add_argument(
@@ -48,7 +43,7 @@ def add_differences_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--markdown",
         action="store_true",
-        help=("print them all as Markdown"),
+        help="print them all as Markdown",
     )
 
 
@@ -241,7 +236,7 @@ def duration(text: str) -> float:
     with suppress(ValueError):
         if 0 < (number := float(text)) < float("inf"):
             return number
-    raise invalid_value_error(f"expected a positive number, not {text!r}")
+    raise ArgumentTypeError(f"expected a positive number, not {text!r}")
 
 
 CHECKS = (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from argparse import ArgumentParser
+from argparse import ArgumentParser, ArgumentTypeError
 from pathlib import Path
 
 from learnetcd.cli.commands.row import (
@@ -12,7 +12,6 @@ from learnetcd.cli.commands.row import (
     add_credentials_options,
     add_own_code_option,
     add_show_secrets_option,
-    invalid_value_error,
     port,
 )
 
@@ -91,7 +90,7 @@ def add_appearance_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--no-animation",
         action="store_true",
-        help=("show each step immediately, without animation"),
+        help="show each step immediately, without animation",
     )
 
 
@@ -147,7 +146,7 @@ def add_site_options(parser: ArgumentParser) -> None:
 def web_address(text: str) -> str:
     """Check the address of a web page."""
     if not re.fullmatch(r"https?://[^\s()<>]+", text):
-        raise invalid_value_error(f"expected an http:// or https:// address, not {text!r}")
+        raise ArgumentTypeError(f"expected an http:// or https:// address, not {text!r}")
     return text
 
 
@@ -179,7 +178,7 @@ def chapter_numbers(text: str) -> list[int]:
     for item in text.split(","):
         found = re.fullmatch(r" *(\d{1,3})(?:-(\d{1,3}))? *", item)
         if not found or int(found[1]) > int(found[2] or found[1]):
-            raise invalid_value_error(f"expected chapter numbers such as 3,5-7, not {text!r}")
+            raise ArgumentTypeError(f"expected chapter numbers such as 3,5-7, not {text!r}")
         numbers.update(range(int(found[1]), int(found[2] or found[1]) + 1))
     return sorted(numbers)
 
@@ -213,15 +212,13 @@ def add_class_options(parser: ArgumentParser) -> None:
         "--port",
         type=port,
         metavar="N",
-        help=(
-            "the port to listen on (default: 8000 with --host or --url, otherwise any free port)"
-        ),
+        help="the port to listen on (default: 8000 with --host or --url, otherwise any free port)",
     )
     parser.add_argument(
         "--restart",
         dest="anew",
         action="store_true",
-        help=("start from the beginning instead of resuming an interrupted lecture"),
+        help="start from the beginning instead of resuming an interrupted lecture",
     )
     parser.add_argument(
         "--new",

@@ -89,7 +89,7 @@ def port(text: str) -> int:
     """Parse the first of several ports."""
     number = positive_int(text)
     if number > MAX_FIRST_PORT:
-        raise invalid_value_error(
+        raise ArgumentTypeError(
             f"{number} leaves no room for the following ports; the highest port is 65535"
         )
     return number
@@ -100,12 +100,7 @@ def positive_int(text: str) -> int:
     with suppress(ValueError):
         if (number := int(text)) > 0:
             return number
-    raise invalid_value_error(f"expected a positive integer, not {text!r}")
-
-
-def invalid_value_error(message: str) -> Exception:
-    """Return the error for an invalid option value."""
-    return ArgumentTypeError(message)
+    raise ArgumentTypeError(f"expected a positive integer, not {text!r}")
 
 
 def add_show_secrets_option(parser: ArgumentParser) -> None:

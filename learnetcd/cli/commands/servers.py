@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentParser
+from argparse import ArgumentParser, ArgumentTypeError
 
-from learnetcd.cli.commands.row import (
-    Command,
-    add_credentials_options,
-    invalid_value_error,
-    port,
-    positive_int,
-)
+from learnetcd.cli.commands.row import Command, add_credentials_options, port, positive_int
 
 MAX_MEMBERS = 7
 
@@ -40,7 +34,7 @@ def add_real_cluster_options(parser: ArgumentParser) -> None:
         "--impl",
         dest="own",
         metavar="FILE",
-        help=("run your own code in m1 (see `learnetcd exercise`)"),
+        help="run your own code in m1 (see `learnetcd exercise`)",
     )
     parser.add_argument(
         "--tls",
@@ -120,7 +114,7 @@ def parse_cluster_size(text: str) -> int:
     """Parse the size of a cluster. More than seven members only make each commit slower."""
     number = positive_int(text)
     if number > MAX_MEMBERS:
-        raise invalid_value_error(f"a cluster must have 1 to {MAX_MEMBERS} members, not {number}")
+        raise ArgumentTypeError(f"a cluster must have 1 to {MAX_MEMBERS} members, not {number}")
     return number
 
 

@@ -181,10 +181,8 @@ def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
         )
     index = stored.snapshot.index + len(stored.entries) + 1
     term = max([stored.hard_state.term, *(entry.term for entry in stored.entries)]) + 1
-    new_entry, state = (
-        Entry(index, term, b"more"),
-        HardState(term, 1, stored.hard_state.commit_index),
-    )
+    new_entry = Entry(index, term, b"more")
+    state = HardState(term, 1, stored.hard_state.commit_index)
     opened.write([new_entry], state)
     opened.sync()
     opened.close()

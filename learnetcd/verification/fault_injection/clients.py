@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from random import Random
 from urllib.parse import urlencode
 
@@ -68,9 +68,8 @@ class TestClient:
             await trio.sleep(RECONNECT_PAUSE_S)
             return None
         except NoResponseError:
-            self.record_no_response(request, called)
-            return None
-        if response.status >= 500:
+            response = None
+        if response is None or response.status >= 500:
             self.record_no_response(request, called)
             return None
         data: Json = json.loads(response.body)
@@ -93,7 +92,7 @@ class TestClient:
 class KeyClient(TestClient):
     """A client of independent keys."""
 
-    last_seen: dict[str, str] | None = None
+    last_seen: dict[str, str] = field(default_factory=dict)
     """The last known values of the keys, for the next comparison."""
 
     async def run(self, began: float) -> None:
@@ -106,7 +105,7 @@ class KeyClient(TestClient):
 
     def random_request(self, path: str) -> KeyRequest:
         """Generate a random request for a key."""
-        known = (self.last_seen or {}).get(path, "")
+        known = self.last_seen.get(path, "")
         roll = self.rng.random()
         if roll < 0.25:
             return KeyRequest(Method.GET, path, read=ReadKind.QUORUM)

@@ -139,12 +139,8 @@ class FaultTest:
         etcds: int = 0,
     ) -> None:
         """Prepare a run in which `etcds` of the three members are real etcd servers."""
-        ports = free_ports(3 * SIZE)
-        port_triples = zip(*[iter(ports)] * 3, strict=True)
-        addresses = [
-            Address(localhost_url(first), localhost_url(second), localhost_url(third))
-            for first, second, third in port_triples
-        ]
+        urls = [localhost_url(port) for port in free_ports(3 * SIZE)]
+        addresses = [Address(*urls[first : first + 3]) for first in range(0, len(urls), 3)]
         rng = Random(seed)
         self.history = ClientHistory(v3=V3History(has_etcds=etcds > 0))
         self._seed = seed

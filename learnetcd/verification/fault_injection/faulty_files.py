@@ -33,10 +33,9 @@ class DiskFault(Enum):
 
 
 class DiskFaultMarkers:
-    """A disk's active faults."""
+    """A disk's active faults, which are marker files in a folder."""
 
     def __init__(self, faults: Path) -> None:
-        """Look for marker files in this folder."""
         self._paths = {fault: str(faults / fault.value) for fault in DiskFault}
 
     def has(self, fault: DiskFault) -> bool:
@@ -87,7 +86,6 @@ class FaultyFiles(RealFiles):
     """The file system on such a disk."""
 
     def __init__(self, faults: Path) -> None:
-        """Look for marker files in this folder."""
         self._disk = DiskFaultMarkers(faults)
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:

@@ -20,7 +20,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from learnetcd.simulator.histories.history import KeyVerdict, check_histories
-from learnetcd.simulator.histories.linearizability import Linearizable as Found
+from learnetcd.simulator.histories.linearizability import Linearizable
 from learnetcd.verification.fault_injection.client_history import (
     ClientHistory,
     Json,
@@ -29,7 +29,7 @@ from learnetcd.verification.fault_injection.client_history import (
 )
 from learnetcd.verification.fault_injection.deadlines import check_deadlines
 from learnetcd.verification.fault_injection.index_order import ReplayedKeys, check_index_order
-from learnetcd.verification.fault_injection.v3.checks import check_v3_history as v3_findings
+from learnetcd.verification.fault_injection.v3.checks import check_v3_history
 
 MAX_STEPS_PER_KEY = 300_000
 
@@ -37,7 +37,7 @@ MAX_STEPS_PER_KEY = 300_000
 class FinalCheckResult(NamedTuple):
     """The result of all checks."""
 
-    check_v2_history: tuple[str, ...]
+    findings: tuple[str, ...]
     """The error messages."""
     non_linearizable: tuple[KeyVerdict, ...]
     """The histories that are not linearizable, for drawing diagrams."""
@@ -53,8 +53,8 @@ def run_final_checks(history: ClientHistory, stores: dict[str, Json]) -> FinalCh
         f"{key} is not linearizable: no order explains {verdict.stuck}"
         for key, _, verdict in non_linearizable
     )
-    unknown = sum(result.verdict.finding is Found.UNKNOWN for result in histories)
-    found = (*check_v2_history(history, stores), *v3_findings(history.v3), *sentences)
+    unknown = sum(result.verdict.finding is Linearizable.UNKNOWN for result in histories)
+    found = (*check_v2_history(history, stores), *check_v3_history(history.v3), *sentences)
     return FinalCheckResult(found, non_linearizable, unknown)
 
 

@@ -30,7 +30,6 @@ class ReplayedKeys:
     """The keys that result from the events so far. All are in top-level directories."""
 
     def __init__(self) -> None:
-        """Start with no keys."""
         self.directories: dict[str, dict[str, ObservedEvent]] = {}
 
     def apply(self, event: ObservedEvent) -> bool:

@@ -145,10 +145,6 @@ class Members:
         self.all = [etcd_process(folder, member) for member in real]
         self.all += [learnetcd_process(folder, member) for member in ours]
 
-    def by_name(self, name: str) -> MemberProcess:
-        """The member of that name."""
-        return next(process for process in self.all if process.name == name)
-
     async def start(self) -> None:
         """Start all stopped members, and wait until all of them serve clients."""
         for process in self.all:

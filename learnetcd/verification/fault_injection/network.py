@@ -15,7 +15,7 @@ its in-flight data is lost. TCP never loses data in the middle of a connection.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from random import Random
 
 import trio
@@ -34,7 +34,6 @@ class RelayLink:
     """A one-way link between two members."""
 
     def __init__(self, rng: Random) -> None:
-        """Start with no faults."""
         self.delay_s = 0.0
         self.loss = 0.0
         """The probability that a chunk of data breaks its connection."""
@@ -114,8 +113,8 @@ class RelayNetwork:
                 trio.open_nursery() as nursery,
             ):
                 scope = nursery.cancel_scope
-                nursery.start_soon(forward, [head], stream, target, forward_link, scope)
-                nursery.start_soon(forward, [], target, stream, return_link, scope)
+                nursery.start_soon(forward, head, stream, target, forward_link, scope)
+                nursery.start_soon(forward, b"", target, stream, return_link, scope)
 
 
 async def read_request_head(stream: trio.SocketStream) -> bytes:
@@ -139,20 +138,15 @@ def sender_of(head: bytes) -> str:
 
 
 async def forward(
-    chunks: Iterable[bytes],
+    head: bytes,
     source: trio.SocketStream,
     target: trio.SocketStream,
     link_for: Callable[[bytes], RelayLink],
     connection: trio.CancelScope,
 ) -> None:
-    """Forward these chunks and all later ones, until the connection closes or breaks."""
-    for chunk in chunks:
-        if not await link_for(chunk).wait_until_passable():
-            break
+    """Forward the head, if any, and all that follows, until the connection closes or breaks."""
+    chunk = head or bytes(await source.receive_some())
+    while chunk and await link_for(chunk).wait_until_passable():
         await target.send_all(chunk)
-    else:
-        async for data in source:
-            if not await link_for(bytes(data)).wait_until_passable():
-                break
-            await target.send_all(data)
+        chunk = bytes(await source.receive_some())
     connection.cancel()

@@ -50,7 +50,9 @@ def main(args: Sequence[str]) -> int:
     try:
         for report in CHECKS[check](rest, *student_code):
             print(json.dumps(report), file=report_stream, flush=True)
-        if student_code:
+        if student_code:  # it may have left a thread running
+            from learnetcd.student_code.subprocess_run import exit_immediately
+
             exit_immediately()
     except KeyboardInterrupt:
         return 130
@@ -76,13 +78,6 @@ def load_student_code(file: str) -> StudentCode:
 
     set_resource_limits(MEMORY_LIMIT)
     return load(Path(file))
-
-
-def exit_immediately() -> None:
-    """Exit even if student code has left a thread running."""
-    from learnetcd.student_code.subprocess_run import exit_immediately
-
-    exit_immediately()
 
 
 def run_seeds(

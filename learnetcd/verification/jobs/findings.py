@@ -31,10 +31,9 @@ from learnetcd.progress import ProgressLine
 from learnetcd.simulator.decisions import Decision, parse
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.scene_runner import SceneRunner
-from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.recording import make_recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import make_share_code
-from learnetcd.simulator.timeline import Timeline
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.file import StudentCode
 from learnetcd.student_code.trial import load_after_trial
@@ -146,10 +145,8 @@ def format_statistics(progress_stats: runner.SearchStatistics) -> str:
     """Format the statistics so far."""
     spread, random_walk = progress_stats.spread, progress_stats.random_walk
     rate = progress_stats.transitions / progress_stats.elapsed if progress_stats.elapsed else 0.0
-    depth, steps = (
-        spread.get("complete", 0),
-        f"{progress_stats.transitions:,} steps, {rate:,.0f} steps/s",
-    )
+    depth = spread.get("complete", 0)
+    steps = f"{progress_stats.transitions:,} steps, {rate:,.0f} steps/s"
     if progress_stats.searches:  # they share no memory, so their distinct states can't be added up
         return f"{count(progress_stats.searches, 'seed')} (all states to depth {depth}); {steps}."
     return (
@@ -224,18 +221,11 @@ def save_for_replay(
     """Write the recording, and return the commands that open it."""
     path = Path(f"search-{rule.name if rule else 'own' if student_code else 'finding'}.recording")
     decisions = shrunk.run.decisions
-    timeline = Timeline(shrunk.setup)
-    for decision in decisions:
-        timeline.decide(decision)
     title = f"{shrunk.invariant_label}{f' without {rule.name}' if rule else ''}"
     code = f"  learnetcd replay {make_share_code(shrunk.setup, decisions)}"
     try:
-        path.write_text(Recording.from_timeline(timeline, title).text(), encoding="utf-8")
+        path.write_text(make_recording(shrunk.setup, decisions, title).text(), encoding="utf-8")
     except OSError as error:
         return f"{code}\n  Cannot write {path}: {error.strerror}."
     command = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
-    return (
-        f"{command} --impl {student_code.path}"
-        if student_code is not None
-        else f"{command}\n{code}"
-    )
+    return f"{command} --impl {student_code.path}" if student_code else f"{command}\n{code}"

@@ -113,7 +113,6 @@ class Search:
     """The states seen so far, from all start states."""
 
     def __init__(self, *, depth: int) -> None:
-        """Start with no visited states."""
         self.depth = depth
         """The maximum number of decisions in a run, counted from its start state."""
         self.keys: set[Key] = set()

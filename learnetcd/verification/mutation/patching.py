@@ -29,7 +29,6 @@ class PatchingLoader(SourceFileLoader):
     """Reads a module's source and applies the mutant's edits."""
 
     def __init__(self, fullname: str, path: str, mutant: Mutant) -> None:
-        """Load `fullname` from `path`, applying the mutant's edits."""
         super().__init__(fullname, path)
         self._mutant = mutant
 
@@ -47,7 +46,6 @@ class PatchingFinder:
     """Finds the modules that a mutant changes."""
 
     def __init__(self, mutant: Mutant) -> None:
-        """Create a finder that takes priority over the standard ones."""
         self._mutant = mutant
 
     def find_spec(

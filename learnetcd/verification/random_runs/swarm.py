@@ -44,20 +44,13 @@ class SwarmFinding:
 
 
 class CheckFailedError(Exception):
-    """Ends the run with a finding."""
-
-    def __init__(self, check: str, sentence: str) -> None:
-        """Store the fields of a `SwarmFinding`."""
-        super().__init__(check, sentence)
-        self.check = check
-        self.sentence = sentence
+    """Ends the run. Its arguments are the `check` and the `sentence` of a `SwarmFinding`."""
 
 
 class SwarmRun:
     """One random run, with everything needed to record it."""
 
     def __init__(self, plan: SwarmPlan) -> None:
-        """Build the cluster."""
         self.plan = plan
         self.setup: Setup = plan.setup()
         self.checker = InvariantChecker()
@@ -83,7 +76,8 @@ class SwarmRun:
             self._run_with_faults()
             self._settle()
         except CheckFailedError as error:
-            self.finding = SwarmFinding(error.check, error.sentence, self.steps)
+            check, sentence = error.args
+            self.finding = SwarmFinding(check, sentence, self.steps)
 
     # -- the two halves -----------------------------------------------------------------------
 
@@ -154,7 +148,7 @@ class SwarmRun:
             return  # a random decision may be impossible, and then has no effect
         except Exception as error:
             raise CheckFailedError(
-                "assertion", f"at {decision.text()!r}: {type(error).__name__}: {error}"
+                ASSERTION, f"at {decision.text()!r}: {type(error).__name__}: {error}"
             ) from error
         self.decisions.append(decision)
         if self.checker.violations:

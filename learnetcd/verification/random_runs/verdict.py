@@ -17,7 +17,7 @@ reports nothing, and only the check of acknowledged writes applies.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.raft.configuration import Configuration
@@ -112,14 +112,9 @@ def newest_configuration(world: World) -> Configuration:
     return max(living, key=lambda member: member.applied_index).raft.configuration
 
 
-def newest_members(world: World) -> tuple[int, ...]:
-    """All members of that configuration, including learners."""
-    return newest_configuration(world).members
-
-
 def reconcile_members(world: World) -> Iterator[Decision]:
     """Start current members and stop removed ones. This is repeated until the run ends."""
-    needed = newest_members(world)
+    needed = newest_configuration(world).members
     for member in needed:
         if member not in world.member_ids:
             yield StartMember(member)
@@ -161,7 +156,7 @@ def is_settled(world: World, since: int) -> bool:
     done = final_write_entries(world, since)
     if not done:
         return False
-    needed = newest_members(world)
+    needed = newest_configuration(world).members
     if not all(world.alive(member) for member in needed):
         return False
     applied = [world.member(member).applied_index for member in needed]
@@ -298,15 +293,9 @@ def _is_delete(record: ClientRecord) -> bool:
 
 def check_leader_count(checker: InvariantChecker) -> str:
     """Without faults one election is enough; a split vote may need a second one."""
-    elected = sum(1 for leader in leaders_by_term(checker.invariants) if leader)
+    safety = next(one for one in checker.invariants if isinstance(one, ElectionSafety))
+    elected = sum(1 for leader in safety.leaders if leader)
     return f"{elected} leaders were elected in a run without faults" if elected > 2 else ""
-
-
-def leaders_by_term(invariants: Iterable[object]) -> Iterable[int]:
-    """The leader of each term."""
-    return next(
-        invariant.leaders for invariant in invariants if isinstance(invariant, ElectionSafety)
-    )
 
 
 def check_disks_readable(world: World) -> str:

@@ -26,7 +26,7 @@ from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_commands import parse
 from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.simulator.language.scene_runner import SceneRunner, play
-from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.recording import Recording, make_recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.student_code import StudentCode, first_divergence
@@ -37,7 +37,7 @@ from learnetcd.verification.model.start_states import start_states
 from learnetcd.verification.random_runs import swarm
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
-from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run, make_recording
+from learnetcd_lessons.checks.run import REJECTIONS_HEADING, Run
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,10 +30,9 @@ from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.scene_commands import SceneCommand
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd.simulator.language.scene_runner import SceneRunner, with_broken_rule
-from learnetcd.simulator.recording import HEADER, Recording
+from learnetcd.simulator.recording import HEADER, Recording, make_recording
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.setup import Setup
-from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.text import read_text
 
@@ -300,11 +299,3 @@ def is_learner_action(world: World, decision: Decision) -> bool:
     """
     is_free = isinstance(decision, PassTime | TypeLine)
     return not (is_free or world_queries.is_automatic(world, decision))
-
-
-def make_recording(setup: Setup, decisions: Iterable[Decision], title: str) -> Recording:
-    """Replay decisions to make a recording of them."""
-    timeline = Timeline(setup)
-    for decision in decisions:
-        timeline.decide(decision)
-    return Recording.from_timeline(timeline, title)
