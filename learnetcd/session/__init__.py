@@ -22,7 +22,7 @@ The same scene, seed and actions produce the same views and sentences on every m
 | `explain` | answers to *why* |
 | `real` | sessions over real servers |
 
-Modules, in reading order: `session`, `run_tree`, `cursor`, `stepper`, `free_run`, `branching`,
-`stores`, `election_timers`, `changes`, `next_steps`, `predictions`, `reads`, `spans`,
+Modules, in reading order: `session`, `opening`, `run_tree`, `cursor`, `stepper`, `free_run`,
+`branching`, `stores`, `election_timers`, `changes`, `next_steps`, `predictions`, `reads`, `spans`,
 `client_histories`, `comparison`, `class_votes`, `command_lines`, `lock`.
 """

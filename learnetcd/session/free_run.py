@@ -1,4 +1,4 @@
-"""Free runs: the cluster runs until a condition holds, or for a given time.
+"""Free runs: the cluster runs until something changes or a condition holds, or for a given time.
 
 During `advance`, time also passes between decisions, so that timer bars shrink smoothly. This extra
 time is part of the user's position, and is recorded as a `PassTime` only when an action needs it.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from learnetcd.session import changes
 from learnetcd.session.lock import RLock
 from learnetcd.session.stepper import Stepper
 from learnetcd.simulator.decisions import Decision, PassTime
@@ -27,6 +28,24 @@ class RunOutcome(NamedTuple):
 
 
 STOPPED = RunOutcome(False, "Stopped: another view moved this session.")
+
+
+def run_to_next_change(stepper: Stepper) -> RunOutcome:
+    """Run to the next change (see `changes`), and describe it or explain its absence."""
+    cursor = stepper.cursor
+    before, start_ms = changes.member_summaries(cursor.world), cursor.world.now
+    follows_a_run = cursor.steps_ahead > 0
+    with stepper.move(StepSize.CHANGE):
+        cursor.later_ms = 0
+        planned, action_text = stepper.plan_change()
+        stepper.execute_all(planned)
+    world = cursor.world
+    found = changes.describe_changes(before, changes.member_summaries(world)) or action_text
+    if found:
+        return RunOutcome(True, found)
+    if follows_a_run and not cursor.steps_ahead:
+        return RunOutcome(False, changes.END_OF_SCRIPT_NOTICE)
+    return RunOutcome(False, changes.explain_no_change(world, world.now - start_ms))
 
 
 def run_until(stepper: Stepper, lock: RLock, condition: Condition, limit_ms: int) -> RunOutcome:

@@ -29,12 +29,12 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session import (
     branching,
-    changes,
     class_votes,
     client_histories,
     election_timers,
     free_run,
     next_steps,
+    opening,
     predictions,
     reads,
     spans,
@@ -48,7 +48,7 @@ from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.session.free_run import SLICE_STEPS, STOPPED, RunOutcome
 from learnetcd.session.lock import RLock, locked
 from learnetcd.session.predictions import Prediction, PredictionResult
-from learnetcd.session.run_tree import BackgroundActivity, History, Origin, Position, start_history
+from learnetcd.session.run_tree import BackgroundActivity, History, Position
 from learnetcd.session.stepper import Stepper
 from learnetcd.session.views import (
     BranchView,
@@ -68,13 +68,12 @@ from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, describe_fault
 from learnetcd.simulator.formatting import NAMES, kind_from_name
 from learnetcd.simulator.histories.history import KeyVerdict
-from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import conditions, library, limits, scene_commands
 from learnetcd.simulator.language.conditions import FORMS, Condition
 from learnetcd.simulator.network import parse_cut
 from learnetcd.simulator.plaintext_secrets import WARNING, run_has_secrets
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import V2, V3, Setup
+from learnetcd.simulator.setup import V2
 from learnetcd.simulator.share import make_share_code, open_recording
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.step_sizes import StepSize
@@ -88,9 +87,6 @@ if TYPE_CHECKING:
 
 INITIAL_REPLAY_STEPS = 10_000
 """The number of steps replayed before a recording is displayed, which takes under a second."""
-
-SCENE_API = "scene"
-"""The value of `api` with which a scene opens as it is written."""
 
 __all__ = ["DISK_FAULTS", "Explanation", "RunOutcome", "Session", "StepSize", "Subject"]
 
@@ -147,27 +143,9 @@ class Session:
         expect, a library scene defaults to v2. So does a new cluster, although the keys and clicks
         of a view then use v3.
         """
-        if members is not None and not 1 <= members <= 7:
-            raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
-        scene = current_scene_name(scene or "")
-        opened = library.load_scene(scene, 1 if seed is None else seed) if scene else None
-        setup = opened.setup if opened else Setup()
-        if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
-            setup = replace(setup.with_hold_proposals(), api=setup.api if api else V2)
-        if student_code is not None and "apply" in student_code.functions:
-            api = V2  # their store replaces only the v2 store
-        setup = replace(
-            setup,
-            members=setup.members if members is None else tuple(range(1, members + 1)),
-            profile=setup.profile if profile is None else profile,
-            seed=setup.seed if seed is None else seed,
-            api=api if api and api != SCENE_API else setup.api,
+        return Session(
+            opening.open_scene(scene, members, profile, seed, student_code, student_members, api)
         )
-        if student_code is not None:
-            setup = _with_student_code(setup, student_code, student_members)
-        if opened is None:
-            return Session(start_history(setup, Origin(api=V2 if api == V2 else V3)))
-        return Session(start_history(setup, Origin.of(opened, scene)))
 
     @staticmethod
     def load(
@@ -186,16 +164,7 @@ class Session:
         recording = open_recording(str(path))
         if student_code is None:
             return Session.of(recording, replay_all=replay_all)
-        setup = _with_student_code(recording.setup, student_code, student_members)
-        timeline, missing = Timeline(setup, InvariantChecker()), ""
-        try:
-            for decision in recording.decisions:
-                timeline.decide(decision)
-        except UserError as error:  # impossible now, or written by a later version
-            missing = f"Step {timeline.length + 1} cannot be replayed with your code: {error}"
-        history = History(timeline, Origin(recording.title))
-        history.truncation_reason = missing
-        return Session(history)
+        return Session(opening.replay_with_student_code(recording, student_code, student_members))
 
     @staticmethod
     def of(recording: Recording, *, replay_all: bool = True) -> Session:
@@ -280,19 +249,7 @@ class Session:
         The result describes the change or the recorded action that occurred. If there was neither,
         it explains why and suggests what to try.
         """
-        before, start_ms = changes.member_summaries(self._world), self._world.now
-        follows_a_run = self._cursor.steps_ahead > 0
-        with self._stepper.move(StepSize.CHANGE):
-            self._cursor.later_ms = 0
-            planned, action_text = self._stepper.plan_change()
-            self._stepper.execute_all(planned)
-        world = self._world
-        found = changes.describe_changes(before, changes.member_summaries(world)) or action_text
-        if found:
-            return RunOutcome(True, found)
-        if follows_a_run and not self._cursor.steps_ahead:
-            return RunOutcome(False, changes.END_OF_SCRIPT_NOTICE)
-        return RunOutcome(False, changes.explain_no_change(world, world.now - start_ms))
+        return free_run.run_to_next_change(self._stepper)
 
     def run_until(self, condition_text: str, limit_ms: int = 60_000) -> RunOutcome:
         """Run until a condition holds, for at most `limit_ms` of cluster time.
@@ -503,15 +460,7 @@ class Session:
     @locked
     def cut(self, text: str) -> None:
         """Partition the network into groups (`1|23`), or cut a one-way link (`1>3`)."""
-        members = self._world.member_ids
-        try:
-            links = parse_cut(text, members)
-        except ValueError:
-            raise UserError(
-                f"{text!r} is not a valid partition. Type groups such as 1|23, or one direction "
-                f"such as 1>3. The members are {', '.join(map(member_name, members))}."
-            ) from None
-        self._perform(decisions.Cut(links))
+        self._perform(decisions.Cut(parse_cut(text, self._world.member_ids)))
 
     def heal(self) -> None:
         """Restore all cut links."""
@@ -873,9 +822,3 @@ class Session:
 
     def close(self) -> None:
         """Release sockets, threads and files; a simulated session has none."""
-
-
-def _with_student_code(setup: Setup, code: StudentCode, members: Collection[int]) -> Setup:
-    from learnetcd.student_code.adapters import with_student_code  # lazy: few runs need it
-
-    return with_student_code(setup, code, members)

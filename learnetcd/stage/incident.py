@@ -24,7 +24,7 @@ from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.decisions import TypeLine
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.library import INCIDENTS
-from learnetcd.simulator.language.scene_file import Incident
+from learnetcd.simulator.language.scene_header import Incident
 from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.world import World
 

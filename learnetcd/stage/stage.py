@@ -17,9 +17,10 @@ from dataclasses import replace
 from learnetcd.code_view import CodeView
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session.opening import SCENE_API
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import start_history
-from learnetcd.session.session import SCENE_API, Session, StepSize
+from learnetcd.session.session import Session, StepSize
 from learnetcd.session.views import PacketView
 from learnetcd.session.views.run import GoalStatus
 from learnetcd.simulator.decisions import Cut, Decision, Heal, Submit

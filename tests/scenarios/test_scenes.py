@@ -15,7 +15,7 @@ import learnetcd.simulator
 import learnetcd_lessons
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.library import load_scene, scene_names, scene_text, scenes
-from learnetcd.simulator.language.scene_file import TOPICS
+from learnetcd.simulator.language.scene_header import TOPICS
 from learnetcd.simulator.language.scene_runner import play, start_scene
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.timeline import Timeline

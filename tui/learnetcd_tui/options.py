@@ -18,8 +18,9 @@ from urllib.parse import urlsplit
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session.opening import SCENE_API
 from learnetcd.session.real.read_only import ReadableSession
-from learnetcd.session.session import SCENE_API, Session
+from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import printable
 from learnetcd_tui.preferences import starts_on_stage

@@ -9,7 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.acts.faults import more
-from learnetcd.session.session import SCENE_API, Session
+from learnetcd.session.opening import SCENE_API
+from learnetcd.session.session import Session
 
 if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING
 
 from learnetcd.controller.differences import DIFFERENCES
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.session.session import SCENE_API, Session
+from learnetcd.session.opening import SCENE_API
+from learnetcd.session.session import Session
 from learnetcd.text import user_path
 
 if TYPE_CHECKING:

@@ -53,6 +53,11 @@ def is_decoration(line: str) -> bool:
     return re.fullmatch(r"([-*_=~])( ?\1){2,}|[\u2013—]+-*|```\w*", line.strip()) is not None
 
 
+def is_blank(line: str) -> bool:
+    """Whether a line of a file is empty, or only a decoration."""
+    return not line.strip() or is_decoration(line)
+
+
 def parse_value(text: str) -> str:
     """The value that these words stand for; a `UserError` if one of them is ambiguous."""
     words = text.strip().split(" ")

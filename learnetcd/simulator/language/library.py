@@ -20,7 +20,8 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.search import keywords_of, search
 from learnetcd.simulator.decisions import Decision, Note
-from learnetcd.simulator.language.scene_file import ALERT, TOPICS, Scene, parse, parse_header
+from learnetcd.simulator.language.scene_file import Scene, parse, parse_header
+from learnetcd.simulator.language.scene_header import ALERT, TOPICS
 from learnetcd.simulator.language.scene_index import TERMS
 from learnetcd.text import read_text, user_path
 

@@ -43,42 +43,25 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from operator import itemgetter
 
-from learnetcd.errors import UserError, did_you_mean, unknown_name_error
+from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.old_names.scenes import HEADER_KEYS
-from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.incidents import variants
-from learnetcd.simulator.language import conditions, scene_commands, setup_lines
-from learnetcd.simulator.language.free_text import is_decoration, without_comment
+from learnetcd.simulator.language import conditions, scene_commands
+from learnetcd.simulator.language.free_text import is_blank, without_comment
 from learnetcd.simulator.language.scene_commands import SceneCommand
-from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_goal, parse_label
-from learnetcd.simulator.setup import V2, Setup
+from learnetcd.simulator.language.scene_header import (
+    ALERT,
+    KEYS,
+    Header,
+    Incident,
+    validate_setup_line,
+)
+from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_label
+from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
 
-TOPICS = (
-    "elections",
-    "pre-vote",
-    "replication",
-    "safety",
-    "disks",
-    "snapshots",
-    "members",
-    "reads",
-    "clients",
-    "v3 store",
-    "leadership",
-    "clocks",
-    "network",
-)
-"""The topics of scenes, in the order in which they are shown."""
-
-PICTURES = ("raft", "store", "kubernetes", "history", "disk", "member", "database")
-"""What the stage can show. The last two show one member, as in `disk S2`."""
-
 CAPTION, LABEL = '"', "@"
-
-ALERT = "Alert: "
 
 LINE_SYMBOLS = {
     "#": "a note",
@@ -110,26 +93,6 @@ class SceneLine:
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Incident:
-    """What an incident adds to a scene, whose claim is the cause."""
-
-    alert_title: str
-    alert_text: str
-    hints: tuple[str, ...]
-    prevention: str
-    helps: tuple[Goal, ...]
-    harms: tuple[Goal, ...]
-    """What the review says of a command after which the condition becomes true."""
-    repair: tuple[str, ...]
-    """The lines of the reference repair, as they are typed at the prompt."""
-
-    @property
-    def note(self) -> Note:
-        """The last step of the opening, by which a share code's incident is recognized."""
-        return Note(f"{ALERT}{self.alert_title}")
-
-
-@fast_dataclass(frozen=True, slots=True)
 class Scene:
     """A claim, with the commands and expected results that demonstrate it."""
 
@@ -154,7 +117,7 @@ class Scene:
     strict: bool = False
     """Whether a stale quote is an error rather than a warning, as it is in the library."""
     picture: str = ""
-    """One of `PICTURES`, and perhaps a member; empty if the stage chooses."""
+    """One of `scene_header.PICTURES`, and perhaps a member; empty if the stage chooses."""
     question: str = ""
     """The caption with which the stage opens."""
     stage_title: str = ""
@@ -224,11 +187,11 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
     source = _split_clean_lines(text)
     lines = _choose_variant(name, source, seed)
     begin, end = _header_range(lines)
-    errors, header, body = _ErrorCollector(), _Header(), list[SceneLine]()
+    errors, header, body = _ErrorCollector(), Header(), list[SceneLine]()
     for number, line in enumerate(lines[begin:end], begin + 1):
         with errors.at(number):
             header.read(number, line)
-    setup, start = header.parse_setup(errors), header.parse_start(errors)
+    setup, start = _parse_setup(header, errors), _parse_start(header, errors)
     with errors.at(max(1, end)):
         header.check()
     incident = header.incident(lines[end:])
@@ -243,7 +206,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
         claim=header.values["claim"],
         citation=header.values.get("cites", ""),
         topic=header.values.get("topic", ""),
-        fails_under=_split(header.values.get("fails-under", "")),
+        fails_under=header.fails_under,
         setup=setup,
         grain=header.step_size,
         start=start,
@@ -274,7 +237,7 @@ def parse_header(text: str) -> Mapping[str, str]:
     """The claim, the topic and the like, without `setup`, `start` and the body."""
     lines = _choose_variant("", _split_clean_lines(text), 1)
     begin, end = _header_range(lines)
-    header = _Header()
+    header = Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
         header.read(number, line)
     return header.values
@@ -288,33 +251,25 @@ def _split_clean_lines(text: str) -> list[str]:
     ]
 
 
-def _split(text: str, separator: str = ",") -> tuple[str, ...]:
-    return tuple(word.strip() for word in text.split(separator) if word.strip())
-
-
 # --- the header -----------------------------------------------------------------------------------
 
 
 def _header_range(lines: Sequence[str]) -> tuple[int, int]:
     """The header's line range, which follows any leading blank lines and notes."""
-    begin = next((at for at, line in enumerate(lines) if not _is_blank(line) and line[0] != "#"), 0)
+    begin = next((at for at, line in enumerate(lines) if not is_blank(line) and line[0] != "#"), 0)
     end = begin
     while end < len(lines) and not _ends_header(lines[end]):
         end += 1
     return begin, end
 
 
-def _is_blank(line: str) -> bool:
-    return not line.strip() or is_decoration(line)
-
-
 def _ends_header(line: str) -> bool:
     """Whether a line ends the header: a blank line, a symbol or a command, but not a note."""
     if line.startswith("#"):
         return False
-    if _is_blank(line) or line[0] in LINE_SYMBOLS:
+    if is_blank(line) or line[0] in LINE_SYMBOLS:
         return True
-    if line.partition(":")[0] in (*_Header.SINGLE_KEYS, *_Header.REPEATABLE_KEYS):
+    if line.partition(":")[0] in KEYS:
         return False
     try:
         scene_commands.parse(line)
@@ -323,132 +278,25 @@ def _ends_header(line: str) -> bool:
     return True
 
 
-class _Header:
-    """Collects the header's lines."""
+def _parse_setup(header: Header, errors: _ErrorCollector) -> Setup:
+    """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""
+    with suppress(UserError):
+        return Setup.parse([validate_setup_line(text) for _, text in header.setup])
+    valid_lines: list[str] = []
+    for number, text in header.setup:
+        with errors.at(number):
+            line = validate_setup_line(text)
+            Setup.parse([*valid_lines, line])
+            valid_lines.append(line)
+    return Setup.parse(valid_lines)
 
-    SINGLE_KEYS = (
-        "title",
-        "claim",
-        "cites",
-        "topic",
-        "fails-under",
-        "step-size",
-        "watch",
-        "picture",
-        "question",
-        "stage-title",
-        "vary",
-        "alert",
-        "prevention",
-    )
-    REPEATABLE_KEYS = ("setup", "start", "goal", "hint", "helps", "harms")
 
-    def __init__(self) -> None:
-        self.values: dict[str, str] = {}
-        self.setup: list[tuple[int, str]] = []
-        self.start: list[tuple[int, str]] = []
-        """With the numbers of their lines."""
-        self.conditions: dict[str, list[Goal]] = {"goal": [], "helps": [], "harms": []}
-        self.hints: list[str] = []
-        self.step_size = StepSize.MESSAGE
-
-    def read(self, number: int, line: str) -> None:
-        if line.startswith("#"):
-            return
-        key, colon, value = (part.strip() for part in line.partition(":"))
-        key = HEADER_KEYS.get(key, key)
-        if not colon or key not in (*self.SINGLE_KEYS, *self.REPEATABLE_KEYS):
-            hint = did_you_mean(key, [*self.SINGLE_KEYS, *self.REPEATABLE_KEYS])
-            hint = hint and f"{hint} "
-            known = ", ".join((*self.SINGLE_KEYS, *self.REPEATABLE_KEYS))
-            raise UserError(
-                f"{line!r} is not a valid header line. {hint}Expected 'key: value' with one of "
-                f"these keys: {known}. A blank line ends the header."
-            )
-        if key in ("topic", "step-size", "fails-under", "picture"):
-            value = without_comment(value)
-        if not value:
-            raise UserError(f"{key!r} has no value.")
-        if key == "setup":
-            self.setup += [(number, item) for item in _split(without_comment(value), ";")]
-        elif key == "start":
-            self.start += [(number, item) for item in _split(without_comment(value), ";")]
-        elif key in self.conditions:
-            self.conditions[key].append(parse_goal(value))
-        elif key == "hint":
-            self.hints.append(value)
-        elif key in self.values:
-            raise UserError(f"{key!r} appears twice. Its first value is {self.values[key]!r}.")
-        else:
-            self.values[key] = value
-            self.check_value(key, value)
-
-    def check_value(self, key: str, value: str) -> None:
-        if key == "topic" and value not in TOPICS:
-            raise unknown_name_error("topic", value, TOPICS)
-        if key == "picture":
-            name, _, member = value.partition(" ")
-            if name not in PICTURES:
-                raise unknown_name_error("picture", name, PICTURES)
-            if member and not re.fullmatch("S[1-7]", member):
-                raise UserError(f"Expected a member such as S2 after {name!r}, found {member!r}.")
-        if key == "step-size":
-            step_sizes = {
-                step_size.name.lower(): step_size
-                for step_size in (StepSize.EFFECT, StepSize.MESSAGE)
-            }
-            if value not in step_sizes:
-                raise UserError(f"The step size must be 'effect' or 'message', found {value!r}.")
-            self.step_size = step_sizes[value]
-
-    def stage_title(self) -> str:
-        """The title on the stage, if it differs from `title`. It says so if the subject is v2."""
-        title = self.values.get("stage-title") or self.values.get("title", "")
-        if "v2" not in title and any(line.split() == ["api", V2] for _, line in self.setup):
-            return f"{title} (v2 API)" if title else "The v2 API"
-        return self.values.get("stage-title", "")
-
-    def check(self) -> None:
-        if "claim" not in self.values:
-            raise UserError("The header needs a line 'claim: ...' that says what the scene shows.")
-        if "alert" in self.values and not self.conditions["goal"]:
-            raise UserError("An incident needs a line such as 'goal: Restore quorum ? can commit'.")
-
-    def incident(self, body: Iterable[str]) -> Incident | None:
-        """The scene's incident, if it has an alert."""
-        if "alert" not in self.values:
-            return None
-        title, _, text = (part.strip() for part in self.values["alert"].partition("|"))
-        typed = (line.strip().removeprefix("$ ") for line in body if not _is_blank(line))
-        return Incident(
-            alert_title=title,
-            alert_text=text,
-            hints=tuple(self.hints),
-            prevention=self.values.get("prevention", ""),
-            helps=tuple(self.conditions["helps"] or self.conditions["goal"]),
-            harms=tuple(self.conditions["harms"]),
-            repair=tuple(line for line in typed if not line.startswith("#")),
-        )
-
-    def parse_setup(self, errors: _ErrorCollector) -> Setup:
-        """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""
-        with suppress(UserError):
-            return Setup.parse([setup_lines.validate_line(text) for _, text in self.setup])
-        valid_lines: list[str] = []
-        for number, text in self.setup:
-            with errors.at(number):
-                line = setup_lines.validate_line(text)
-                Setup.parse([*valid_lines, line])
-                valid_lines.append(line)
-        return Setup.parse(valid_lines)
-
-    def parse_start(self, errors: _ErrorCollector) -> tuple[SceneCommand, ...]:
-        """Parse the `start` commands."""
-        start: list[SceneCommand] = []
-        for number, text in self.start:
-            with errors.at(number):
-                start.append(scene_commands.parse(text))
-        return tuple(start)
+def _parse_start(header: Header, errors: _ErrorCollector) -> tuple[SceneCommand, ...]:
+    start: list[SceneCommand] = []
+    for number, text in header.start:
+        with errors.at(number):
+            start.append(scene_commands.parse(text))
+    return tuple(start)
 
 
 # --- the body -------------------------------------------------------------------------------------
@@ -456,7 +304,7 @@ class _Header:
 
 def parse_body_line(number: int, line: str) -> Iterator[SceneLine]:
     """Yield the parsed line, or nothing if it is blank."""
-    if _is_blank(line):
+    if is_blank(line):
         return
     symbol = line[0] if line[0] in LINE_SYMBOLS else ""
     text = line[1:].strip() if symbol else line
@@ -508,17 +356,13 @@ def _check_client(text: str) -> None:
         raise UserError(f"Expected a request's result such as '= c1 done', found '= {text}'.")
 
 
-def _check_condition(text: str) -> None:
-    conditions.parse(text)
-
-
 _CHECKS: dict[str, Callable[[str], object]] = {
     CAPTION: parse_caption,
     LABEL: parse_label,
     ">": _check_state,
     "!": _check_verdict,
     "=": _check_client,
-    "?": _check_condition,
+    "?": conditions.parse,
 }
 
 

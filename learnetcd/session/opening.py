@@ -1,0 +1,77 @@
+"""Opening a run: the first history of a session, from a scene or with a student's code."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError
+from learnetcd.old_names.scenes import current_scene_name
+from learnetcd.session.run_tree import History, Origin, start_history
+from learnetcd.simulator.invariants import InvariantChecker
+from learnetcd.simulator.language import library
+from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.setup import V2, V3, Setup
+from learnetcd.simulator.timeline import Timeline
+
+if TYPE_CHECKING:
+    from learnetcd.student_code.file import StudentCode
+
+SCENE_API = "scene"
+"""The value of `api` with which a scene opens as it is written."""
+
+
+def open_scene(
+    scene: str | None,
+    members: int | None,
+    profile: str | None,
+    seed: int | None,
+    student_code: StudentCode | None,
+    student_members: Collection[int],
+    api: str | None,
+) -> History:
+    """Start a scene or a new cluster. `Session.open` describes the arguments."""
+    if members is not None and not 1 <= members <= 7:
+        raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
+    scene = current_scene_name(scene or "")
+    opened = library.load_scene(scene, 1 if seed is None else seed) if scene else None
+    setup = opened.setup if opened else Setup()
+    if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
+        setup = replace(setup.with_hold_proposals(), api=setup.api if api else V2)
+    if student_code is not None and "apply" in student_code.functions:
+        api = V2  # their store replaces only the v2 store
+    setup = replace(
+        setup,
+        members=setup.members if members is None else tuple(range(1, members + 1)),
+        profile=setup.profile if profile is None else profile,
+        seed=setup.seed if seed is None else seed,
+        api=api if api and api != SCENE_API else setup.api,
+    )
+    if student_code is not None:
+        setup = _with_student_code(setup, student_code, student_members)
+    if opened is None:
+        return start_history(setup, Origin(api=V2 if api == V2 else V3))
+    return start_history(setup, Origin.of(opened, scene))
+
+
+def replay_with_student_code(
+    recording: Recording, student_code: StudentCode, student_members: Collection[int]
+) -> History:
+    """Replay a recording for as long as its decisions are possible with a student's code."""
+    setup = _with_student_code(recording.setup, student_code, student_members)
+    timeline, missing = Timeline(setup, InvariantChecker()), ""
+    try:
+        for decision in recording.decisions:
+            timeline.decide(decision)
+    except UserError as error:  # impossible now, or written by a later version
+        missing = f"Step {timeline.length + 1} cannot be replayed with your code: {error}"
+    history = History(timeline, Origin(recording.title))
+    history.truncation_reason = missing
+    return history
+
+
+def _with_student_code(setup: Setup, code: StudentCode, members: Collection[int]) -> Setup:
+    from learnetcd.student_code.adapters import with_student_code  # lazy: few runs need it
+
+    return with_student_code(setup, code, members)
