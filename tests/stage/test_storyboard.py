@@ -315,8 +315,27 @@ def test_a_label_disappears_with_its_caption():
         ('"\n@ S1: a', "has no caption"),
         ('" One.\n@ S1 is down', "Expected a name"),
         (f'" One.\n@ S1: {"a" * 41}', "at most 40 characters"),
+        ('" One.\n@ S9: a', r"line \d+: There is no member S9 to label. .* are S1, S2, S3\."),
+        ('" One.\n@ S4: a', "no member S4"),
+        ('" One.\n@ s2: a', "no member s2"),
+        ('start S4\n" One.\n@ S5: a', "no member S5 .* S3, S4"),
     ],
 )
 def test_an_invalid_label_is_an_error(body: str, error: str):
     with pytest.raises(UserError, match=error):
         parse("mine", f"{HEADER}crash S1\n{body}")
+
+
+@pytest.mark.parametrize(
+    ("header", "later"),
+    [
+        ("setup: members 4\n", ""),
+        ("setup: learners S4\n", ""),
+        ("start: start S4\n", ""),
+        ("", "start S4"),
+        ("", "change S2 -S1 +S4 learner"),
+    ],
+)
+def test_a_label_may_name_any_member_that_the_scene_has_or_adds(header: str, later: str):
+    text = f'claim: Mine.\n{header}\ncrash S1\n" One.\n@ S4: a\n{later}'
+    assert storyboard(text).captions[0].labels == (("S4", "a"),)

@@ -43,6 +43,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from operator import itemgetter
 
+from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.incidents import variants
@@ -200,6 +201,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
             body += parse_body_line(number, line.strip())
     if not errors.errors:
         errors.errors += _find_misplaced_captions(body)
+        errors.errors += _find_labels_of_unknown_members(setup, start, body)
     errors.raise_if_any(name)
     return Scene(
         name=name,
@@ -337,6 +339,21 @@ def _find_misplaced_captions(body: Iterable[SceneLine]) -> Iterator[tuple[int, s
             has_command = has_command and caption.until is not None
         elif line.command is not None:
             has_command = True
+
+
+def _find_labels_of_unknown_members(
+    setup: Setup, start: Iterable[SceneCommand], body: Sequence[SceneLine]
+) -> Iterator[tuple[int, str]]:
+    """Report each label for a member that is neither in the setup nor added by a command."""
+    members = set(map(member_name, (*setup.members, *setup.learners)))
+    for command in (*start, *(line.command for line in body if line.command)):
+        if command.text.startswith(("start ", "change ")):
+            members.update(re.findall(r"(?:^start |\+)(S\d+)", command.text))
+    known = ", ".join(sorted(members))
+    for line in body:
+        name = parse_label(line.text)[0] if line.symbol == LABEL else ""
+        if re.fullmatch(r"[Ss]\d+", name) and name not in members:
+            yield line.number, f"There is no member {name} to label. The members are {known}."
 
 
 def _check_state(text: str) -> None:
