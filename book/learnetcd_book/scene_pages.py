@@ -18,7 +18,8 @@ from itertools import groupby
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.figures.svg import element
 from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
-from learnetcd.simulator.language.scene_file import Incident, Scene
+from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.language.scene_header import Incident
 from learnetcd.stage.scripts import next_scene, title
 from learnetcd_book import frames, indexes
 from learnetcd_book.chapter_page import raw_html

@@ -33,6 +33,7 @@ from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.verification.random_runs.swarm import run as run_plan
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
 
@@ -99,7 +100,9 @@ class BusyCluster:
 def elect(world: World) -> None:
     """Make S1 the leader."""
     world.decide(Campaign(1))
-    assert schedule.run(world, until=lambda now: schedule.leader(now) == 1), "S1 was not elected"
+    assert schedule.run(world, until=lambda now: leader_of_latest_term(now) == 1), (
+        "S1 was not elected"
+    )
 
 
 def next_busy_decision(world: World) -> Decision:

@@ -26,10 +26,8 @@ EXTRA_ACTION_EXAMPLES = (
     ("open synced", "release the inputs held there", GATES),
     ("skew 900", "make its clock run slow (900 = 0.9x) or fast (1100 = 1.1x)", CLOCKS),
     ("timer 12", "fire its election timer in 12 ticks", CLOCKS),
-    ("drop S1>S2 append", (
-"drop the next message of a type on a link; drop all S1>S2 drops them all"
-),
-     MESSAGES),
+    ("drop S1>S2 append",
+     "drop the next message of a type on a link; drop all S1>S2 drops them all", MESSAGES),
     ("delay S1>S2 50 80", "delay messages on a link by 50 to 80 ms", MESSAGES),
     ("weather 100 0 50", "of every 1,000 messages, drop 100, duplicate 0 and reorder 50", MESSAGES),
     ("crash S1 keep 1", "crash S1; one of its unsynced records reaches the disk", DISKS),

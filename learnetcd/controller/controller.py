@@ -30,12 +30,12 @@ from learnetcd.controller.score import Score
 from learnetcd.controller.target import Target
 from learnetcd.controller.view_state import (
     ClusterMode,
-    ExplanationView,
     PredictionCard,
     Source,
     ViewState,
 )
 from learnetcd.errors import UserError
+from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
@@ -99,7 +99,7 @@ class Controller:
         """Whether a user interface advances time frame by frame and displays each frame."""
         self.since: int
         """The step before the last action."""
-        self.explanation: ExplanationView | None
+        self.explanation: Explanation | None
         self.explained_target: Target | None
         """The subject of `explanation`, which is explained again after each action."""
         self.notice: str

@@ -8,17 +8,18 @@ anything else                       why is it so?
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import ExplanationView
 from learnetcd.errors import UserError
-from learnetcd.session.explain.subjects import Subject
+from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.views import ClusterView, PacketView, ProxyView
 
 DIRECTOR = "etcd proxy/httpproxy/director.go"
 
 
-def explain_target(session: ReadableSession, target: Target) -> ExplanationView:
+def explain_target(session: ReadableSession, target: Target) -> Explanation:
     """Ask the session to explain a target."""
     view = session.view()
     if target.kind == "proxy":
@@ -27,14 +28,13 @@ def explain_target(session: ReadableSession, target: Target) -> ExplanationView:
     full_session = session.full()
     explain = full_session.why_not if is_why_not_question(view, target) else full_session.why
     explanation = explain(subject)
-    lines = tuple(explanation.lines)
     if target.kind == "message" and (packet := find_selected_packet(view, target)):
         fields = "   ".join(f"{name}: {value}" for name, value in packet.fields)
-        lines = ((" ", fields, ""), *lines)
-    return ExplanationView(explanation.title, lines)
+        return replace(explanation, lines=((" ", fields, ""), *explanation.lines))
+    return explanation
 
 
-def explain_proxy(proxy: ProxyView | None) -> ExplanationView:
+def explain_proxy(proxy: ProxyView | None) -> Explanation:
     """Explain which member the proxy forwards to, and why it avoids others."""
     if proxy is None:
         raise UserError("There is no proxy in this run.")
@@ -50,7 +50,7 @@ def explain_proxy(proxy: ProxyView | None) -> ExplanationView:
         for name, reason in proxy.avoided
     ]
     lines += [(" ", f"{request} is waiting for {name}.", "") for request, name in proxy.under_way]
-    return ExplanationView(title, tuple(lines))
+    return Explanation(title, tuple(lines))
 
 
 def target_to_subject(target: Target) -> Subject:

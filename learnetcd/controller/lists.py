@@ -9,6 +9,7 @@ to the browser.
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from learnetcd.controller import arguments
 from learnetcd.controller.acts import file_export, membership
@@ -29,7 +30,7 @@ class Row:
     name: str
     """The value that this row selects."""
     status: str
-    """A short status shown before the name: `on`, `OFF` or `current_marker`."""
+    """A short status shown before the name: `on`, `OFF` or `here`."""
     text: str
     """A one-sentence description."""
     group: str = ""
@@ -140,16 +141,8 @@ def extra_action_rows(controller: Controller) -> list[Row]:
 def member_rows(controller: Controller) -> list[Row]:
     """The membership changes, preceded by a demonstration of the unsafe one."""
     unsafe = "see how two simultaneous changes break safety, next to the safe way"
-    return [Row(membership.TWO_AT_ONCE, "", unsafe), *action_group_rows(arguments.MEMBERS)]
-
-
-def action_group_rows(group: str) -> list[Row]:
-    """The rows for one group of the actions that have no dedicated key."""
-    return [
-        Row(example, "", meaning)
-        for example, meaning, row_group in arguments.EXTRA_ACTION_EXAMPLES
-        if row_group == group
-    ]
+    changes = (row for row in extra_action_rows(controller) if row.group == arguments.MEMBERS)
+    return [Row(membership.TWO_AT_ONCE, "", unsafe), *(replace(row, group="") for row in changes)]
 
 
 def disk_rows(controller: Controller) -> list[Row]:

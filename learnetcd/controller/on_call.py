@@ -68,7 +68,6 @@ class OnCall:
     """One reader's attempt at the incident of a session."""
 
     def __init__(self, session: Session) -> None:
-        """Start with nothing given away."""
         self.session, self.history = session, session.history
         self.is_revealed = False
         self._hint_count = 0

@@ -15,6 +15,7 @@ from learnetcd.code_view import CodeView
 from learnetcd.controller.target import Target
 from learnetcd.core.tracing import member_name
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.views import (
     BranchView,
     Choice,
@@ -24,15 +25,6 @@ from learnetcd.session.views import (
     MemberView,
     Narration,
 )
-
-
-@fast_dataclass(frozen=True, slots=True)
-class ExplanationView:
-    """An explanation: a title, followed by conditions met (+), conditions unmet (-) and remarks."""
-
-    title: str
-    lines: tuple[tuple[str, str, str], ...]
-    """(sign, sentence, citation)."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -85,7 +77,7 @@ class ViewState:
     landmarks: tuple[LandmarkView, ...] = ()
     invariants: tuple[InvariantView, ...] = ()
     branches: tuple[BranchView, ...] = ()
-    explanation: ExplanationView | None = None
+    explanation: Explanation | None = None
     source: Source | None = None
     card: PredictionCard | None = None
     watched: str = ""

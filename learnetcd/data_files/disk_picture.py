@@ -38,7 +38,6 @@ class DiskPicture:
     unit = "log index"
 
     def __init__(self, files: DataFiles, redaction: Redaction) -> None:
-        """List the steps."""
         self._files, self._wal, self._redaction = files, files.wal, redaction
         self.steps: Sequence[int]
         """The position of an entry or, if negative, `~number` of an item in the WAL's damage."""

@@ -47,7 +47,6 @@ class Progress:
     """How far the reading is, for another thread to display."""
 
     def __init__(self) -> None:
-        """Start with nothing read."""
         self.task = "Reading"
         self.fraction = 0.0
 

@@ -32,7 +32,6 @@ class StorePicture:
     name = "store"
 
     def __init__(self, index: KeyIndex, redaction: Redaction) -> None:
-        """Start with all keys."""
         self._index, self._redaction, self.unit = index, redaction, index.unit
         self.steps: Sequence[int] = range(len(index))
         """The positions of the versions that are shown."""

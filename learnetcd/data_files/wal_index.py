@@ -12,6 +12,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -90,12 +91,10 @@ class WalIndex:
 
     def list_terms(self) -> list[Term]:
         """The terms that appear in an entry or a hard state, oldest first."""
-        starts = {
-            term: bisect_left(self.terms, term) for term in sorted({*self.votes, *self.terms})
-        }
+        first_of = partial(bisect_left, self.terms)
         return [
-            Term(term, self.votes.get(term, 0), range(start, bisect_left(self.terms, term + 1)))
-            for term, start in starts.items()
+            Term(term, self.votes.get(term, 0), range(first_of(term), first_of(term + 1)))
+            for term in sorted({*self.votes, *self.terms})
         ]
 
     def location(self, position: int) -> tuple[Path, int]:

@@ -570,11 +570,11 @@ RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.controller.lists": {"Choosable": "SelectionList"},
     "learnetcd.controller.speed": {"Pace": "PlaybackSpeed"},
     "learnetcd.controller.view_state": {
-        "Answer": "ExplanationView",
+        "Answer": "Explanation",
         "Card": "PredictionCard",
         "Sight": "ViewState",
         "Standing": "ClusterMode",
-        "WhyAnswer": "ExplanationView",
+        "WhyAnswer": "Explanation",
     },
     "learnetcd.session.predictions": {"Judgement": "PredictionResult"},
     "learnetcd.session.real.attached": {"Waiting": "GateInput"},

@@ -24,7 +24,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision, PassTime
 from learnetcd.simulator.sentences import intervention_sentence
-from learnetcd.simulator.step_sizes import Lookahead
+from learnetcd.simulator.step_sizes import Lookahead, finish_current_millisecond, max_wait_ms
 from learnetcd.simulator.world import World
 
 RECORDED_WAIT_MS = 60_000
@@ -80,31 +80,11 @@ def plan_next_change(world: World, recorded: Iterable[Decision] = ()) -> tuple[l
         )
         scout.decide(decision)
         if not is_automatic or member_summaries(scout.world) != before:
-            _finish_due_work(scout)
-            action_text = (
-                ""
-                if is_automatic
-                else intervention_sentence(scout.world, decision) or decision.text()
-            )
-            return scout.decisions, action_text
+            finish_current_millisecond(scout, set(scout.world.member_ids))
+            if is_automatic:
+                break
+            return scout.decisions, intervention_sentence(scout.world, decision) or decision.text()
     return scout.decisions, ""
-
-
-def max_wait_ms(world: World) -> int:
-    """Two election timeouts."""
-    configs = [world.config(member) for member in world.member_ids]
-    return 2 * max(config.election_ticks * config.tick_ms for config in configs)
-
-
-def _finish_due_work(scout: Lookahead) -> None:
-    """Finish what is due in this millisecond, and then the work of disks and stores."""
-    now = scout.world.now
-    while decision := scout.find(lambda due: due.at <= now):
-        scout.decide(decision)
-    while decision := world_queries.local_work(scout.world, scout.world.member_ids):
-        if scout.is_replaying and decision != scout.next_recorded:
-            return
-        scout.decide(decision)
 
 
 # --- in words -------------------------------------------------------------------------------------
@@ -133,11 +113,9 @@ def explain_no_change(world: World, waited_ms: int) -> str:
     if not world.alive_ids:
         return "Nothing can change, because all members are down. U restarts the selected one."
     leader = world_queries.leader_of_latest_term(world)
-    reason = (
-        (f"{member_name(leader)} is the leader and only sends heartbeats")
-        if leader
-        else ("nothing is scheduled")
-    )
+    reason = "nothing is scheduled"
+    if leader:
+        reason = f"{member_name(leader)} is the leader and only sends heartbeats"
     return (
         f"Nothing has changed for {waited_ms:,} ms: {reason}. Try a write (P), a crash (K), a "
         "partition (C) or a timeout (T)."

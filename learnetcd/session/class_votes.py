@@ -34,14 +34,8 @@ def vote_sentences(history: History) -> Iterator[tuple[Narration, ClassVote]]:
 
 def explain_vote(history: History, subject: Subject) -> Explanation | None:
     """The vote counts per option for one of these sentences, or None for any other subject."""
-    vote = next(
-        (
-            vote
-            for sentence, vote in vote_sentences(history)
-            if Subject.event(sentence.event_id) == subject
-        ),
-        None,
-    )
+    votes = {Subject.event(sentence.event_id): vote for sentence, vote in vote_sentences(history)}
+    vote = votes.get(subject)
     if vote is None:
         return None
     lines = [

@@ -76,7 +76,6 @@ class RequestCaptured(Exception):
     """Raised to intercept the request that a verb has built."""
 
     def __init__(self, request: Request) -> None:
-        """Keep the request."""
         super().__init__()
         self.request = request
 

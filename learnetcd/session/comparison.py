@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from itertools import zip_longest
 
 from learnetcd.session.run_tree import History
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.world import World
 
@@ -79,8 +80,7 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
 
 
 def _verdict(end: World) -> str:
-    violations = end.judge.violations if end.judge else ()
-    names = ", ".join(violation.title for violation in violations)
+    names = ", ".join(violation.title for violation in world_queries.violations(end))
     return f"violates {names}" if names else "violates nothing"
 
 

@@ -67,7 +67,7 @@ def choice_text(world: World, decision: Decision) -> str:
 
 def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
     sender, receiver, number = decision.sender, decision.receiver, decision.number
-    packet = world.network.packets.get((sender, receiver, number, decision.copy))
+    packet = world.network.packets.get(decision.key)
     kind = message_name(packet.message) if packet else "message"
     copy = f".{decision.copy}" if decision.copy else ""
     what = f"{member_name(sender)}→{member_name(receiver)} {kind} ({number}{copy})"

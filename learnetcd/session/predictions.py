@@ -109,11 +109,9 @@ def _next_leader_questions(world: World, old: int) -> Iterator[Prediction]:
     # If no member can win, terms rise forever. Ask once rather than once per term.
     can_win = any(world_queries.reaches_a_quorum(world, member) for member in eligible)
     term = max(world_queries.term(world, member) for member in eligible) if can_win else "no end"
-    now = (
-        (f"{member_name(old)} is the leader, but cannot reach a quorum")
-        if old
-        else "There is no leader"
-    )
+    now = "There is no leader"
+    if old:
+        now = f"{member_name(old)} is the leader, but cannot reach a quorum"
 
     def next_leader(world: World) -> int | None:
         leader = world_queries.leader_of_latest_term(world)

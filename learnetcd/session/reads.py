@@ -21,6 +21,7 @@ from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.simulator.decisions import Deliver, Drop, FireTimer, Submit, Sync
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.world import World
+from learnetcd.text import count
 
 LIMIT_S = 10
 """The limit in seconds of cluster time. A client times out before it."""
@@ -79,8 +80,13 @@ def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
     is_stale = actual.startswith("stale: ")
     summary += f", which is {actual}" if is_stale else ""
     is_good = response is not None and response.outcome is Outcome.DONE and not is_stale
-    costs = _format_costs(("message", messages), ("log entry", entries), ("disk write", writes))
-    return "+" if is_good else "-", f"{summary}. Cost: {costs}."
+    costs = (
+        count(messages, "message"),
+        count(entries, "log entry", "log entries"),
+        count(writes, "disk write"),
+    )
+    cost = ", ".join(text for text in costs if not text.startswith("0 ")) or "nothing"
+    return "+" if is_good else "-", f"{summary}. Cost: {cost}."
 
 
 def _has_pending_effects(trial: World, caused: set[int]) -> bool:
@@ -88,17 +94,4 @@ def _has_pending_effects(trial: World, caused: set[int]) -> bool:
     return any(
         due.asked_in in caused and not isinstance(due.decision, FireTimer)
         for due in trial.choices()
-    )
-
-
-def _format_costs(*counts: tuple[str, int]) -> str:
-    """`3 messages, 1 log entry`; or `nothing`."""
-    plural = {"log entry": "log entries"}
-    return (
-        ", ".join(
-            f"{count} {what if count == 1 else plural.get(what, what + 's')}"
-            for what, count in counts
-            if count
-        )
-        or "nothing"
     )

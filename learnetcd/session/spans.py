@@ -108,7 +108,7 @@ class SpanBuilder:
         """Take one step."""
         world = self.world
         arriving = self._delivered_message(decision)
-        pending, violated = set(world.clients.pending), self._violation_titles()
+        pending, violated = set(world.clients.pending), len(world_queries.violations(world))
         notice_counts = {
             number: len(world.clients[number].notices) for number in world.clients.watching
         }
@@ -122,8 +122,8 @@ class SpanBuilder:
         self._record_fault(decision, member)
         self._record_members()
         self._record_clients(pending, notice_counts)
-        for name in self._violation_titles()[len(violated) :]:
-            self._add_marker(0, "violation", f"VIOLATED: {name}")
+        for violation in world_queries.violations(world)[violated:]:
+            self._add_marker(0, "violation", f"VIOLATED: {violation.title}")
 
     # -- messages -------------------------------------------------------------------------------
 
@@ -131,10 +131,9 @@ class SpanBuilder:
         """Return the message that this decision delivers, or None if it is lost on arrival."""
         if not isinstance(decision, Deliver):
             return None
-        key = (decision.sender, decision.receiver, decision.number, decision.copy)
-        packet = self.world.packet(key)
+        packet = self.world.packet(decision.key)
         is_lost = self.world.network.blocked(packet) or not self.world.alive(packet.receiver)
-        return None if is_lost else key
+        return None if is_lost else packet.key
 
     def _begin_message(self, packet: Packet) -> None:
         if packet.key in self._in_flight:
@@ -221,10 +220,6 @@ class SpanBuilder:
             for notice in clients[number].notices[count:]:
                 for text in labels_of_notice(notice):
                     self._add_marker(clients[number].member, "client", f"c{number} {text}")
-
-    def _violation_titles(self) -> list[str]:
-        checker = self.world.judge
-        return [violation.title for violation in checker.violations] if checker else []
 
 
 def message_label(message: Message) -> str:

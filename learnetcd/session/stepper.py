@@ -24,7 +24,6 @@ class Stepper:
     """Advances a simulated cluster."""
 
     def __init__(self, cursor: Cursor) -> None:
-        """Execute decisions wherever this cursor is."""
         self.cursor = cursor
 
     def next_decision(self) -> Decision | None:
@@ -34,12 +33,10 @@ class Stepper:
 
     def _job_decision(self) -> Decision | None:
         """What a job of the prompt does now, such as renewing its lease, unless steps lie ahead."""
-        jobs = self.cursor.history.jobs
-        return (
-            jobs.wanted_decision(self.cursor.history)
-            if jobs and not self.cursor.steps_ahead
-            else None
-        )
+        history = self.cursor.history
+        if not history.jobs or self.cursor.steps_ahead:
+            return None
+        return history.jobs.wanted_decision(history)
 
     def plan_step(self, step_size: StepSize) -> list[Decision]:
         """The decisions for one key press. On recorded steps, they end by the next stop."""

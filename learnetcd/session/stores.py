@@ -17,6 +17,7 @@ from learnetcd.errors import unknown_name_error
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.world import World
+from learnetcd.text import text_to_bytes
 
 READ_MODES = {
     "linearizable": ReadKind.INDEX,
@@ -29,7 +30,7 @@ READ_MODES = {
 def put_request(api: str, key: str, value: str) -> Request:
     """A request to set a key."""
     if _is_v3(api):
-        return V3Request(PutRequest(_encode(key), _encode(value)))
+        return V3Request(PutRequest(text_to_bytes(key), text_to_bytes(value)))
     return KeyRequest(Method.PUT, key, value)
 
 
@@ -39,21 +40,21 @@ def get_request(api: str, key: str, read: str) -> Request:
         raise unknown_name_error("read mode", read, READ_MODES)
     if _is_v3(api):
         is_local = READ_MODES[read] is ReadKind.LOCAL
-        return V3Request(RangeRequest(_encode(key), serializable=is_local))
+        return V3Request(RangeRequest(text_to_bytes(key), serializable=is_local))
     return KeyRequest(Method.GET, key, read=READ_MODES[read])
 
 
 def delete_request(api: str, key: str) -> Request:
     """A request to delete a key."""
     if _is_v3(api):
-        return V3Request(DeleteRangeRequest(_encode(key)))
+        return V3Request(DeleteRangeRequest(text_to_bytes(key)))
     return KeyRequest(Method.DELETE, key)
 
 
 def watch_request(api: str, key: str, *, stream: bool) -> Request:
     """A request to watch a key. In v3, every watch is a stream."""
     if _is_v3(api):
-        return V3Request(WatchCreateRequest(_encode(key)))
+        return V3Request(WatchCreateRequest(text_to_bytes(key)))
     return WatchRequest(key, recursive=True, stream=stream)
 
 
@@ -62,7 +63,7 @@ def only_store_with(world: World, key: str) -> str:
     name = key.lstrip("/")
     members = world_queries.running_members(world) if name else []
     in_v2 = any(member.node_at(name) for member in members)
-    spellings = (_encode(name), _encode(f"/{name}"))
+    spellings = (text_to_bytes(name), text_to_bytes(f"/{name}"))
     in_v3 = any(member.v3.store.keys.get(one) for member in members for one in spellings)
     return "" if in_v2 == in_v3 else V2 if in_v2 else V3
 
@@ -86,7 +87,3 @@ def _is_v3(api: str) -> bool:
     if api not in (V2, V3):
         raise unknown_name_error("API", api, (V2, V3))
     return api == V3
-
-
-def _encode(text: str) -> bytes:
-    return text.encode(errors="surrogateescape")

@@ -80,7 +80,6 @@ class Clients(Mapping[int, ClientRecord]):
     __slots__ = ("_pending", "_records", "_watching")
 
     def __init__(self) -> None:
-        """Create an empty collection of requests."""
         self._records: Chunks[ClientRecord] = Chunks()
         self._pending: dict[int, int] = {}  # request id -> position in `_records`
         self._watching: dict[int, int] = {}  # likewise, for open watches

@@ -20,6 +20,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from enum import Enum
+from functools import cache
 from hashlib import blake2b
 from typing import TYPE_CHECKING
 
@@ -119,8 +120,9 @@ def serialize(value: object) -> Iterator[str]:
         yield from value.broken
     elif not isinstance(value, Callable | Overrides):  # type: ignore[arg-type]
         # Tracers are only observers, and student code counts only through its results.
-        yield type(value).__name__
-        for name in state_attributes(type(value)):
+        kind: type = type(value)
+        yield kind.__name__
+        for name in state_attributes(kind):
             yield from serialize(getattr(value, name))
 
 
@@ -133,18 +135,9 @@ def disk_contents(disk: Disk) -> tuple[object, ...]:
     return disk.synced, durable, disk.last_records(disk.written - disk.synced)
 
 
-_ATTRIBUTES: dict[type, tuple[str, ...]] = {}
-
-
-def state_attributes(kind: type) -> tuple[str, ...]:
+@cache
+def state_attributes(kind: type) -> list[str]:
     """The names of a class's state attributes, in declaration order."""
-    names = _ATTRIBUTES.get(kind)
-    if names is None:
-        names = _ATTRIBUTES[kind] = tuple(_declared_attributes(kind))
-    return names
-
-
-def _declared_attributes(kind: type) -> list[str]:
     if is_dataclass(kind):
         return [field.name for field in fields(kind)]
     excluded = getattr(kind, "NOT_STATE", ())

@@ -127,7 +127,7 @@ def apply_intervention(world: World, decision: Decision) -> None:
 
 def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
     """Drop, hold, release or duplicate one message."""
-    key = (decision.sender, decision.receiver, decision.number, decision.copy)
+    key = decision.key
     packet = world.packet(key)
     match decision:
         case Drop():

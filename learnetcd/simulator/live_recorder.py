@@ -18,8 +18,6 @@ A check line is written every 250 decisions, at a cost that does not grow with t
 that is killed omits the final one, but its recording can still be replayed up to that point.
 
 **In a multi-member cluster**, each member records its own part:
-**Of several members**, each records its own part:
-
     MessageReceived(at=905, AppendEntries ...)   receive S1027... 0803108da4...   in etcd's bytes
     SnapshotReported(at=990, peer, True)         delivered S1027... S3338... on
 The recording thus contains everything this member received, and a replay reproduces its log, commit

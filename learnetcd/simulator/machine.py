@@ -189,9 +189,7 @@ class Machine:
             self.set_timer(step)
 
     def set_timer(self, step: int) -> None:
-        """Schedule the member's next timer. Its cause is the step that last changed the
-        deadline.
-        """
+        """Schedule the member's next timer. Its cause is the step that last moved it."""
         assert self.member is not None
         deadline = self.member.deadline()
         if deadline is None:
@@ -214,8 +212,7 @@ class Machine:
             self.syncs_after += (task,)
 
     def finish_sync(self, now: int, batch: int = 0) -> int:
-        """Make the current sync's records durable, start the next sync, and return the synced
-        batch.
+        """Complete the current sync, start the next one, and return the synced batch.
 
         Pass `batch` to reproduce a real disk, where one sync may have covered several requests.
         """
@@ -348,15 +345,9 @@ class Machine:
 
     def inherit_from(self, old: Machine) -> None:
         """Take over from `old` after a disk replacement: same clock, but new random numbers."""
-        for name in (
-            "_clock_set_at",
-            "_clock_reading",
-            "_counter",
-            "config",
-            "disk_ms",
-            "apply_ms",
-        ):
-            setattr(self, name, getattr(old, name))
+        self._clock_set_at, self._clock_reading = old._clock_set_at, old._clock_reading
+        self._counter, self.disk_ms, self.apply_ms = old._counter, old.disk_ms, old.apply_ms
+        self.config = old.config
         self.origin, self.data_dir, self.flags = old.origin, old.data_dir, old.flags
         self.is_lost = old.is_lost
         self.disk.set_rules(self.config.rules)

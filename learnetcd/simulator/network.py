@@ -112,7 +112,6 @@ class Network:
     )
 
     def __init__(self, setup: Setup) -> None:
-        """Create a network with no messages in flight."""
         self.packets: dict[PacketKey, Packet] = {}
         self.cuts: frozenset[Link] = frozenset()
         self.mismatches: frozenset[Link] = frozenset()
@@ -175,12 +174,10 @@ class Network:
         return False
 
     def _random_latency_ms(self, link: Link, number: int) -> int:
-        low, high = self._delays.get(link, self._default_delay)
-        return (
-            low
-            if low == high
-            else low + self._draw_random_number(LINKS, link, number, high - low + 1)
-        )
+        low, high = self.delay(link)
+        if low == high:
+            return low
+        return low + self._draw_random_number(LINKS, link, number, high - low + 1)
 
     def _draw_faults(self, link: Link, number: int) -> tuple[bool, bool, bool]:
         loss, duplication, overtaking = self.fault_rates

@@ -1,6 +1,6 @@
 """The default scheduler, which runs a cluster until a condition holds.
 
-    run(world, until=lambda world: leader(world) != 0)      # execute decisions as they become due
+    run(world, until=world_queries.has_leader)      # execute decisions as they become due
 
 Left out: randomness. The decisions that `run` makes depend only on the world, whereas
 `verification.random_runs.random_scheduler` picks them at random.
@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from learnetcd.core.raft.roles import Leader
 from learnetcd.simulator.decisions import PassTime
 from learnetcd.simulator.world import World
 
@@ -33,13 +32,3 @@ def run_for(world: World, ms: int) -> None:
     while (decision := world.next_decision()) is not None and (world.next_at() or 0) <= end:
         world.decide(decision)
     world.decide(PassTime(end))
-
-
-def leader(world: World) -> int:
-    """The running leader with the highest term, or 0 if there is none."""
-    leaders = [
-        (raft.term, raft.id)
-        for raft in (world.member(member).raft for member in world.alive_ids)
-        if isinstance(raft.role, Leader)
-    ]
-    return max(leaders, default=(0, 0))[1]

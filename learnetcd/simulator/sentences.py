@@ -1,8 +1,8 @@
 """A one-sentence description of each event in a run.
 
-    event_sentence      a trace event, such as S2 winning an election
-    intervention_sentence        an outside action, such as cutting the link from S1 to S3
-    arrival_sentence    a step with no trace event, such as a routine heartbeat reply
+    event_sentence           a trace event, such as S2 winning an election
+    intervention_sentence    an outside action, such as cutting the link from S1 to S3
+    arrival_sentence         a step with no trace event, such as a routine heartbeat reply
 
 Members emit trace events for their own steps (see `learnetcd.core.tracing`), but nothing emits one
 for a crash or a partition, so this module describes those. The TUI, `simulate` and the exports all
@@ -229,7 +229,7 @@ def _loss_sentence(loss: LoseNext) -> str:
 def _message_sentence(world: World, decision: Drop | Hold | Release | Duplicate) -> str:
     """Describe a message being dropped, held, released or duplicated."""
     sender, receiver = decision.sender, decision.receiver
-    packet = world.network.packets.get((sender, receiver, decision.number, decision.copy))
+    packet = world.network.packets.get(decision.key)
     name = message_name(packet.message) if packet else "message"
     subject = f"{member_name(sender)}'s {name} to {member_name(receiver)}"
     match decision:
@@ -254,8 +254,8 @@ def _loss_reason(world: World, sender: int, receiver: int) -> str:
 def arrival_sentence(world: World, decision: Decision) -> str:
     """Describe a step that produced no trace event."""
     match decision:
-        case Deliver(sender=sender, receiver=receiver, number=number, copy=copy):
-            packet = world.network.packets.get((sender, receiver, number, copy))
+        case Deliver(sender=sender, receiver=receiver):
+            packet = world.network.packets.get(decision.key)
             subject = message_name(packet.message) if packet else "message"
             return f"{member_name(receiver)} receives {member_name(sender)}'s {subject}: no change."
         case Receive(member=member, data=data):

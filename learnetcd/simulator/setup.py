@@ -37,6 +37,7 @@ from learnetcd.errors import UserError, suggest_examples, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.disks import initial_disk
 from learnetcd.simulator.disks.initial_disk import InitialDisk
+from learnetcd.simulator.request_syntax import format_value
 
 WALL_MS = 1_500_000_000_000
 """The wall-clock time at the start of a run (a day in July 2017). TTLs are measured from it."""
@@ -203,9 +204,9 @@ class Setup:
             lines.append(_members_line("learners", self.learners))
         lines += [f"seed {self.seed}", f"profile {self.profile}"]
         lines += [f"api {self.api}"] if self.api != V2 else []
-        lines += [f"knob {name} {_format_setting(value)}" for name, value in self.knobs]
+        lines += [f"knob {name} {format_value(value)}" for name, value in self.knobs]
         lines += [
-            f"knob {name} {_format_setting(value)} S{owner}"
+            f"knob {name} {format_value(value)} S{owner}"
             for owner, name, value in self.member_knobs
         ]
         lines += [f"broken {rule}" for rule in self.broken_rules]
@@ -294,10 +295,6 @@ def _setting_types() -> dict[str, str]:
 
 def _members_line(word: str, members: tuple[int, ...]) -> str:
     return " ".join([word, *(f"S{member}" for member in members)])
-
-
-def _format_setting(value: SettingValue) -> str:
-    return str(value) if not isinstance(value, bool) else "on" if value else "off"
 
 
 def _parse_setting(word: str) -> SettingValue:

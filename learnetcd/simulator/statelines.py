@@ -34,7 +34,7 @@ ROLE_LETTERS = {
 
 def state_lines(world: World, last: int | None = None) -> tuple[str, ...]:
     """One line per member, in order. If `last` is given, only that many entries are shown."""
-    return tuple(state_line(world, member, last) for member in world_queries.members(world))
+    return tuple(state_line(world, member, last) for member in world.member_ids)
 
 
 def state_line(world: World, member: int, last: int | None = None, api: str = V3) -> str:
@@ -43,12 +43,8 @@ def state_line(world: World, member: int, last: int | None = None, api: str = V3
         raft = world.member(member).raft
         log = raft.log
         entries = log.entries(log.first_index, log.last_index)
-        term, vote, commit_index, omitted_through = (
-            raft.term,
-            raft.vote,
-            log.commit_index,
-            log.snapshot_index,
-        )
+        term, vote, commit_index = raft.term, raft.vote, log.commit_index
+        omitted_through = log.snapshot_index
     else:
         stored = world_queries.stored_state(world, member)
         state = stored.hard_state

@@ -89,9 +89,7 @@ class Lookahead:
             self.next_recorded = next(self.recorded, None)
 
     def find(self, predicate: Callable[[Due], bool]) -> Decision | None:
-        """The first possible decision that is `predicate`. On a recorded path, only the next
-        counts.
-        """
+        """The first due decision that matches. On a recorded path, only the next one counts."""
         for due in self.world.choices():
             if predicate(due) and (not self.is_replaying or due.decision == self.next_recorded):
                 return due.decision
@@ -109,9 +107,10 @@ def _advance_by_effect(lookahead: Lookahead) -> None:
 
 def _advance_by_message(lookahead: Lookahead) -> None:
     """Advance to the next event that a user would call a step, then finish its local work."""
-    limit = _LookaheadLimit(lookahead)
-    while (decision := lookahead.next()) is not None and not limit.reached():
-        is_visible = _is_visible_step(lookahead.world, decision)
+    world = lookahead.world
+    until = world.now + max_wait_ms(world)
+    while (decision := lookahead.next()) is not None and world.now < until:
+        is_visible = _is_visible_step(world, decision)
         lookahead.decide(decision)
         member = world_queries.member_of(decision)
         if is_visible or lookahead.landmarks:
@@ -120,9 +119,7 @@ def _advance_by_message(lookahead: Lookahead) -> None:
 
 
 def _is_visible_step(world: World, decision: Decision) -> bool:
-    """Whether to stop here. Leader timers, messages lost in a partition and disk work
-    don't count.
-    """
+    """Whether to stop here: not for a leader's timer, a lost message or disk work."""
     match decision:
         case Deliver():
             return True
@@ -150,40 +147,25 @@ def _advance_by_change(lookahead: Lookahead) -> None:
     If there is no landmark, stop when the work in progress completes, or after two election
     timeouts at most.
     """
-    limit = _LookaheadLimit(lookahead)
-    before = _member_states(lookahead.world)
-    while (decision := lookahead.next()) is not None and not limit.reached():
-        is_intervention = not world_queries.is_automatic(lookahead.world, decision)
+    world = lookahead.world
+    until = world.now + max_wait_ms(world)
+    before, violations = _member_states(world), world_queries.violations(world)
+    while (decision := lookahead.next()) is not None and world.now < until:
+        is_intervention = not world_queries.is_automatic(world, decision)
         lookahead.decide(decision)
-        if lookahead.landmarks or is_intervention or limit.has_new_violation():
-            _finish_current_millisecond(
-                lookahead, set(lookahead.landmarks) | {world_queries.member_of(decision)}
-            )
+        if lookahead.landmarks or is_intervention or world_queries.violations(world) != violations:
+            involved = {*lookahead.landmarks, world_queries.member_of(decision)}
+            finish_current_millisecond(lookahead, involved)
             return
-        if world_queries.is_quiet(lookahead.world) and _member_states(lookahead.world) != before:
-            _finish_current_millisecond(lookahead, set())
+        if world_queries.is_quiet(world) and _member_states(world) != before:
+            finish_current_millisecond(lookahead, set())
             return
 
 
-class _LookaheadLimit:
-    """Limits one key press to two election timeouts."""
-
-    def __init__(self, lookahead: Lookahead) -> None:
-        self.lookahead = lookahead
-        world = lookahead.world
-        configs = [world.config(member) for member in world_queries.members(world)]
-        self.until = world.now + 2 * max(c.election_ticks * c.tick_ms for c in configs)
-        self.violations = _count_violations(world)
-
-    def reached(self) -> bool:
-        return self.lookahead.world.now >= self.until
-
-    def has_new_violation(self) -> bool:
-        return _count_violations(self.lookahead.world) > self.violations
-
-
-def _count_violations(world: World) -> int:
-    return len(world.judge.violations) if world.judge is not None else 0
+def max_wait_ms(world: World) -> int:
+    """The limit of one key press: two election timeouts."""
+    configs = map(world.config, world.member_ids)
+    return 2 * max(config.election_ticks * config.tick_ms for config in configs)
 
 
 def _member_states(world: World) -> tuple[object, ...]:
@@ -196,7 +178,7 @@ def _member_states(world: World) -> tuple[object, ...]:
     return tuple(states)
 
 
-def _finish_current_millisecond(lookahead: Lookahead, members: set[int]) -> None:
+def finish_current_millisecond(lookahead: Lookahead, members: set[int]) -> None:
     """Finish everything due in this millisecond, then the local work of the members involved.
 
     If three timers expire together, all three fire, because stopping between them would show a

@@ -90,7 +90,7 @@ def decide(world: World, decision: Decision) -> None:
 
 
 def _deliver(world: World, decision: Deliver) -> None:
-    key = (decision.sender, decision.receiver, decision.number, decision.copy)
+    key = decision.key
     packet = world.packet(key)
     if packet.held:
         raise ImpossibleDecisionError(f"Message {packet_name(key)} is held. Release it first.")

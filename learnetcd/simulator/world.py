@@ -108,9 +108,7 @@ class World:
         self.now = 0
         """Milliseconds since the start."""
         self.step = 0
-        """The number of decisions executed so far. Inside `decide`, this includes the
-        current one.
-        """
+        """The number of decisions executed so far, including one that is being executed."""
         self.cause = 0
         """The step that caused the last decision; 0 if it came from outside."""
         self.network = Network(setup)

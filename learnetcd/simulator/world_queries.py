@@ -37,6 +37,7 @@ from learnetcd.simulator.decisions import (
 )
 from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.formatting import client_line
+from learnetcd.simulator.invariants import Violation
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -291,11 +292,14 @@ def has_violation(world: World) -> bool:
     return bool(violated_invariants(world))
 
 
+def violations(world: World) -> tuple[Violation, ...]:
+    """The violations in this run, in order. There are none if the run is not checked."""
+    return () if world.judge is None else world.judge.violations
+
+
 def violated_invariants(world: World) -> tuple[str, ...]:
     """The names of the invariants violated in this run, in order."""
-    return (
-        () if world.judge is None else tuple(violation.name for violation in world.judge.violations)
-    )
+    return tuple(violation.name for violation in violations(world))
 
 
 # --- decisions ------------------------------------------------------------------------------------

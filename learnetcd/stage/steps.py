@@ -134,8 +134,7 @@ class Tracer:
         world, self._events = self.world, []
         packet = None
         if isinstance(decision, decisions.Deliver | decisions.Drop):
-            key = (decision.sender, decision.receiver, decision.number, decision.copy)
-            packet = world.network.packets.get(key)
+            packet = world.network.packets.get(decision.key)
         is_drop = isinstance(decision, decisions.Drop)
         is_manual = is_drop and not world_queries.is_automatic(world, decision)
         sentence = intervention_sentence(world, decision) if type(decision) in ACTIONS else ""

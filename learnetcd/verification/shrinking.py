@@ -122,8 +122,7 @@ def to_portable(setup: Setup, decisions: Iterable[Decision]) -> list[PortableDec
     for decision in decisions:
         kind = None
         if isinstance(decision, Deliver | Drop | Duplicate):
-            key = (decision.sender, decision.receiver, decision.number, decision.copy)
-            kind = type(world.packet(key).message)
+            kind = type(world.packet(decision.key).message)
         steps.append(PortableDecision(decision, kind))
         world.decide(decision)
     return steps

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.controller.keys import GROUPS, KEYS, Key
-from learnetcd.controller.view_state import ExplanationView, Source, ViewState
+from learnetcd.controller.view_state import Source, ViewState
 from learnetcd.core.tracing import member_name
 from learnetcd.figures.cluster_map import (
     logs_picture,
@@ -32,6 +32,7 @@ from learnetcd.figures.symbols import (
     format_ms,
     without_asides,
 )
+from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.views import ClientView, InvariantView, MemberView, Narration
 from learnetcd.widgets.elements import button, html_list, join_markup, line_marker, paragraph, span
 from learnetcd.widgets.v3_pane import v3_store
@@ -264,7 +265,7 @@ WHY_HINT = (
 )
 
 
-def render_explanation(explanation: ExplanationView | None) -> Markup:
+def render_explanation(explanation: Explanation | None) -> Markup:
     """Render an explanation: + marks a condition met, - one unmet, and ~ a misconception."""
     if explanation is None:
         return paragraph(WHY_HINT, "dim")

@@ -6,8 +6,9 @@ from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.simulator import load, world_queries
 from learnetcd.simulator.decisions import Crash, Pause, Resume, SetLoad, parse
-from learnetcd.simulator.schedule import leader, run_for
+from learnetcd.simulator.schedule import run_for
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import leader_of_latest_term
 from tests.simulator.worlds import led_by
 
 
@@ -49,7 +50,7 @@ def test_clients_follow_a_new_leader():
     world.decide(Crash(2))
     run_for(world, 5000)
     last = load.writes(world)[-2]
-    assert (last.member, last.outcome) == (leader(world), "done")
+    assert (last.member, last.outcome) == (leader_of_latest_term(world), "done")
 
 
 def test_connections_are_refused_while_every_member_is_down():

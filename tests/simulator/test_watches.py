@@ -18,12 +18,13 @@ from learnetcd.simulator.formatting import notifications_text
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.setup import WALL_MS, Setup
 from learnetcd.simulator.world import ImpossibleDecisionError, World
+from learnetcd.simulator.world_queries import leader_of_latest_term
 
 
 def world_with_leader(**setup):
     world = World(Setup(profile="etcd-3.3", **setup))
     world.decide(Campaign(1))
-    assert schedule.run(world, until=lambda now: schedule.leader(now) == 1)
+    assert schedule.run(world, until=lambda now: leader_of_latest_term(now) == 1)
     return world
 
 

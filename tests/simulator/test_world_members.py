@@ -17,9 +17,10 @@ from learnetcd.simulator.decisions import (
     Submit,
     Transfer,
 )
-from learnetcd.simulator.schedule import leader, run, run_for
+from learnetcd.simulator.schedule import run, run_for
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import ImpossibleDecisionError, World
+from learnetcd.simulator.world_queries import leader_of_latest_term
 from tests.simulator.worlds import led_by, put, role
 
 
@@ -29,7 +30,7 @@ def test_a_paused_member_does_nothing_and_catches_up_when_resumed():
     world.decide(Pause(2))
     with pytest.raises(ImpossibleDecisionError, match="S2 is paused"):
         world.decide(FireTimer(2))
-    run(world, until=lambda world: leader(world) not in (0, 2))
+    run(world, until=lambda world: leader_of_latest_term(world) not in (0, 2))
     assert role(world, 2) is Leader
     assert world.timer_due(2) < world.now
     world.decide(Resume(2))
@@ -79,7 +80,7 @@ def test_leadership_can_be_handed_over():
     run_for(world, 200)
     world.decide(Transfer(2, 3))
     run_for(world, 200)
-    assert leader(world) == 3
+    assert leader_of_latest_term(world) == 3
 
 
 def test_a_rule_can_be_disabled_per_member_and_stays_so_after_a_restart():

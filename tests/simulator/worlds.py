@@ -3,9 +3,10 @@
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.simulator.decisions import Campaign, Cut, Submit
 from learnetcd.simulator.network import parse_cut
-from learnetcd.simulator.schedule import leader, run_for
+from learnetcd.simulator.schedule import run_for
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import leader_of_latest_term
 
 
 def led_by(member, **setup):
@@ -13,7 +14,7 @@ def led_by(member, **setup):
     world = World(Setup(seed=7, **setup))
     world.decide(Campaign(member))
     run_for(world, 150)
-    assert leader(world) == member
+    assert leader_of_latest_term(world) == member
     return world
 
 

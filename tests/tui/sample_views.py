@@ -8,7 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.code_view import CodeLine, CodeView
-from learnetcd.controller.view_state import ExplanationView, Source
+from learnetcd.controller.view_state import Source
+from learnetcd.session.explain.subjects import Explanation
 from learnetcd.session.views import (
     BranchView,
     Choice,
@@ -247,7 +248,7 @@ def cut_leader_picture() -> Picture:
             BranchView("main", "", 0, 52, True),
             BranchView("main/2", "main", 20, 33, False),
         ),
-        explanation=ExplanationView(
+        explanation=Explanation(
             "Why is z=4 not committed?",
             (
                 ("-", "stored on 1 of 3, needed 2: S1 or S3 must acknowledge it durably", ""),

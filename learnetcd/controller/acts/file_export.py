@@ -19,24 +19,6 @@ RECENT_STEPS = 60
 
 SCREENCAST, SHARE_CODE = "run.cast", "share.code"
 
-EXPORT_FORMATS = {
-    "space-time.svg": ("svg", "space-time"),
-    "space-time.txt": ("text", "space-time"),
-    "now.svg": ("svg", "now"),
-    "now.txt": ("text", "now"),
-    "causes.svg": ("svg", "causes"),
-    "causes.txt": ("text", "causes"),
-    "causes.dot": ("dot", "causes"),
-    "path.svg": ("svg", "path"),
-    "path.txt": ("text", "path"),
-    "operations.svg": ("svg", "operations"),
-    "operations.txt": ("text", "operations"),
-    "roles.svg": ("svg", "roles"),
-    "quorums.svg": ("svg", "quorums"),
-    "run.shiviz": ("shiviz", ""),
-}
-"""The format and figure for each name, except the screencast and the share code."""
-
 DESCRIPTIONS = {
     "space-time.svg": f"a space-time diagram of the last {RECENT_STEPS} steps",
     "space-time.txt": "the same as text, with a preview",
@@ -55,7 +37,7 @@ DESCRIPTIONS = {
     SCREENCAST: "an asciinema screencast of the last 200 steps",
     SHARE_CODE: "the whole run as a one-line share code",
 }
-"""A short description of each export."""
+"""A short description of each export. A name consists of a figure and its format."""
 
 
 def export(controller: Controller, text: str) -> None:
@@ -97,7 +79,9 @@ def render_export(controller: Controller, name: str, step: int) -> str:
     if name == SCREENCAST:
         assert controller.render_screencast is not None, "only offered in the TUI"
         return controller.render_screencast(session.full(), step)
-    form, picture = EXPORT_FORMATS[name]
+    subject, _, suffix = name.partition(".")
+    form = "text" if suffix == "txt" else suffix
+    picture = "" if subject == "run" else subject
     first, of = max(1, step - RECENT_STEPS + 1) if picture else 1, ""
     selected = controller.selected
     if picture == "causes" and selected is not None and selected.kind == "event":

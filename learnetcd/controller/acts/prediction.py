@@ -14,7 +14,7 @@ from __future__ import annotations
 from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
-from learnetcd.controller.view_state import ExplanationView, PredictionCard
+from learnetcd.controller.view_state import PredictionCard
 from learnetcd.errors import UserError
 from learnetcd.session.predictions import Prediction
 from learnetcd.session.session import Session
@@ -54,19 +54,13 @@ def submit_answer(controller: Controller, letter: str) -> None:
     controller.card = PredictionCard(
         card.question, card.options, index, result.sentence, f"{controller.score}"
     )
-    controller.explanation = ExplanationView(
-        result.explanation.title, tuple(result.explanation.lines)
-    )
-    controller.explained_target = None
+    controller.explanation, controller.explained_target = result.explanation, None
 
 
 def show_next_question(controller: Controller) -> None:
     """Ask a question about the current state, if there is one that hasn't been asked yet."""
-    session = controller.session
-    show_question(
-        controller,
-        session.prediction(controller.asked_questions) if isinstance(session, Session) else None,
-    )
+    session, asked = controller.session, controller.asked_questions
+    show_question(controller, session.prediction(asked) if isinstance(session, Session) else None)
 
 
 def show_question(controller: Controller, question: Prediction | None) -> None:

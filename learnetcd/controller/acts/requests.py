@@ -14,7 +14,6 @@ from learnetcd.controller.arguments import (
 )
 from learnetcd.controller.glossary import ENTRIES, GLOSSARY
 from learnetcd.controller.target import Target
-from learnetcd.controller.view_state import ExplanationView
 from learnetcd.core.member.request import ReadKind
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
@@ -106,13 +105,10 @@ def compare_reads(controller: Controller, text: str) -> None:
     """Read a key in each mode, and report the cost of each."""
     controller.last_key = text.strip() or controller.last_key
     session = controller.session.full()
-    explanation = session.compare_reads(
+    controller.explanation = session.compare_reads(
         controller.member, controller.last_key, api=session.user_api
     )
-    controller.explanation, controller.explained_target = (
-        ExplanationView(explanation.title, tuple(explanation.lines)),
-        None,
-    )
+    controller.explained_target = None
 
 
 def why(controller: Controller, text: str) -> None:

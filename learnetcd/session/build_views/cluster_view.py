@@ -1,8 +1,8 @@
 """Builds the `ClusterView` of a world: everything that a user interface shows at one step.
 
-    painter = ClusterViewBuilder(world, before)  # before: the world before the user's last action
-    painter.members()[0].changed                 # {"term", "role"}: what that action changed
-    painter.members()[0].entries(1, 20)          # only as many as fit on the display
+    builder = ClusterViewBuilder(world, before)  # before: the world before the user's last action
+    builder.members()[0].changed                 # {"term", "role"}: what that action changed
+    builder.members()[0].entries(1, 20)          # only as many as fit on the display
 
 A view is an immutable picture of one step. It is built from a fork of the world, which shares its
 members with the original until the original advances. Because a log may be long, entries and
@@ -26,11 +26,10 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
-from learnetcd.session.build_views import keyspace, marks
+from learnetcd.session.build_views import keyspace, marks, v3_keyspace
 from learnetcd.session.build_views.dissector import wire_view
 from learnetcd.session.build_views.exchange import exchange_view
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes
-from learnetcd.session.build_views.v3_keyspace import lazy_v3_store_view
 from learnetcd.session.views import ClientView, MemberView, PacketView, PeerView, TimerView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
@@ -63,7 +62,7 @@ class ClusterViewBuilder:
 
     def members(self) -> tuple[MemberView, ...]:
         """One view for each member, in order."""
-        return tuple(self.member(member) for member in world_queries.members(self.world))
+        return tuple(self.member(member) for member in self.world.member_ids)
 
     def member(self, member: int) -> MemberView:
         """Build a member's view from memory if it is running, or from its disk if it is down."""
@@ -73,6 +72,7 @@ class ClusterViewBuilder:
 
     def _running_member_view(self, raft: Raft) -> MemberView:
         log, role, member = raft.log, raft.role, raft.id
+        machine = self.world.machine(member)
         return MemberView(
             id=member,
             name=member_name(member),
@@ -95,20 +95,21 @@ class ClusterViewBuilder:
             snapshot_index=log.snapshot_index,
             configuration=str(raft.configuration),
             learner=raft.configuration.is_learner(member),
-            unsynced_records=self._unsynced_count(member),
+            unsynced_records=machine.disk.written - machine.disk.synced,
             changed=self._changed_fields(member),
-            clock_rate=self.world.machine(member).rate,
-            own_parts=self.world.config(member).parts.names,
+            clock_rate=machine.rate,
+            own_parts=machine.config.parts.names,
             entries=self._entry_views(raft),
-            records=marks.lazy_record_views(self.world.disk(member)),
-            after_crash=marks.lazy_crash_description(self.world.machine(member).disk_after_crash),
-            keyspace=keyspace.lazy_keyspace_view(self.world.member(member)),
-            v3_store=lazy_v3_store_view(self.world.member(member)),
-            files=marks.lazy_file_views(self.world.disk(member)),
+            records=partial(marks.record_views, machine.disk),
+            after_crash=partial(marks.describe_after_crash, machine.disk_after_crash),
+            keyspace=partial(keyspace.keyspace_view, self.world.member(member)),
+            v3_store=partial(v3_keyspace.store_view, self.world.member(member)),
+            files=partial(marks.file_views, machine.disk),
         )
 
     def _down_member_view(self, member: int) -> MemberView:
         stored = world_queries.stored_state(self.world, member)
+        machine = self.world.machine(member)
         last_index = stored.snapshot.index + len(stored.entries)
         configuration = stored.snapshot.configuration
         return MemberView(
@@ -135,13 +136,13 @@ class ClusterViewBuilder:
             learner=configuration.is_learner(member),
             unsynced_records=0,
             changed=self._changed_fields(member),
-            clock_rate=self.world.machine(member).rate,
-            own_parts=self.world.config(member).parts.names,
+            clock_rate=machine.rate,
+            own_parts=machine.config.parts.names,
             entries=marks.stored_entry_views(stored, self._leader_log, self.world.setup.api),
-            records=marks.lazy_record_views(self.world.disk(member)),
-            after_crash=marks.lazy_crash_description(self.world.machine(member).disk_after_crash),
+            records=partial(marks.record_views, machine.disk),
+            after_crash=partial(marks.describe_after_crash, machine.disk_after_crash),
             keyspace=lambda count: keyspace.EMPTY_KEYSPACE,
-            files=marks.lazy_file_views(self.world.disk(member)),
+            files=partial(marks.file_views, machine.disk),
         )
 
     def _next_timer_view(self, raft: Raft) -> TimerView | None:
@@ -160,10 +161,6 @@ class ClusterViewBuilder:
             full_ms=ticks * tick_ms * NORMAL_RATE // machine.rate,
             fires_in_ticks=-(-left * machine.rate // (NORMAL_RATE * tick_ms)),
         )
-
-    def _unsynced_count(self, member: int) -> int:
-        disk = self.world.disk(member)
-        return disk.written - disk.synced
 
     def _changed_fields(self, member: int) -> frozenset[str]:
         """Return the fields of the member's row that differ from the previous world."""
@@ -319,14 +316,12 @@ def result_text(record: ClientRecord) -> str:
     if response is None or response.outcome is Outcome.WAITING:
         return notifications_text(record.notices[-MAX_VISIBLE_EVENTS:])
     if isinstance(response, V3MemberResponse):
-        if not response.refused and (revision := requested_revision(record)):
+        if response.refused:
+            return str(response.refused)
+        if revision := requested_revision(record):
             # The header has the current revision, at which the value may be different.
             return f"{describe_response_body(response.response)} at revision {revision}"
-        text = (
-            str(response.refused)
-            if response.refused
-            else v3_response_text(record.request, response)
-        )
+        text = v3_response_text(record.request, response)
         return text.removeprefix("ok ")  # "done" is shown next to it
     if response.error is not None:
         return f"{response.error.code} {response.error.message}"

@@ -66,17 +66,12 @@ RECORD_DATA_TYPES: dict[RecordType, type[Protobuf]] = {
 
 def encode_record(wal_record: Record) -> tuple[RecordType, bytes]:
     """The type and the data of a record, in etcd's encoding."""
-    return (
-        _encode_entry(wal_record)
-        if isinstance(wal_record, Entry)
-        else file_disk.encode_record(wal_record)
-    )
+    encode = _encode_entry if isinstance(wal_record, Entry) else file_disk.encode_record
+    return encode(wal_record)
 
 
 # The same log is redrawn after every step, and most of it is unchanged.
-@lru_cache(maxsize=4096)
-def _encode_entry(entry: Entry) -> tuple[RecordType, bytes]:
-    return file_disk.encode_record(entry)
+_encode_entry = lru_cache(maxsize=4096)(file_disk.encode_record)
 
 
 @lru_cache(maxsize=4096)
@@ -166,11 +161,8 @@ def _dissect_field(
     )
     for inner_span in inner_spans:
         for piece in _dissect_field(inner_span, inner):
-            text = (
-                REDACTED
-                if is_secret and inner_span.name in VALUE_FIELDS and inner_span.value
-                else piece.text
-            )
+            is_hidden = is_secret and inner_span.name in VALUE_FIELDS and inner_span.value
+            text = REDACTED if is_hidden else piece.text
             yield replace(piece, name=f"{_field_name(span.name)}.{piece.name}", text=text)
 
 

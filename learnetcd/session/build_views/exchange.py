@@ -25,7 +25,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.member.request import Outcome, Request, WatchRequest
+from learnetcd.core.member.request import MemberResponse, Outcome, Request, WatchRequest
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api import key_responses, request_lines
@@ -101,19 +101,16 @@ def annotate_exchange(
     record: ClientRecord | None = None,
 ) -> ExchangeView:
     """Annotate each line of a request and its response, and add the equivalent commands."""
-    done = record is not None and record.answer is not None
-    response_text = describe_response(record) if record is not None and done else ""
+    status = WATCH_REGISTERED if isinstance(request, WatchRequest) else ""
+    body = silence = ""
+    if record is not None and record.answer is not None:
+        body = describe_response(record, record.answer)
+        silence = "" if response_data else no_response_reason(record)
     return ExchangeView(
         *equivalent_commands(request, url, flags),
         asked=tuple(annotate_lines(request_bytes, request_text(request), "the form-encoded data")),
-        told=tuple(
-            annotate_lines(
-                response_data,
-                WATCH_REGISTERED if isinstance(request, WatchRequest) else "",
-                response_text,
-            )
-        ),
-        silence="" if response_data or not done else no_response_reason(record),
+        told=tuple(annotate_lines(response_data, status, body)),
+        silence=silence,
     )
 
 
@@ -147,17 +144,15 @@ def response_bytes(record: ClientRecord) -> bytes:
     return head.encode("latin-1") + CRLF + response.body + events
 
 
-def describe_response(record: ClientRecord) -> str:
+def describe_response(record: ClientRecord, response: MemberResponse) -> str:
     """Describe the response in words."""
-    assert record.answer is not None, "the response was sent"
-    if record.answer.outcome is Outcome.WAITING:
+    if response.outcome is Outcome.WAITING:
         return notifications_text(record.notices)
-    return response_text(record.request, record.answer)
+    return response_text(record.request, response)
 
 
-def no_response_reason(record: ClientRecord | None) -> str:
+def no_response_reason(record: ClientRecord) -> str:
     """Explain why a request ended without a response."""
-    assert record is not None, "the request was sent"
     name = member_name(record.member)
     if record.answer is not None and record.answer.outcome is Outcome.REFUSED:
         return f"no response: {name} is down, so the connection is refused"
@@ -172,11 +167,8 @@ def annotate_lines(data: bytes, first: str, body: str) -> Iterator[PieceView]:
     """Yield the lines of a request or response, each with its meaning."""
     head, blank, rest = data.partition(CRLF + CRLF)
     for number, line in enumerate(head.split(CRLF) if head else ()):
-        yield PieceView(
-            line + CRLF,
-            "",
-            describe_header(line) if number else first or describe_status_line(line),
-        )
+        meaning = describe_header(line) if number else first or describe_status_line(line)
+        yield PieceView(line + CRLF, "", meaning)
     if blank:
         yield PieceView(CRLF, "", "end of the headers")
     for number, line in enumerate(rest.splitlines(keepends=True)):

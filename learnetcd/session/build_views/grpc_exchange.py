@@ -95,21 +95,13 @@ def response_pieces(record: ClientRecord) -> Iterator[PieceView]:
     result = record.answer
     if result is None or not (isinstance(result, V3MemberResponse) or result.error):
         return  # the request is pending, or the connection was lost
-    messages = [
-        *response_messages(result),
-        *(notice for notice in record.notices if isinstance(notice, Message)),
-    ]
+    response = result.response if isinstance(result, V3MemberResponse) else None
     yield from header_pieces(dict(GRPC_HEADERS), "")
-    for message in messages:
-        yield from message_pieces(message)
+    for message in (response, *record.notices):
+        if isinstance(message, Message):
+            yield from message_pieces(message)
     if result.outcome is not Outcome.WAITING:
         yield from header_pieces(dict(trailers(status_of(result))), "")
-
-
-def response_messages(result: MemberResponse) -> Iterator[Message]:
-    """Yield the response message, if there is one."""
-    if isinstance(result, V3MemberResponse) and result.response is not None:
-        yield result.response
 
 
 def status_of(result: MemberResponse) -> Status:
@@ -129,9 +121,8 @@ def header_pieces(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
         if name == ":path":
             text = path
         elif name == "grpc-status":
-            text = STATUS_DESCRIPTIONS.get(
-                Code(int(value)), f"error: {Code(int(value)).name.lower()}"
-            )
+            code = Code(int(value))
+            text = STATUS_DESCRIPTIONS.get(code, f"error: {code.name.lower()}")
         yield PieceView(f"{name}: {value}".encode("latin-1", "replace"), "", text)
 
 

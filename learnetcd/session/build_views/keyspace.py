@@ -16,7 +16,6 @@ The tree may be large, so a view requests only as many keys as it can display.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from itertools import islice
 
 from learnetcd.core.member import namespace
@@ -32,21 +31,17 @@ from learnetcd.simulator.formatting import event_text
 EMPTY_KEYSPACE = KeyspaceView(0, (), (), ())
 
 
-def lazy_keyspace_view(member: Member) -> Callable[[int], KeyspaceView]:
-    """A function that returns the key space with up to `count` keys, watchers and events."""
-
-    def build_keyspace_view(count: int) -> KeyspaceView:
-        store, watchers = member.store, tuple(member.watchers)
-        return KeyspaceView(
-            store.etcd_index,
-            tuple(key_view(node, member.wall_ns) for node in islice(client_nodes(store), count)),
-            tuple(map(watcher_text, watchers[-count:])),
-            tuple(last_events(store, count)),
-            (store.history.start_index, len(store.history)),
-            store.history.capacity,
-        )
-
-    return build_keyspace_view
+def keyspace_view(member: Member, count: int) -> KeyspaceView:
+    """The key space, with up to `count` keys, watchers and events."""
+    store, watchers = member.store, tuple(member.watchers)
+    return KeyspaceView(
+        store.etcd_index,
+        tuple(key_view(node, member.wall_ns) for node in islice(client_nodes(store), count)),
+        tuple(map(watcher_text, watchers[-count:])),
+        tuple(last_events(store, count)),
+        (store.history.start_index, len(store.history)),
+        store.history.capacity,
+    )
 
 
 def client_nodes(store: Store) -> islice[Node]:

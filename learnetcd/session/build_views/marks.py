@@ -8,8 +8,7 @@ These are four distinct stages, and a crash loses only what is not yet durable. 
 *durable* describe this member's disk. *Committed* describes the cluster, as far as this member
 knows. *Applied* describes its store, which is what clients read.
 
-A log may be long, so these functions return functions, which a view calls with the range that it
-can display.
+A log may be long, so a view asks only for the entries and records that it can display.
 """
 
 from __future__ import annotations
@@ -53,9 +52,9 @@ def lazy_entry_views(
     def build_entry_view(entry: Entry) -> EntryView:
         mark = mark_of(log, entry.index)
         is_new = shows_changes and (before is None or entry_differs(before, entry, mark))
-        return _build_entry_view(
-            entry, mark, _conflicts_with_leader(entry.index, log.term_at, leader_log), is_new, api
-        )
+        conflicts = _conflicts_with_leader(entry.index, log.term_at, leader_log)
+        text = payload_text(entry.payload, api)
+        return EntryView(entry.index, entry.term, text, mark, conflicts, is_new)
 
     return build_entry_views
 
@@ -69,28 +68,16 @@ def stored_entry_views(stored: StoredState, leader_log: RaftLog | None, api: str
     """The entries on the disk of a member that is down."""
     terms = {entry.index: entry.term for entry in stored.entries}
     return lambda first, last: tuple(
-        _build_entry_view(
-            entry,
+        EntryView(
+            entry.index,
+            entry.term,
+            payload_text(entry.payload, api),
             Mark.DURABLE,
             _conflicts_with_leader(entry.index, terms.get, leader_log),
             changed=False,
-            api=api,
         )
         for entry in stored.entries
         if first <= entry.index <= last
-    )
-
-
-def _build_entry_view(
-    entry: Entry, mark: Mark, conflicts: bool, changed: bool, api: str
-) -> EntryView:
-    return EntryView(
-        index=entry.index,
-        term=entry.term,
-        text=payload_text(entry.payload, api),
-        mark=mark,
-        conflicts=conflicts,
-        changed=changed,
     )
 
 
@@ -112,42 +99,27 @@ def _conflicts_with_leader(
 # --- disks --------------------------------------------------------------------------------------
 
 
-def lazy_record_views(disk: Disk) -> Callable[[int], tuple[RecordView, ...]]:
-    """Return a function that lists a disk's last `count` records, oldest first.
+def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
+    """A disk's last `count` records, oldest first.
 
     A simulated disk stores values, so the bytes are generated here. Each checksum covers all
     preceding records, so the running sum starts at the oldest record still available.
     """
-
-    def build_record_views(count: int) -> tuple[RecordView, ...]:
-        crc, views = 0, []
-        for number, record in disk.last_records(ALL_RECORDS):
-            data, crc = dissector.pack_with_crc(*dissector.encode_record(record), crc)
-            views.append(
-                RecordView(
-                    record_text(record),
-                    number <= disk.synced,
-                    number,
-                    data,
-                    partial(dissector.dissect_record, data),
-                )
-            )
-        return tuple(views[-count:])
-
-    return build_record_views
+    crc, views = 0, []
+    for number, record in disk.last_records(ALL_RECORDS):
+        data, crc = dissector.pack_with_crc(*dissector.encode_record(record), crc)
+        pieces = partial(dissector.dissect_record, data)
+        views.append(RecordView(record_text(record), number <= disk.synced, number, data, pieces))
+    return tuple(views[-count:])
 
 
-def lazy_file_views(disk: Disk) -> Callable[[], tuple[FileView, ...]]:
-    """The files that a real member would have for this."""
-
-    def build_file_views() -> tuple[FileView, ...]:
-        records = disk.last_records(ALL_RECORDS)
-        contents = f"records {records[0][0]} to {records[-1][0]}" if records else "no records"
-        log = FileView(f"wal/{SegmentName(0, 0)}", f"{contents}, as a real member would write them")
-        snapshots = [record for _, record in records if isinstance(record, Snapshot)]
-        return log, *(snapshot_file(record.term, record.index) for record in snapshots)
-
-    return build_file_views
+def file_views(disk: Disk) -> tuple[FileView, ...]:
+    """The files that a real member would have for this disk."""
+    records = disk.last_records(ALL_RECORDS)
+    contents = f"records {records[0][0]} to {records[-1][0]}" if records else "no records"
+    log = FileView(f"wal/{SegmentName(0, 0)}", f"{contents}, as a real member would write them")
+    snapshots = [record for _, record in records if isinstance(record, Snapshot)]
+    return log, *(snapshot_file(record.term, record.index) for record in snapshots)
 
 
 def snapshot_file(term: int, index: int) -> FileView:
@@ -155,16 +127,12 @@ def snapshot_file(term: int, index: int) -> FileView:
     return FileView(f"snap/{SnapshotName(term, index)}", f"the store as of entry {index}@{term}")
 
 
-def lazy_crash_description(disk: Disk, surviving: int = 0) -> Callable[[], str]:
+def describe_after_crash(disk: Disk, surviving: int = 0) -> str:
     """What a crash now would leave if `surviving` of the unsynced records reached the disk."""
-
-    def describe_after_crash() -> str:
-        try:
-            return format_stored_state(disk.after_crash(surviving))
-        except CorruptDiskError as error:
-            return f"cannot restart: {error}"
-
-    return describe_after_crash
+    try:
+        return format_stored_state(disk.after_crash(surviving))
+    except CorruptDiskError as error:
+        return f"cannot restart: {error}"
 
 
 def format_stored_state(stored: StoredState) -> str:

@@ -23,7 +23,6 @@ class TimelineNarrator:
     """A cached narration of a timeline."""
 
     def __init__(self, timeline: Timeline) -> None:
-        """Create a narration for this timeline."""
         self.timeline = timeline
         self._branches: dict[str, BranchLandmarks] = {}
         self._step_cache: dict[tuple[str, int], StepNarration] = {}

@@ -80,14 +80,14 @@ class RequestOutcomes:
             index, holder = holders[0]
             if self._is_replaced(index, holder):
                 return f"overwritten: another entry is now at index {index}"
-            count = len(world_queries.members(self.world))
+            count = len(self.world.member_ids)
             return f"stored on {len(holders)} of {count}, not committed"
         return "overwritten" if record.request_id in self._written_request_ids else "not in any log"
 
     @cached_property
     def _written_request_ids(self) -> set[int]:
         """The requests that have a record on some disk; overwritten records remain for a while."""
-        disks = [self.world.disk(member) for member in world_queries.members(self.world)]
+        disks = [self.world.disk(member) for member in self.world.member_ids]
         records = [record for disk in disks for _, record in disk.last_records(SEARCH_LIMIT)]
         return {entry_request_id(record) for record in records if isinstance(record, Entry)}
 
@@ -101,27 +101,16 @@ class RequestOutcomes:
     def _describe_read(self, record: ClientRecord) -> str:
         """A read is stale if it misses a write that was acknowledged before the read began."""
         response, read = record.answer, record.request
-        if (
-            response is None
-            or response.outcome is Outcome.UNKNOWN
-            or not isinstance(read, KeyRequest)
-        ):
+        assert isinstance(read, KeyRequest), "this is a v2 read"
+        if response is None or response.outcome is Outcome.UNKNOWN:
             return ""
         for other in self.world.clients.latest(SEARCH_LIMIT):
-            write, write_response = other.request, other.answer
-            if (
-                write_response is None
-                or write_response.event is None
-                or not isinstance(write, KeyRequest)
-            ):
+            write, event = other.request, other.answer.event if other.answer else None
+            if event is None or not isinstance(write, KeyRequest) or write.method is Method.GET:
                 continue
-            node = write_response.event.node
-            is_newer = write.method is not Method.GET and node.modified_index > response.etcd_index
-            if (
-                is_newer
-                and _keys_overlap(node.key, read.key)
-                and other.answered_in < record.asked_in
-            ):
+            is_earlier = other.answered_in < record.asked_in
+            is_missed = is_earlier and event.node.modified_index > response.etcd_index
+            if is_missed and _keys_overlap(event.node.key, read.key):
                 return f"stale: misses c{other.request_id}'s {request_text(write)}"
         return "up to date"
 
@@ -164,12 +153,9 @@ def _keys_overlap(written: str, read: str) -> bool:
 def is_read(request: Request) -> bool:
     """Whether a request is read-only; for the v3 API, whether it bypasses the log."""
     if isinstance(request, V3Request):
-        message = request.message
-        return (
-            is_read_only(message)
-            if isinstance(message, TxnRequest)
-            else type(message) not in LOGGED_TYPES
-        )
+        if isinstance(request.message, TxnRequest):
+            return is_read_only(request.message)
+        return type(request.message) not in LOGGED_TYPES
     return isinstance(request, KeyRequest) and request.method is Method.GET
 
 
@@ -199,7 +185,7 @@ def _goes_through_the_log(record: ClientRecord) -> bool:
 def locate_entries(world: World) -> dict[int, list[tuple[int, int]]]:
     """Map each request ID to the locations of its entry, as (index, member) pairs."""
     locations: dict[int, list[tuple[int, int]]] = {}
-    for member in world_queries.members(world):
+    for member in world.member_ids:
         if world.alive(member):
             log = world.member(member).raft.log
             entries = log.entries(

@@ -22,6 +22,7 @@ from learnetcd.core.tracing.replication import EntriesRemoved, EntryCommitted, S
 from learnetcd.core.tracing.storage import KeysExpired, SnapshotSaved, StoreRestored
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.views import LandmarkView, Narration
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import (
     Crash,
     Cut,
@@ -57,7 +58,6 @@ FAULTS = (
 class StepNarration:
     """One step in words."""
 
-    decision: Decision
     sentences: tuple[Narration, ...]
     landmarks: tuple[LandmarkView, ...]
     events: tuple[tuple[int, TraceEvent], ...]
@@ -80,17 +80,17 @@ class StepNarrator:
     def find_landmarks(self, decision: Decision) -> StepNarration:
         """Execute one decision and return only its marks, which is much faster than `narrate`."""
         world, self._events = self.world, []
-        violations = len(world.judge.violations) if world.judge else 0
+        violations = len(world_queries.violations(world))
         action_text = intervention_sentence(world, decision) if isinstance(decision, FAULTS) else ""
         world.decide(decision)
         marks = tuple(self._landmarks(decision, action_text, violations))
-        return StepNarration(decision, (), marks, tuple(self._events), world.cause)
+        return StepNarration((), marks, tuple(self._events), world.cause)
 
     def narrate(self, decision: Decision) -> StepNarration:
         """Execute one decision and narrate it."""
         world = self.world
         inputs = {member: world.machine(member).inputs for member in world.member_ids}
-        violations = len(world.judge.violations) if world.judge else 0
+        violations = len(world_queries.violations(world))
         action_text = intervention_sentence(world, decision)
         fallback_text = arrival_sentence(world, decision)
         narrated = self.find_landmarks(decision)
@@ -130,7 +130,7 @@ class StepNarrator:
 
     def _narrate_violations(self, known_count: int) -> Iterator[Narration]:
         """The invariants that broke in this step; the judge finds them, not a member."""
-        new = self.world.judge.violations[known_count:] if self.world.judge else ()
+        new = world_queries.violations(self.world)[known_count:]
         for number, violation in enumerate(new, VIOLATION_ID_BASE):
             text = f"VIOLATED: {violation.title}: {violation}."
             yield replace(self._narrate_event(0, text, (0, self.world.step, number)), landmark=True)
@@ -149,9 +149,8 @@ class StepNarrator:
         for member, event in self._events:
             if event.landmark:
                 marks.append(mark(landmark_kind(event), event_sentence(event, member)))
-        if world.judge:
-            new = world.judge.violations[violations:]
-            marks += [mark("violation", f"{violation.title}: {violation}") for violation in new]
+        for violation in world_queries.violations(world)[violations:]:
+            marks.append(mark("violation", f"{violation.title}: {violation}"))
         return marks
 
 

@@ -15,7 +15,7 @@ its own watchers, and only the leader tracks a lease's remaining TTL.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import lru_cache
 from heapq import nsmallest
 from itertools import islice, zip_longest
@@ -46,38 +46,34 @@ MAX_VERSIONS = 20
 """The maximum number of versions shown per key."""
 
 
-def lazy_v3_store_view(member: Member) -> Callable[[int], V3StoreView]:
-    """Return a function that builds the view with up to `count` keys, leases and watchers."""
-
-    def build_v3_store_view(count: int) -> V3StoreView:
-        v3, keys = member.v3, member.v3.store.keys
-        leases = (lease for _, lease in v3.store.leases.by_id)
-        branch = v3.last_branch
-        # The latest change and its watchers are always included, however large the store is.
-        latest = list(islice(keys.changes(keys.revision), count))
-        names = dict.fromkeys(record.kv.key for record in latest)
-        names.update((key, None) for key, _ in islice(keys.newest, count))
-        notified = {
-            watcher_id for record in latest for watcher_id in v3.watchers.notified_watchers(record)
-        }
-        watchers = nsmallest(
-            count, v3.watchers.all_progress(), key=lambda pair: pair[0].id not in notified
-        )
-        return V3StoreView(
-            revision=keys.revision,
-            compacted=max(0, keys.compact_revision),
-            keys=tuple(key_view(keys, key) for key in sorted(islice(names, count))),
-            leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
-            watchers=tuple(
-                watcher_view(watcher, last_revision, watcher.id in notified)
-                for watcher, last_revision in watchers
-            ),
-            branch="" if branch is None else branch.branch,
-            comparisons=() if branch is None else branch.comparisons,
-            accounts=tuple(islice(describe_accounts(v3.store.accounts), count)),
-        )
-
-    return build_v3_store_view
+def store_view(member: Member, count: int) -> V3StoreView:
+    """Build the view of the store, with up to `count` keys, leases and watchers."""
+    v3, keys = member.v3, member.v3.store.keys
+    leases = (lease for _, lease in v3.store.leases.by_id)
+    branch = v3.last_branch
+    # The latest change and its watchers are always included, however large the store is.
+    latest = list(islice(keys.changes(keys.revision), count))
+    names = dict.fromkeys(record.kv.key for record in latest)
+    names.update((key, None) for key, _ in islice(keys.newest, count))
+    notified = {
+        watcher_id for record in latest for watcher_id in v3.watchers.notified_watchers(record)
+    }
+    watchers = nsmallest(
+        count, v3.watchers.all_progress(), key=lambda pair: pair[0].id not in notified
+    )
+    return V3StoreView(
+        revision=keys.revision,
+        compacted=max(0, keys.compact_revision),
+        keys=tuple(key_view(keys, key) for key in sorted(islice(names, count))),
+        leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
+        watchers=tuple(
+            watcher_view(watcher, last_revision, watcher.id in notified)
+            for watcher, last_revision in watchers
+        ),
+        branch="" if branch is None else branch.branch,
+        comparisons=() if branch is None else branch.comparisons,
+        accounts=tuple(islice(describe_accounts(v3.store.accounts), count)),
+    )
 
 
 def key_view(keys: KeySpace, key: bytes) -> V3KeyView:

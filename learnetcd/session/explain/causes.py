@@ -38,6 +38,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Deliver
 from learnetcd.simulator.formatting import message_text, outcome_text, request_text
+from learnetcd.simulator.network import PacketKey
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
@@ -49,9 +50,6 @@ LOOKBACK_STEPS = 100
 
 MAX_VISIBLE_BYTES = 32
 """How many bytes of a message are shown."""
-
-PacketKey = tuple[int, int, int, int]
-
 
 # --- sentences ------------------------------------------------------------------------------------
 
@@ -67,12 +65,13 @@ def explain_event(
     lines: list[Line] = [_format_narration(item) for item in narrated if item is not sentence]
     cause = narrator.cause(step)
     while cause and len(lines) < MAX_SENTENCES:
-        lines += [
-            _format_narration(item)
-            for item in drop_routine_sentences(narrator.narration(cause, cause))
-        ]
+        lines += _step_lines(narrator, cause)
         cause = narrator.cause(cause)
     return Explanation(sentence.text, tuple(lines[:MAX_SENTENCES]))
+
+
+def _step_lines(narrator: TimelineNarrator, step: int) -> list[Line]:
+    return list(map(_format_narration, drop_routine_sentences(narrator.narration(step, step))))
 
 
 def _format_narration(narration: Narration) -> Line:
@@ -138,11 +137,8 @@ def _wire_bytes_line(message: Message) -> Line:
     """Return a line showing the bytes that a real member would send."""
     data = messages.encode(message)
     more = " ..." if len(data) > MAX_VISIBLE_BYTES else ""
-    return (
-        " ",
-        f"{len(data)} bytes: {data[:MAX_VISIBLE_BYTES].hex(' ')}{more}",
-        "etcd raft/raftpb",
-    )
+    visible = data[:MAX_VISIBLE_BYTES].hex(" ")
+    return (" ", f"{len(data)} bytes: {visible}{more}", "etcd raft/raftpb")
 
 
 def _predict_delivery(world: World, key: PacketKey) -> list[Line]:
@@ -175,14 +171,7 @@ def explain_timer(world: World, narrator: TimelineNarrator, member: int) -> Expl
     if timer is None:
         return Explanation(f"{name} has no timer running, because it never starts elections.")
     left = max(0, timer.due - world.now)
-    lines: list[Line] = []
-    if timer.cause_step:
-        lines += [
-            _format_narration(item)
-            for item in drop_routine_sentences(
-                narrator.narration(timer.cause_step, timer.cause_step)
-            )
-        ]
+    lines = _step_lines(narrator, timer.cause_step) if timer.cause_step else []
     config = raft.config
     if isinstance(raft.role, Leader):
         interval_ms = config.heartbeat_ticks * config.tick_ms
@@ -228,19 +217,13 @@ def explain_client(world: World, narrator: TimelineNarrator, request_id: int) ->
 
 def _explain_watcher(record: ClientRecord, subject: str) -> Explanation:
     name = member_name(record.member)
-    lost = (
-        " ",
-        f"watches are not replicated, so this one is lost if {name} crashes",
-        "etcd v2: wait=true",
-    )
-    lines: list[Line] = [
-        (
-            "+" if record.notices else "-",
-            f"{name} notifies a watcher when it applies the change",
-            "",
-        ),
-        explain_watch_resumption(record) if isinstance(record.request, V3Request) else lost,
-    ]
+    notified = f"{name} notifies a watcher when it applies the change"
+    lines: list[Line] = [("+" if record.notices else "-", notified, "")]
+    if isinstance(record.request, V3Request):
+        lines.append(explain_watch_resumption(record))
+    else:
+        lost = f"watches are not replicated, so this one is lost if {name} crashes"
+        lines.append((" ", lost, "etcd v2: wait=true"))
     events = result_text(record) if record.notices else "no events"
     status = outcome_text(record.outcome)
     return Explanation(f"{subject} has received {events}. Status: {status}.", tuple(lines))
@@ -275,16 +258,11 @@ def _explain_response(narrator: TimelineNarrator, record: ClientRecord) -> list[
     if isinstance(request, KeyRequest) and request.method is Method.GET:
         match request.read:
             case ReadKind.LOCAL:
-                served_locally = (
-                    f"it was served from {name}'s local store at etcd index {response.etcd_index}"
-                )
+                source = f"{name}'s local store at etcd index {response.etcd_index}"
+                stale = f"the result may be stale: {name} cannot tell if it is behind"
                 return [
-                    ("+", served_locally, "etcd v2: a local read"),
-                    (
-                        "-",
-                        f"the result may be stale: {name} cannot tell if it is behind",
-                        "Raft §8; Thesis §6.4",
-                    ),
+                    ("+", f"it was served from {source}", "etcd v2: a local read"),
+                    ("-", stale, "Raft §8; Thesis §6.4"),
                     ("~", "every member returns the latest value", "false: Raft §8"),
                 ]
             case ReadKind.INDEX:

@@ -80,16 +80,9 @@ def _explain_down_member(world: World, member: int, index: int) -> Explanation:
     entry = next((entry for entry in stored.entries if entry.index == index), None)
     if entry is None:
         return Explanation(f"{name} is down, and its disk has no entry {index}.")
-    return Explanation(
-        f"{name} is down. Its disk has {entry_text(entry)} at index {index}.",
-        (
-            (
-                " ",
-                "after a restart, it learns from the leader whether that is committed",
-                "Raft Figure 2",
-            ),
-        ),
-    )
+    title = f"{name} is down. Its disk has {entry_text(entry)} at index {index}."
+    remark = "after a restart, it learns from the leader whether that is committed"
+    return Explanation(title, ((" ", remark, "Raft Figure 2"),))
 
 
 def explain_stalled_entry(world: World, member: int, index: int) -> Explanation:
@@ -190,9 +183,7 @@ def _explain_commit_rule(world: World, leader: Raft, index: int) -> Explanation:
     needs: tuple[int, ...] = ()
     if "a quorum has stored it" in unmet:
         needs = missing
-        lines.append(
-            (" ", f"{_describe_needed_acks(missing, facts.needed - len(facts.copies))}", "")
-        )
+        lines.append((" ", _describe_needed_acks(missing, facts.needed - len(facts.copies)), ""))
         lines += [_replication_status(world, leader.id, voter, index) for voter in missing]
     elif unmet:
         name = member_name(leader.id)
@@ -237,20 +228,14 @@ def _replication_status(world: World, leader: int, member: int, index: int) -> L
             return (" ", f"{name}: its acknowledgment {how}", "")
     if {(leader, member), (member, leader)} & world.cuts:
         return (" ", f"{name}: the link is cut", "")
-    theirs, ours = (
-        world_queries.raft_of(world, member).log,
-        world_queries.raft_of(world, leader).log,
-    )
+    theirs, ours = world.member(member).raft.log, world.member(leader).raft.log
     if theirs.term_at(index) == ours.term_at(index) and theirs.durable_index < index:
         return (" ", f"{name}: its fsync has not completed", "Raft Figure 2")
     progress = getattr(world_queries.raft_of(world, leader).role, "progress", {}).get(member)
     if progress is None:
         return (" ", f"{name}: {sender} does not replicate to it", "")
-    return (
-        " ",
-        f"{name}: match index {progress.match_index}, next index {progress.next_index}",
-        "",
-    )
+    indexes = f"match index {progress.match_index}, next index {progress.next_index}"
+    return (" ", f"{name}: {indexes}", "")
 
 
 def _carries_entry(message: Message, index: int) -> bool:

@@ -74,12 +74,8 @@ def explain_v3_response(
     elif isinstance(message, LeaseKeepAliveRequest | LeaseTimeToLiveRequest):
         yield "+", "the leader responds from memory, without a log entry", LESSOR
         if is_missing_lease(result.response):
-            lease = format_lease_id(message.ID)
-            yield (
-                "-",
-                f"lease {lease} expired or never existed; etcd does not report an error",
-                LESSOR,
-            )
+            missing = f"lease {format_lease_id(message.ID)} expired or never existed"
+            yield "-", f"{missing}; etcd does not report an error", LESSOR
     elif isinstance(message, RangeRequest) and message.serializable:
         yield "+", f"it was served from {name}'s local store", "etcd v3: serializable"
         yield "-", f"the result may be stale: {name} cannot tell if it is behind", "Thesis §6.4"

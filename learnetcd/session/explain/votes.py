@@ -72,15 +72,9 @@ def _explain_follower(raft: Raft) -> Explanation:
             f"{name} is a learner: it receives the log, but never starts an election."
         )
     if raft.leader != NO_MEMBER:
-        lines: tuple[Line, ...] = (
-            (
-                "+",
-                f"it heard from {member_name(raft.leader)} {_time_since_contact(raft)}",
-                ELECTION,
-            ),
-        )
-        title = f"{name} follows {member_name(raft.leader)}, the leader of term {raft.term}."
-        return Explanation(title, lines)
+        leader = member_name(raft.leader)
+        contact = ("+", f"it heard from {leader} {_time_since_contact(raft)}", ELECTION)
+        return Explanation(f"{name} follows {leader}, the leader of term {raft.term}.", (contact,))
     left = raft.election_timeout - raft.election_elapsed
     voted = (
         f"it voted for {member_name(raft.vote)} in term {raft.term}"
@@ -129,11 +123,8 @@ def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: i
     """One voter's response to a candidate."""
     name = member_name(voter)
     if role.votes.get(voter):
-        return (
-            "+",
-            "it voted for itself" if voter == raft.id else f"{name} granted its vote",
-            ELECTION,
-        )
+        text = "it voted for itself" if voter == raft.id else f"{name} granted its vote"
+        return ("+", text, ELECTION)
     if voter == raft.id:
         return ("-", "its own vote is not on disk yet", "Raft Figure 2")
     if voter in role.votes:
@@ -192,11 +183,8 @@ def explain_withheld_vote(world: World, voter: int, candidate: int = NO_MEMBER) 
     verdict = _vote_verdict(world, voter, candidate_raft)
     if verdict is None:
         contact = f"{member_name(raft.leader)} {_time_since_contact(raft)}"
-        recent_contact = (
-            "-",
-            f"it heard from {contact}, so it ignores candidates",
-            "Raft §6; Thesis §4.2.3",
-        )
+        reason = f"it heard from {contact}, so it ignores candidates"
+        recent_contact = ("-", reason, "Raft §6; Thesis §4.2.3")
         return Explanation(f"{name} does not vote for {whom}.", (recent_contact,))
     if verdict.allowed:
         title = f"{name} would vote for {whom} in term {term} if it were asked now."

@@ -66,10 +66,7 @@ class AttachedSession(ReadOnlySession):
     )
 
     def __init__(self, urls: Sequence[str], credentials: Credentials | None = None) -> None:
-        """Attach to these servers.
-
-        `credentials` holds the certificate and password to send, if any.
-        """
+        """Attach to these servers, sending the certificate and password in `credentials`."""
         super().__init__(RemoteEvents())
         unique_urls = dict.fromkeys(url.rstrip("/") for url in urls)
         self._attachment = Attachment(tuple(unique_urls), credentials or Credentials())
@@ -126,15 +123,10 @@ class AttachedSession(ReadOnlySession):
         self._members = self._member_views()
         for server, view in self._members:
             self._report_server_state(server, view)
-        for number, server, line in [
-            event for event in list(attachment.events) if event[0] > self._last_event_number
-        ]:
-            if number > self._last_event_number + 1:
-                self._events.add_sentence(
-                    f"Missed {number - self._last_event_number - 1} events, which arrived too "
-                    "fast.",
-                    0,
-                )
+        events = [event for event in list(attachment.events) if event[0] > self._last_event_number]
+        for number, server, line in events:
+            if (missed := number - self._last_event_number - 1) > 0:
+                self._events.add_sentence(f"Missed {missed} events, which arrived too fast.", 0)
             self._last_event_number = number
             known = self._last.get(server.url)
             name, member = (known.name, known.id) if known else (server.url, 0)

@@ -28,7 +28,7 @@ from learnetcd.etcd.api.trace_json import truncate
 from learnetcd.server.observe.trace_client import KEYS
 from learnetcd.server.observe.v3_observer import MEMBERS, RANGE, STATUS
 from learnetcd.session.build_views.v3_keyspace import describe_version
-from learnetcd.session.real.member_status import NO_KEYS
+from learnetcd.session.real.member_status import NO_KEYS, UNKNOWN_STATUS
 from learnetcd.session.views.v3_store import V3KeyView, V3StoreView, VersionView
 
 Json = Mapping[str, Any]
@@ -49,15 +49,13 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
     status = pages["/debug/vars"]["raft.status"]
     commit = int(status["commit"])
     voters = " ".join(map(str, members))
-    return {
+    return UNKNOWN_STATUS | {
         "id": parse_hex_id(identity["id"]),
         "name": str(identity["name"]),
         "role": ROLES[status["raftState"]],
         "term": int(status["term"]),
         "vote": parse_hex_id(status["vote"]),
         "leader": parse_hex_id(status["lead"]),
-        "timer": None,
-        "votes": [],
         "votes_needed": majority(len(members)),
         "peers": [
             peer_status(*item) for item in status["progress"].items() if item[0] != identity["id"]
@@ -68,11 +66,8 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
         "durable_index": commit,
         "commit_index": commit,
         "applied_index": int(status["applied"]),
-        "snapshot_index": 0,
         "configuration": f"voters=({voters})",
         "learner": bool(pages.get(STATUS, {}).get("isLearner")),
-        "unsynced_records": 0,
-        "entries": [],
         "keyspace": keyspace(pages.get(KEYS, {}), pages),
         "v3_store": v3_store(pages[RANGE]) if RANGE in pages else {},
         "gates": {},

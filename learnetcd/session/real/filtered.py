@@ -16,12 +16,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace
 from math import ceil
-from pathlib import Path
+from typing import Any
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Request
-from learnetcd.core.mvcc.key_range import KeyRange, end_of_prefix, key_range
-from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
+from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.errors import UserError
 from learnetcd.server.stepped.ticker import Ticker
 from learnetcd.session.lock import locked
@@ -32,7 +31,7 @@ from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Submit
-from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.histories.v3_history import written_ranges
 from learnetcd.text import text_to_bytes
 
 GRACE_S = 5.0
@@ -49,21 +48,8 @@ class FilteredSession(LiveSession):
     client_timeout_s = 0
     """How long the client waits for a write, if that is known."""
 
-    def __init__(
-        self,
-        size: int | None = None,
-        folder: str | Path | None = None,
-        *,
-        stop_at: Sequence[str],
-        seed: int = 1,
-        profile: str = "etcd-3.3",
-        scene: Scene | None = None,
-        proxy: bool = False,
-        default_ports: bool = True,
-        api: str | None = None,
-        wall_ms: int,
-    ) -> None:
-        """Start the members. Passes begin with `make_ready`."""
+    def __init__(self, *args: Any, stop_at: Sequence[str], **options: Any) -> None:  # noqa: ANN401
+        """Start the members, with `LiveSession`'s arguments. Passes begin with `make_ready`."""
         self.stop_at = tuple(stop_at)
         """The prefixes. While there are none, every request is a background request."""
         self._ticker = Ticker(self.tick)
@@ -75,17 +61,7 @@ class FilteredSession(LiveSession):
         """When each stopped write that has no response yet was first seen."""
         self._now_s = self._moved_s = 0.0
         self._seen_step = 0
-        super().__init__(
-            size,
-            folder,
-            seed=seed,
-            profile=profile,
-            scene=scene,
-            proxy=proxy,
-            default_ports=default_ports,
-            api=api,
-            wall_ms=wall_ms,
-        )
+        super().__init__(*args, **options)
 
     def make_ready(self) -> None:
         """Run until the members accept clients, and start serving background requests."""
@@ -152,14 +128,12 @@ class FilteredSession(LiveSession):
     @property
     def background(self) -> BackgroundActivity:
         """The latest steps that the cluster took by itself, and the requests it will serve so."""
-        waiting = (
-            submitted
+        waiting = frozenset(
+            submitted.request_id
             for _, submitted in self._stepper.waiting_requests
             if not self._is_held_write(submitted.request)
         )
-        return self._background._replace(
-            waiting=frozenset(submitted.request_id for submitted in waiting)
-        )
+        return self._background._replace(waiting=waiting)
 
     @locked
     def tick(self, now_s: float) -> None:
@@ -273,17 +247,3 @@ def may_write_prefix(request: Request, prefix: str) -> bool:
     start = text_to_bytes(prefix)
     under = key_range(start, end_of_prefix(start))
     return any(keys.low in under or under.low in keys for keys in written_ranges(request.message))
-
-
-def written_ranges(message: object) -> Iterator[KeyRange]:
-    """Yield the keys that a v3 request may write, in either branch of a transaction."""
-    match message:
-        case PutRequest():
-            yield key_range(message.key, b"")
-        case DeleteRangeRequest():
-            yield key_range(message.key, message.range_end)
-        case TxnRequest():
-            for operation in (*message.success, *message.failure):
-                yield from written_ranges(
-                    operation.request_put or operation.request_delete_range or operation.request_txn
-                )

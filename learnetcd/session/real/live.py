@@ -31,7 +31,6 @@ from pathlib import Path
 from typing import NoReturn
 
 from learnetcd.core.member.inputs import RequestSubmitted
-from learnetcd.core.member.member import Member
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.server.options.raft_config import build_raft_config
@@ -248,9 +247,8 @@ class LiveSession(Session):
         try:
             self._poll_updates()
         except UserError as error:
-            self._stepper.pending_error = str(
-                error
-            )  # `view` never fails; the next action raises this
+            # `view` never fails, so the next action raises the error.
+            self._stepper.pending_error = str(error)
         self._is_view_stale = False
         view = replace(super().view(), proxy=self._seen_proxy)
         if not self._stepper.waiting_requests:
@@ -297,10 +295,8 @@ class LiveSession(Session):
         """Catch up. Updates found by `view` stay pending, since the UI doesn't draw every view."""
         here = self._timeline.step
         self._stepper.catch_up()
-        waiting_ids, proxy = (
-            [request.request_id for _, request in self._stepper.waiting_requests],
-            self._proxy(),
-        )
+        waiting_ids = [request.request_id for _, request in self._stepper.waiting_requests]
+        proxy = self._proxy()
         has_proxy_moved = self._seen_proxy not in (None, proxy)
         if self._timeline.step != here or waiting_ids != self._seen_waiting_ids or has_proxy_moved:
             self._has_updates = self._is_view_stale = True
@@ -317,8 +313,7 @@ class LiveSession(Session):
     @locked
     def live_digest(self) -> str:
         """Return a checksum of the real members' state, which equals the simulated copy's."""
-        return members_digest(self._members(), None)
-
-    def _members(self) -> list[Member]:
         servers = (slot.server for slot in self._cluster.slots.values())
-        return [server.driver.member for server in servers if server is not None]
+        return members_digest(
+            [server.driver.member for server in servers if server is not None], None
+        )

@@ -225,16 +225,11 @@ class LiveStepper(Stepper):
             (member, input)
         )
         trial.decide(decision)  # an impossible decision must fail before the members move
-        wanted, decision = (
-            decision,
-            self._lockstep.apply(decision, self.cursor.world, trial, expected_inputs),
-        )
+        wanted = decision
+        decision = self._lockstep.apply(wanted, self.cursor.world, trial, expected_inputs)
         actual_inputs = self._lockstep.take_inputs()
-        if (
-            expected_inputs
-            and not actual_inputs
-            and not isinstance(decision, Crash | Restart | Drop)
-        ):
+        has_no_effect = expected_inputs and not actual_inputs
+        if has_no_effect and not isinstance(decision, Crash | Restart | Drop):
             raise UserError(
                 f"Cannot send {decision.text()!r} to {member_name(expected_inputs[0][0])}: it is "
                 "not responding."

@@ -104,7 +104,7 @@ class LiveDetails:
             view,
             unsynced_records=everything if awaits_sync else 0,
             records=partial(self._records, view.id),
-            after_crash=marks.lazy_crash_description(disk, everything),
+            after_crash=partial(marks.describe_after_crash, disk, everything),
             files=partial(self._files, view.id),
             work=partial(self._tasks_view, view.id),
         )

@@ -91,18 +91,18 @@ class Lockstep:
         for member, slot in cluster.slots.items():
             slot.clock.set(trial.clock(member))
         match decision:
-            case Deliver(sender, receiver, number, copy):
-                packet = world.packet((sender, receiver, number, copy))
+            case Deliver(receiver=receiver):
+                packet = world.packet(decision.key)
                 if self._receiver_restarted(packet) or not await cluster.deliver_message(
                     receiver, packet.message, self._sender_crashed_since(packet, world)
                 ):
-                    return Drop(sender, receiver, number, copy)
-            case Drop(sender, receiver, number, copy):
-                packet = world.packet((sender, receiver, number, copy))
+                    return Drop(*decision.key)
+            case Drop(receiver=receiver):
+                packet = world.packet(decision.key)
                 if world.alive(receiver) and not self._receiver_restarted(packet):
                     await cluster.lose_message(receiver, packet.message)
-            case Duplicate(sender, receiver, number, copy):
-                packet = world.packet((sender, receiver, number, copy))
+            case Duplicate(receiver=receiver):
+                packet = world.packet(decision.key)
                 if not self._receiver_restarted(packet):
                     await cluster.duplicate_message(receiver, packet.message)
             case Sync(member) | KeepSnapshot(member):
@@ -152,10 +152,8 @@ class Lockstep:
             server = self._cluster.slots[member].server
             if server is None or not world.alive(member):
                 continue
-            ours, theirs = (
-                comparable_state(world.member(member)),
-                comparable_state(server.driver.member),
-            )
+            ours = comparable_state(world.member(member))
+            theirs = comparable_state(server.driver.member)
             if ours != theirs:
                 raise UserError(
                     f"The view of {member_name(member)} is wrong from here on because of a bug in "
@@ -199,14 +197,6 @@ def count_surviving_records(disk: Disk, left: StoredState) -> int:
 def comparable_state(member: Member) -> tuple[object, ...]:
     """Return the member state that is compared."""
     raft, log = member.raft, member.raft.log
-    role = type(raft.role).__name__
+    election = (type(raft.role).__name__, raft.term, raft.vote, raft.leader)
     indexes = (log.last_index, log.durable_index, log.commit_index, log.applied_index)
-    return (
-        role,
-        raft.term,
-        raft.vote,
-        raft.leader,
-        log.last_term,
-        *indexes,
-        member.store.etcd_index,
-    )
+    return (*election, log.last_term, *indexes, member.store.etcd_index)

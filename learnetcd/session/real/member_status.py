@@ -22,7 +22,6 @@ from learnetcd.core.member import namespace
 from learnetcd.core.member.command import Command, decode_command
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import Entry
-from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.store.node import Node
 from learnetcd.core.store.tree import Directory, Item, find, node_of
@@ -30,7 +29,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api.trace_json import REDACTED, is_safe_to_show, truncate
 from learnetcd.session.build_views.cluster_view import peer_views, vote_tally, votes_needed
 from learnetcd.session.build_views.keyspace import key_view, last_events, watcher_text
-from learnetcd.session.build_views.v3_keyspace import lazy_v3_store_view
+from learnetcd.session.build_views.v3_keyspace import store_view
 from learnetcd.session.views import (
     EntryView,
     KeyspaceView,
@@ -71,6 +70,22 @@ NO_KEYS: dict[str, Any] = {
 }
 """The placeholder for an unknown key space."""
 
+UNKNOWN_STATUS: dict[str, Any] = {
+    **dict.fromkeys(("term", "vote", "leader", "votes_needed", "last_index", "last_term"), 0),
+    **dict.fromkeys(("durable_index", "commit_index", "applied_index", "snapshot_index"), 0),
+    "role": "down",
+    "first_index": 1,
+    "configuration": "",
+    "learner": False,
+    "unsynced_records": 0,
+    "timer": None,
+    "votes": [],
+    "peers": [],
+    "entries": [],
+    "keyspace": NO_KEYS,
+}
+"""The placeholders for whatever a server does not report."""
+
 # --- from a member to JSON ----------------------------------------------------------------------
 
 
@@ -81,7 +96,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
     first = max(log.first_index, log.last_index - MAX_ENTRIES + 1)
     return {
         "id": member.id,
-        "role": role_of(raft),
+        "role": role.name,
         "term": raft.term,
         "vote": raft.vote,
         "leader": raft.leader,
@@ -106,19 +121,8 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
             for entry in (log.entries(first, log.last_index) if first <= log.last_index else ())
         ],
         "keyspace": keyspace_status(member),
-        "v3_store": asdict(lazy_v3_store_view(member)(MAX_V3_KEYS)),
+        "v3_store": asdict(store_view(member, MAX_V3_KEYS)),
     }
-
-
-def role_of(raft: Raft) -> str:
-    """Return the name of the member's role."""
-    match raft.role:
-        case Leader():
-            return "leader"
-        case Candidate(pre_vote=pre_vote):
-            return "pre-candidate" if pre_vote else "candidate"
-        case _:
-            return "follower"
 
 
 def next_timer_status(member: Member, at: int) -> dict[str, Any] | None:
@@ -205,7 +209,8 @@ def build_member_view(status: Mapping[str, Any], leader_terms: Mapping[int, int]
         if leader_terms.get(at, our_terms[at]) != our_terms[at]
     }
     entries = tuple(
-        entry_view(status, entry, entry[0] in conflicting) for entry in status["entries"]
+        EntryView(index, term, text, entry_mark(status, index), index in conflicting, changed=False)
+        for index, term, text in status["entries"]
     )
     return MemberView(
         **simple,
@@ -225,21 +230,6 @@ def build_member_view(status: Mapping[str, Any], leader_terms: Mapping[int, int]
         after_crash=lambda: f"its log up to at least entry {status['durable_index']}",
         keyspace=lambda count: keyspace_view(status["keyspace"], count),
         v3_store=lambda count: v3_store_view(status.get("v3_store", {}), count),
-    )
-
-
-def entry_view(
-    status: Mapping[str, Any], entry: tuple[int, int, str], conflicts: bool
-) -> EntryView:
-    """Build the view of an entry, including its mark."""
-    index, term, text = entry
-    return EntryView(
-        index=index,
-        term=term,
-        text=text,
-        mark=entry_mark(status, index),
-        conflicts=conflicts,
-        changed=False,
     )
 
 
@@ -325,19 +315,4 @@ def view_with_changes(
 
 def placeholder_view(number: int) -> MemberView:
     """Return a placeholder view for a server that has not responded yet."""
-    status: dict[str, Any] = {
-        **dict.fromkeys(("term", "vote", "leader", "votes_needed", "last_index", "last_term"), 0),
-        **dict.fromkeys(("durable_index", "commit_index", "applied_index", "snapshot_index"), 0),
-        "id": number,
-        "role": "down",
-        "first_index": 1,
-        "configuration": "",
-        "learner": False,
-        "unsynced_records": 0,
-        "timer": None,
-        "votes": [],
-        "peers": [],
-        "entries": [],
-        "keyspace": NO_KEYS,
-    }
-    return build_member_view(status, {})
+    return build_member_view(UNKNOWN_STATUS | {"id": number}, {})

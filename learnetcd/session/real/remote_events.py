@@ -32,7 +32,6 @@ class RemoteEvents:
     """The events of all servers, oldest first."""
 
     def __init__(self) -> None:
-        """Start without events."""
         self._steps: list[Narration] = []
         self._clients: dict[int, ClientView] = {}
         self._numbers: dict[int, int] = {}

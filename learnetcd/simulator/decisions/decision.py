@@ -38,6 +38,23 @@ class Decision:
         return _format(self)
 
 
+@fast_dataclass(frozen=True, slots=True)
+class MessageDecision(Decision):
+    """A decision about one message in flight."""
+
+    sender: int
+    receiver: int
+    number: int
+    """Its number on its link, counted from 1."""
+    copy: int = 0
+    """0 is the message itself, 1 its first duplicate, and so on."""
+
+    @property
+    def key(self) -> tuple[int, int, int, int]:
+        """The key of the message's packet."""
+        return (self.sender, self.receiver, self.number, self.copy)
+
+
 def _format(decision: Decision) -> str:
     """Fill in the template, omitting bracketed parts whose field has its default value."""
     values = {field.name: format_value(getattr(decision, field.name)) for field in fields(decision)}

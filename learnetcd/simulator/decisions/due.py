@@ -3,31 +3,21 @@
 from __future__ import annotations
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.decisions.decision import Decision
+from learnetcd.simulator.decisions.decision import Decision, MessageDecision
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Deliver(Decision):
+class Deliver(MessageDecision):
     """A message arrives, or is dropped if its link is cut or its receiver is down."""
 
     form = "deliver S{sender}>S{receiver} {number}[.{copy}]"
-    sender: int
-    receiver: int
-    number: int
-    """Its number on its link, counted from 1."""
-    copy: int = 0
-    """0 is the message itself, 1 its first duplicate, and so on."""
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Drop(Decision):
+class Drop(MessageDecision):
     """A message is lost."""
 
     form = "drop S{sender}>S{receiver} {number}[.{copy}]"
-    sender: int
-    receiver: int
-    number: int
-    copy: int = 0
 
 
 @fast_dataclass(frozen=True, slots=True)

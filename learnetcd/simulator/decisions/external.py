@@ -17,7 +17,7 @@ from learnetcd.simulator.request_syntax import format_request
 class Submit(Decision):
     """A client sends a request to a member and waits for the response."""
 
-    form = "put S1 c4 /x 1"  # one form for each kind of request: see `request_words`
+    form = "put S1 c4 /x 1"  # one form for each kind of request: see `request_syntax`
     member: int
     request_id: int
     """Unique in the run, counted from 1."""

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.decisions.decision import Decision, Link
+from learnetcd.simulator.decisions.decision import Decision, Link, MessageDecision
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Hold(Decision):
+class Hold(MessageDecision):
     """A message is held in flight, and later messages overtake it."""
 
     form = "hold S{sender}>S{receiver} {number}[.{copy}]"
-    sender: int
-    receiver: int
-    number: int
-    copy: int = 0
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -28,29 +24,21 @@ class LoseNext(Decision):
     """The receiving member, or 0 for any."""
     count: int
     kind: str
-    """A hyphenated name from `words.KINDS`, such as `vote-request`, or `message` for any kind."""
+    """One of `formatting.KINDS` with hyphens, such as `vote-request`, or `message` for any kind."""
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Release(Decision):
+class Release(MessageDecision):
     """A held message is released."""
 
     form = "release S{sender}>S{receiver} {number}[.{copy}]"
-    sender: int
-    receiver: int
-    number: int
-    copy: int = 0
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Duplicate(Decision):
+class Duplicate(MessageDecision):
     """A message in flight is duplicated, and the copy travels independently."""
 
     form = "duplicate S{sender}>S{receiver} {number}[.{copy}]"
-    sender: int
-    receiver: int
-    number: int
-    copy: int = 0
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -184,7 +184,6 @@ class BaseDisk:
     __slots__ = ("_records", "synced")
 
     def __init__(self) -> None:
-        """Create a disk with no records."""
         self.synced = 0
         self._records: Chunks[Record] = Chunks(start=1)
 
@@ -225,7 +224,6 @@ class ValueDisk(BaseDisk):
     __slots__ = ("_durable",)
 
     def __init__(self, initial: StoredState) -> None:
-        """Create a disk with the initial state `initial` and no records."""
         super().__init__()
         self._durable = IncrementalReplay(initial)
 

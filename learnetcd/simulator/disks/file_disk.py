@@ -249,11 +249,8 @@ class FileDisk(BaseDisk):
     def fork(self) -> FileDisk:
         """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
-        copy._directory, copy._initial_snapshot, copy._rules = (
-            self._directory,
-            self._initial_snapshot,
-            self._rules,
-        )
+        copy._directory, copy._initial_snapshot = self._directory, self._initial_snapshot
+        copy._rules = self._rules
         copy._recovered, copy._cache = self._recovered, self._cache
         copy._records, copy.synced = self._records.fork(), self.synced
         copy._files = self._files if self._storage is None else self._copy_files()

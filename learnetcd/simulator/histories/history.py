@@ -154,7 +154,6 @@ class ApplyRecorder:
     """A `World` observer that records when each command is first applied by any store."""
 
     def __init__(self) -> None:
-        """Start with no observations."""
         self.applied_at: dict[int, list[int]] = {}
         """The cluster times at which each request was applied, once per copy in the log."""
         self._applied = 0

@@ -141,7 +141,6 @@ class Search(Generic[State, Operation]):
     def __init__(
         self, operations: Sequence[Operation], model: Model[State, Operation], initial: State
     ) -> None:
-        """Start with no operations placed."""
         for operation in operations:
             # The negated comparison also rejects NaN.
             if not operation.called <= (

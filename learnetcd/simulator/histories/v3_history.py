@@ -102,7 +102,7 @@ def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
     return put.key, v2_request
 
 
-def written_ranges(message: Message) -> Iterator[KeyRange]:
+def written_ranges(message: Message | None) -> Iterator[KeyRange]:
     """The keys that a request may write. A lease writes the keys that were put with it."""
     match message:
         case PutRequest():
@@ -111,13 +111,9 @@ def written_ranges(message: Message) -> Iterator[KeyRange]:
             yield key_range(message.key, message.range_end)
         case TxnRequest():
             for operation in (*message.success, *message.failure):
-                for part in (
-                    operation.request_put,
-                    operation.request_delete_range,
-                    operation.request_txn,
-                ):
-                    if part is not None:
-                        yield from written_ranges(part)
+                yield from written_ranges(
+                    operation.request_put or operation.request_delete_range or operation.request_txn
+                )
 
 
 # --- responses ------------------------------------------------------------------------------------

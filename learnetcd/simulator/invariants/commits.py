@@ -176,7 +176,6 @@ class VerifiedCommit(Invariant):
     triggers = COMMIT | ACKNOWLEDGED
 
     def __init__(self) -> None:
-        """Start with no acknowledgements."""
         super().__init__()
         self.verified: dict[int, tuple[int, int]] = {}
         """For each member, (term, index) of its highest acknowledgement in its latest term."""

@@ -38,7 +38,6 @@ class ElectionSafety(Invariant):
     triggers = ROLE
 
     def __init__(self) -> None:
-        """Start with no leaders."""
         super().__init__()
         self.leaders: Chunks[int] = Chunks()
         """The leader of each term, or 0."""
@@ -98,7 +97,6 @@ class OneVotePerTerm(Invariant):
     triggers = VOTED | ROLE
 
     def __init__(self) -> None:
-        """Start with no votes."""
         super().__init__()
         self.votes: dict[int, tuple[int, int]] = {}
         """Each member's (term, candidate). Older terms don't matter, as terms never fall (G2)."""

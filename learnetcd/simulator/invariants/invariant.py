@@ -4,7 +4,7 @@
         id, name = "G1", "election safety"
         sentence = "At most one leader is elected in each term."
         citation = "Raft §5.2, Figure 3"
-        wakes = ROLE                      # check only when a member's role changes
+        triggers = ROLE                   # check only when a member's role changes
 
         leaders: Chunks[int]              # ghost state: the leader of each term so far
 
@@ -86,7 +86,6 @@ class Invariant(ABC):
     """The aspects of a step (see `step`) that can violate it or affect its ghost state."""
 
     def __init__(self) -> None:
-        """Start with empty ghost state."""
         self.checked = 0
         """How often it was checked."""
 

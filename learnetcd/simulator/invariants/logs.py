@@ -115,7 +115,6 @@ class LeaderAppendOnly(Invariant):
     triggers = LEADS
 
     def __init__(self) -> None:
-        """Start with no leaders."""
         super().__init__()
         self.matches: dict[int, dict[int, int]] = {}
         """Each leader's match_index per member. The inner dicts are never modified in place."""

@@ -35,7 +35,6 @@ class OneChangeAtATime(Invariant):
     triggers = WRITTEN | APPLIED | STARTED
 
     def __init__(self) -> None:
-        """Start with no changes."""
         super().__init__()
         self.unapplied: dict[int, tuple[int, ...]] = {}
         """The indexes of each member's unapplied changes. Members with none are omitted."""

@@ -23,7 +23,6 @@ from learnetcd.core.member.request import (
     KeyRequest,
     Method,
     Outcome,
-    ReadKind,
     Request,
     V3MemberResponse,
 )
@@ -45,7 +44,6 @@ class LinearizableReads(Invariant):
     triggers = CLIENT_IO
 
     def __init__(self) -> None:
-        """Start with no responses."""
         super().__init__()
         self.highest_response_index = 0
         """The highest index in any response."""
@@ -95,6 +93,4 @@ def is_consistent(request: Request) -> bool:
     """Whether the request must be linearizable, as all but local and serializable reads must."""
     if isinstance(request, V3Request):
         return not (isinstance(request.message, RangeRequest) and request.message.serializable)
-    return not (isinstance(request, KeyRequest) and is_read(request)) or (
-        request.read is not ReadKind.LOCAL
-    )
+    return not (isinstance(request, KeyRequest) and request.is_local_read)

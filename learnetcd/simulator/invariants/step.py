@@ -182,11 +182,6 @@ class Step:
         return self.raft.log
 
     @property
-    def leads(self) -> bool:
-        """Whether it is a leader after the step."""
-        return self.after.role is Leader
-
-    @property
     def was_elected(self) -> bool:
         """Whether it became the leader of a term in this step."""
         before, after = self.before, self.after

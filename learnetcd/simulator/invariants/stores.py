@@ -55,7 +55,6 @@ class StoreConsistency(Invariant):
     triggers = APPLIED | STARTED
 
     def __init__(self) -> None:
-        """Start with no digests."""
         super().__init__()
         self.contents: dict[int, tuple[str, int]] = {}
         self.revisions: dict[int, tuple[str, int]] = {}
@@ -114,7 +113,6 @@ class CompleteWatches(Invariant):
     """Includes DURABLE because a store also advances when a saved snapshot replaces it."""
 
     def __init__(self) -> None:
-        """Start with no watchers."""
         super().__init__()
         self.last_checked: dict[int, int] = {}
         self.next_revisions: dict[int, dict[int, int]] = {}

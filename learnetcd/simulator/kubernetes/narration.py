@@ -56,10 +56,8 @@ def note_cache_state(api: ApiServer, kind: str) -> None:
     """Compare the watch cache with etcd, if this kind is cached."""
     cache = watch_cache(api.etcd.world, kind)
     if cache is not None:
-        cached, actual = (
-            format_names(cache.items),
-            format_names(stored_objects(api.etcd.world, api.etcd.member, kind)),
-        )
+        cached = format_names(cache.items)
+        actual = format_names(stored_objects(api.etcd.world, api.etcd.member, kind))
         comparison = "like etcd" if cached == actual else f"but etcd has {actual}"
         note(api, f"The watch cache has {cached}, {comparison}.")
 

@@ -78,8 +78,8 @@ def _parse_threshold_condition(
         member = _matched_member(match)
         return lambda world: measure(world, member) >= threshold
     if match["all"]:
-        return lambda world: all(measure(world, m) >= threshold for m in queries.members(world))
-    return lambda world: any(measure(world, m) >= threshold for m in queries.members(world))
+        return lambda world: all(measure(world, m) >= threshold for m in world.member_ids)
+    return lambda world: any(measure(world, m) >= threshold for m in world.member_ids)
 
 
 def _parse_applied_condition(match: re.Match[str]) -> Predicate:
@@ -135,8 +135,17 @@ def _parse_latency_condition(match: re.Match[str]) -> Predicate:
     )
 
 
-def _constant_condition_parser(test: Predicate) -> Callable[[re.Match[str]], Predicate]:
-    return lambda match: test
+def _fixed_form(words: str, meaning: str, test: Predicate, pattern: str = "") -> ConditionForm:
+    """A condition without arguments."""
+    return ConditionForm(words, meaning, pattern or words, lambda match: test)
+
+
+def _threshold_form(
+    example: str, meaning: str, words: str, measure: Callable[[World, int], int]
+) -> ConditionForm:
+    """A condition that some measure of a member has reached a number."""
+    parse_threshold = partial(_parse_threshold_condition, measure=measure)
+    return ConditionForm(example, meaning, f"{SUBJECT}{words} {NUMBER}", parse_threshold)
 
 
 MEMBER = r"(?P<member>S\d{1,20})"
@@ -146,20 +155,14 @@ ROLES = "leader|candidate|pre-candidate|follower|down"
 OUTCOMES = "done|rejected|refused|unknown|pending|watching|notified|told|ended"
 
 CLUSTER_FORMS = (
-    ConditionForm("leader", "there is a leader", "leader|leads",
-         _constant_condition_parser(queries.has_leader)),
-    ConditionForm("election", "there is a candidate", "election",
-         _constant_condition_parser(queries.has_candidate)),
-    ConditionForm("can commit", "a leader can reach a majority", "can commit",
-         _constant_condition_parser(queries.can_commit)),
-    ConditionForm("can elect", "a member can win an election", "can elect",
-         _constant_condition_parser(queries.can_elect)),
-    ConditionForm("quiet", "no work is pending, and only heartbeats are in flight", "quiet",
-         _constant_condition_parser(queries.is_quiet)),
-    ConditionForm("conflict", "two logs have different entries at the same index", "conflict",
-         _constant_condition_parser(queries.has_conflict)),
-    ConditionForm("violation", "an invariant has been violated", "violation",
-         _constant_condition_parser(queries.has_violation)),
+    _fixed_form("leader", "there is a leader", queries.has_leader, "leader|leads"),
+    _fixed_form("election", "there is a candidate", queries.has_candidate),
+    _fixed_form("can commit", "a leader can reach a majority", queries.can_commit),
+    _fixed_form("can elect", "a member can win an election", queries.can_elect),
+    _fixed_form("quiet", "no work is pending, and only heartbeats are in flight", queries.is_quiet),
+    _fixed_form("conflict", "two logs have different entries at the same index",
+         queries.has_conflict),
+    _fixed_form("violation", "an invariant has been violated", queries.has_violation),
     ConditionForm("violated log matching", "the named invariant has been violated",
          r"violated (?P<name>[a-z -]+)",
          lambda match: lambda world: name_of(match["name"]) in queries.violated_invariants(world)),
@@ -176,27 +179,22 @@ MEMBER_FORMS = (
          lambda match: lambda world: queries.role_name(world, _matched_member(match)) == "leader"),
     ConditionForm("S2 is candidate", f"S2 has this role: {ROLES.replace('|', ', ')}",
          f"{MEMBER} (?:is )?(?:an? |the )?(?P<role>{ROLES})", _parse_role_condition),
-    ConditionForm("term 4", "any member has reached term 4 (S2 term 4: only S2; all term 4: all)",
-         f"{SUBJECT}term {NUMBER}", lambda match: _parse_threshold_condition(match, queries.term)),
-    ConditionForm("stored 5", "any member's log has reached entry 5 (also with S2 or all)",
-         f"{SUBJECT}stored {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.last_index)),
-    ConditionForm("committed 5", "any member knows that entry 5 is committed (also with S2 or all)",
-         f"{SUBJECT}committed {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.commit_index)),
-    ConditionForm("applied 5", "any member has applied entry 5 (also with S2 or all)",
-         f"{SUBJECT}applied {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.applied_index)),
-    ConditionForm("compacted 5",
+    _threshold_form("term 4", "any member has reached term 4 (S2 term 4: only S2; all term 4: all)",
+         "term", queries.term),
+    _threshold_form("stored 5", "any member's log has reached entry 5 (also with S2 or all)",
+         "stored", queries.last_index),
+    _threshold_form("committed 5",
+         "any member knows that entry 5 is committed (also with S2 or all)",
+         "committed", queries.commit_index),
+    _threshold_form("applied 5", "any member has applied entry 5 (also with S2 or all)",
+         "applied", queries.applied_index),
+    _threshold_form("compacted 5",
          "any member has compacted its log up to entry 5 (also with S2 or all)",
-         f"{SUBJECT}(?:compacted|forgot) {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.last_compacted)),
-    ConditionForm("revision 5", "any member's store has reached revision 5 (also with S2 or all)",
-         f"{SUBJECT}revision {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.revision)),
-    ConditionForm("etcd index 5", "any member's v2 store has had 5 changes (also with S2 or all)",
-         f"{SUBJECT}etcd index {NUMBER}",
-         lambda match: _parse_threshold_condition(match, queries.etcd_index)),
+         "(?:compacted|forgot)", queries.last_compacted),
+    _threshold_form("revision 5", "any member's store has reached revision 5 (also with S2 or all)",
+         "revision", queries.revision),
+    _threshold_form("etcd index 5", "any member's v2 store has had 5 changes (also with S2 or all)",
+         "etcd index", queries.etcd_index),
     ConditionForm("S3 applied x=1",
          "x has the value 1 in S3's store (to choose the store: S3 applied v2 x=1, or v3)",
          f"{MEMBER} applied (?:(?P<api>v2|v3) )?(?P<key>[^= ]+)=(?P<value>.*)",
@@ -227,13 +225,12 @@ HEALTH_FORMS = (
          "the store has the load's acknowledged puts (a client's: no write by Ann is lost)",
          r"no write (?:by (?P<client>.+) )?is lost",
          lambda match: partial(health.is_no_write_lost, client=match["client"] or load.CLIENT)),
-    ConditionForm("no revision is reused",
+    _fixed_form("no revision is reused",
          "the revision of each acknowledged put still has that put, or has been compacted",
-         "no revision is reused", _constant_condition_parser(health.is_no_revision_reused)),
-    ConditionForm("backup exists", "there is a snapshot file", "backup exists",
-         _constant_condition_parser(health.has_backup)),
-    ConditionForm("can survive a failure", "a quorum would remain if any one member failed",
-         "can survive a failure", _constant_condition_parser(health.can_survive_a_failure)),
+         health.is_no_revision_reused),
+    _fixed_form("backup exists", "there is a snapshot file", health.has_backup),
+    _fixed_form("can survive a failure", "a quorum would remain if any one member failed",
+         health.can_survive_a_failure),
 )  # fmt: skip
 
 GROUPS = {

@@ -158,10 +158,8 @@ def describe_wrong_word(line: str, grammar: Grammar) -> str:
 
     positions = range(min(len(words), MAX_WORDS), 0, -1)
     for position in (position for position in positions if position < len(words)):
-        before, (name, colon, value) = (
-            " ".join([*words[:position], ""]),
-            words[position].rpartition(":"),
-        )
+        before = " ".join([*words[:position], ""])
+        name, colon, value = words[position].rpartition(":")
         if colon and (expected := describe_expected(before + name + colon, words[position + 1 :])):
             return f"found {quote(value)} after {name + colon!r}, expected {expected}"
         if expected := describe_expected(before, words[position + 1 :]):

@@ -97,38 +97,20 @@ class MemberListProxy:
         return " ".join(map(repr, self.members))
 
 
-def _proxy_or_none(proxy: MemberProxy, member: int) -> MemberProxy | None:
-    return MemberProxy(proxy.world, member) if member != NO_MEMBER else None
+def _proxy_or_none(world: World, member: int) -> MemberProxy | None:
+    return MemberProxy(world, member) if member != NO_MEMBER else None
 
 
-def _raft_member_getter(name: str) -> Callable[[MemberProxy], Any]:
-    """A member that the Raft core names; None for a member that is down."""
-
-    def get_member(proxy: MemberProxy) -> MemberProxy | None:
-        alive = proxy.world.alive(proxy.id)
-        return (
-            _proxy_or_none(proxy, getattr(proxy.world.member(proxy.id).raft, name))
-            if alive
-            else None
-        )
-
-    return get_member
-
-
-def _log_index_getter(name: str) -> Callable[[MemberProxy], Any]:
-    """An index of the log; 0 for a member that is down."""
-
-    def get_index(proxy: MemberProxy) -> int:
-        alive = proxy.world.alive(proxy.id)
-        return getattr(proxy.world.member(proxy.id).raft.log, name) if alive else 0
-
-    return get_index
-
-
-def _v3_getter(path: str) -> Callable[[MemberProxy], Any]:
-    """A number of the v3 store; 0 for a member that is down."""
+def _number_at(path: str) -> Callable[[MemberProxy], int]:
+    """A field that is a number in the member's memory; 0 for a member that is down."""
     get = operator.attrgetter(path)
-    return lambda proxy: get(proxy.world.member(proxy.id).v3) if proxy.world.alive(proxy.id) else 0
+    return lambda proxy: get(proxy.world.member(proxy.id)) if proxy.world.alive(proxy.id) else 0
+
+
+def _member_at(path: str) -> Callable[[MemberProxy], MemberProxy | None]:
+    """A field that names another member; None for a member that is down."""
+    get_id = _number_at(path)
+    return lambda proxy: _proxy_or_none(proxy.world, get_id(proxy))
 
 
 def _election_timeout_ms(proxy: MemberProxy) -> int:
@@ -145,18 +127,18 @@ def _voters(world: World) -> MemberListProxy:
 FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
     "role": lambda proxy: world_queries.role_name(proxy.world, proxy.id),
     "term": lambda proxy: world_queries.term(proxy.world, proxy.id),
-    "vote": _raft_member_getter("vote"),
-    "leader": _raft_member_getter("leader"),
+    "vote": _member_at("raft.vote"),
+    "leader": _member_at("raft.leader"),
     "alive": lambda proxy: proxy.world.alive(proxy.id),
     "paused": lambda proxy: proxy.world.paused(proxy.id),
-    "last_index": _log_index_getter("last_index"),
-    "durable_index": _log_index_getter("durable_index"),
-    "commit_index": _log_index_getter("commit_index"),
-    "applied_index": _log_index_getter("applied_index"),
-    "snapshot_index": _log_index_getter("snapshot_index"),
-    "revision": _v3_getter("store.revision"),
-    "compact_revision": _v3_getter("store.keys.compact_revision"),
-    "database_bytes": _v3_getter("database_bytes"),
+    "last_index": _number_at("raft.log.last_index"),
+    "durable_index": _number_at("raft.log.durable_index"),
+    "commit_index": _number_at("raft.log.commit_index"),
+    "applied_index": _number_at("raft.log.applied_index"),
+    "snapshot_index": _number_at("raft.log.snapshot_index"),
+    "revision": _number_at("v3.store.revision"),
+    "compact_revision": _number_at("v3.store.keys.compact_revision"),
+    "database_bytes": _number_at("v3.database_bytes"),
     "quota_bytes": lambda proxy: proxy.world.config(proxy.id).quota_bytes,
     "election_timeout_ms": _election_timeout_ms,
     "fsync_ms": lambda proxy: proxy.world.machine(proxy.id).disk_ms[1],
@@ -165,11 +147,7 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
 """The fields of a member."""
 
 NAMES: Mapping[str, Callable[[World], Any]] = {
-    "leader": lambda world: (
-        MemberProxy(world, leader)
-        if (leader := world_queries.leader_of_latest_term(world))
-        else None
-    ),
+    "leader": lambda world: _proxy_or_none(world, world_queries.leader_of_latest_term(world)),
     "members": lambda world: MemberListProxy(
         tuple(MemberProxy(world, m) for m in world.member_ids)
     ),
@@ -182,6 +160,9 @@ NAMES: Mapping[str, Callable[[World], Any]] = {
     "violated": lambda world: list(world_queries.violated_invariants(world)),
 }
 """The predefined names, other than those of individual members."""
+
+CONDITION_NAMES = ("leader", "can_commit", "can_elect", "in_flight", "violated")
+"""The names that are a condition by themselves."""
 
 FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "abs": abs,
@@ -242,13 +223,7 @@ class Expression:
     def is_trivial(self) -> bool:
         """Whether it is only a constant or a name such as `S1`, which makes no useful condition."""
         if isinstance(self.tree, ast.Name):
-            return self.tree.id not in (
-                "leader",
-                "can_commit",
-                "can_elect",
-                "in_flight",
-                "violated",
-            )
+            return self.tree.id not in CONDITION_NAMES
         return not any(isinstance(node, ast.Name) for node in ast.walk(self.tree))
 
 

@@ -34,12 +34,10 @@ FILL_VERSIONS, MAX_FILL_BYTES = 12, 10_000_000
 
 def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]:
     """Return the measurements that follow a command's decisions, if sizes are tracked."""
-    if world.load.has_started:
+    if world.load.has_started or world.setup.beginnings:  # a live run measures real files
         return []
-    if world.setup.beginnings or not any(
-        member.v3.database_bytes for member in _running_members(world)
-    ):
-        return []  # a live run measures real files
+    if not any(member.v3.database_bytes for member in _running_members(world)):
+        return []
     ahead = world.fork(tracer=discard)
     for decision in decisions:
         ahead.decide(decision)
@@ -47,11 +45,8 @@ def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]
     for decision in measured:
         ahead.decide(decision)
     report = _describe_largest_database(ahead)
-    return (
-        [*measured, Note(report)]
-        if report and report != _describe_largest_database(world)
-        else measured
-    )
+    is_news = report and report != _describe_largest_database(world)
+    return [*measured, Note(report)] if is_news else measured
 
 
 def _describe_largest_database(world: World) -> str:

@@ -48,14 +48,12 @@ from learnetcd.simulator.language.form import (
 PEER = rf"S(?P<peer>{ID})"
 
 
-def _member_command_parser(make: Callable[[int], Decision]) -> Reader:
-    """A decision that names a member and nothing else."""
-
-    def read(match: re.Match[str]) -> Plan:
-        member = matched_member(match)
-        return lambda world: [make(member)]
-
-    return read
+def _member_form(example: str, meaning: str, make: Callable[[int], Decision]) -> CommandForm:
+    """A command that ends with a member, and has no other argument."""
+    pattern = f"{example.rpartition(' ')[0]} {MEMBER}"
+    return CommandForm(
+        example, meaning, pattern, lambda match: lambda world: [make(matched_member(match))]
+    )
 
 
 def _member_pair_parser(make: Callable[[int, int], Decision]) -> Reader:
@@ -108,26 +106,20 @@ def _parse_profile(match: re.Match[str]) -> Plan:
 FORMS: tuple[CommandForm, ...] = (
     CommandForm("crash S2", "crash a member (crash S2 keep 1: one unsynced record survives)",
          rf"crash {MEMBER}(?: keep {NUMBER})?", _member_number_parser(Crash, limits.RECORDS)),
-    CommandForm("restart S2", "restart a member from its disk", rf"restart {MEMBER}",
-         _member_command_parser(Restart)),
-    CommandForm("start S4", "start a member with an empty disk", rf"start {MEMBER}",
-         _member_command_parser(StartMember)),
-    CommandForm("pause S2", "freeze a member's process", rf"pause {MEMBER}",
-                _member_command_parser(Pause)),
-    CommandForm("resume S2", "resume a paused member", rf"resume {MEMBER}",
-                _member_command_parser(Resume)),
-    CommandForm("time out S3", "make its election timer expire now", rf"time out {MEMBER}",
-         _member_command_parser(Campaign)),
+    _member_form("restart S2", "restart a member from its disk", Restart),
+    _member_form("start S4", "start a member with an empty disk", StartMember),
+    _member_form("pause S2", "freeze a member's process", Pause),
+    _member_form("resume S2", "resume a paused member", Resume),
+    _member_form("time out S3", "make its election timer expire now", Campaign),
     CommandForm("timer S3 12", "set its election timer to 12 ticks", rf"timer {MEMBER} {NUMBER}",
          _member_number_parser(SetTimer, limits.TICKS)),
-    CommandForm("fire S3", "fire its next timer: election, heartbeat or request timeout",
-         rf"fire {MEMBER}", _member_command_parser(FireTimer)),
+    _member_form("fire S3", "fire its next timer: election, heartbeat or request timeout",
+         FireTimer),
     CommandForm("skew S2 1500", "make its clock run 1.5 times as fast (1000 is normal speed)",
          rf"skew {MEMBER} {NUMBER}", _member_number_parser(Skew, limits.CLOCK_RATE)),
     CommandForm("transfer S1 S2", "transfer leadership from S1 to S2", rf"transfer {MEMBER} {PEER}",
          _member_pair_parser(Transfer)),
-    CommandForm("forget S2", "make it forget its leader, so that it may vote", rf"forget {MEMBER}",
-         _member_command_parser(ForgetLeader)),
+    _member_form("forget S2", "make it forget its leader, so that it may vote", ForgetLeader),
     CommandForm("unreachable S1 S2", "report to S1 that its transport cannot reach S2",
          rf"unreachable {MEMBER} {PEER}", _member_pair_parser(TellUnreachable)),
     CommandForm("rule own-term off",
@@ -143,18 +135,14 @@ DISK_FORMS: tuple[CommandForm, ...] = (
     CommandForm("crash S2 torn 3",
          "crash during a write; the number selects the tear (needs disks files)",
          rf"crash {MEMBER} torn (?P<torn>\d+)", _parse_torn_crash),
-    CommandForm("lose disk S2", "stop it, and destroy its data directory", rf"lose disk {MEMBER}",
-         _member_command_parser(LoseData)),
-    CommandForm("lose machine S2", "the same, and it can never start again",
-         rf"lose machine {MEMBER}", _member_command_parser(lambda member: LoseData(member, True))),
+    _member_form("lose disk S2", "stop it, and destroy its data directory", LoseData),
+    _member_form("lose machine S2", "the same, and it can never start again",
+         lambda member: LoseData(member, True)),
     CommandForm("snapshot save backup.db", "save the leader's v3 store in a file for the prompt",
          r"snapshot save (?P<path>[\w./-]+)", _parse_backup),
-    CommandForm("sync S1", "complete its pending fsync", rf"sync {MEMBER}",
-                _member_command_parser(Sync)),
-    CommandForm("apply S1", "apply its committed entries", rf"apply {MEMBER}",
-         _member_command_parser(ApplyCommitted)),
-    CommandForm("snapshot S1", "finish saving its snapshot", rf"snapshot {MEMBER}",
-         _member_command_parser(KeepSnapshot)),
+    _member_form("sync S1", "complete its pending fsync", Sync),
+    _member_form("apply S1", "apply its committed entries", ApplyCommitted),
+    _member_form("snapshot S1", "finish saving its snapshot", KeepSnapshot),
     CommandForm("report S1 S2", "report to S1 whether its snapshot reached S2",
          rf"report {MEMBER} {PEER}", _member_pair_parser(Report)),
 )  # fmt: skip

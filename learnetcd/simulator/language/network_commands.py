@@ -34,10 +34,8 @@ def _packet_command_parser(
     """A decision about the oldest message on a link, of the given kind if there is one."""
 
     def read(match: re.Match[str]) -> Plan:
-        link, kind = (
-            (int(match["sender"]), int(match["receiver"])),
-            kind_from_name(match["kind"] or ""),
-        )
+        link = int(match["sender"]), int(match["receiver"])
+        kind = kind_from_name(match["kind"] or "")
         return lambda world: [make(*_oldest_packet(world, link, kind, held).key)]
 
     return read

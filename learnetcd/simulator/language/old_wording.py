@@ -63,11 +63,8 @@ def result_spellings(record: ClientRecord) -> tuple[str, ...]:
     """The state of a request, followed by its earlier spellings."""
     line = old = client_line(record)
     is_done = record.answer is not None and record.answer.outcome is Outcome.DONE
-    if (
-        isinstance(record.request, V3Request)
-        and is_done
-        and line.endswith(f"{record.request_id} done")
-    ):
+    has_no_result = is_done and line.endswith(f"{record.request_id} done")
+    if has_no_result and isinstance(record.request, V3Request):
         old = f"{line} ok"
     return line, old, to_old_wording(old)
 

@@ -148,7 +148,6 @@ class InvalidSceneError(UserError):
     """An invalid scene. The message lists each faulty line and the expected form."""
 
     def __init__(self, name: str, number: int, message: str, *others: tuple[int, str]) -> None:
-        """Name the first wrong line, and the others."""
         errors = [(number, message), *others]
         super().__init__("\n".join(f"Scene {name}, line {at}: {text}" for at, text in errors))
 
