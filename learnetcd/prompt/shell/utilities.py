@@ -8,10 +8,10 @@ from __future__ import annotations
 import getopt
 import operator
 import re
-import time
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
+from learnetcd.core.store.timestamp import format_ns
 from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.prompt.shell import hints
 from learnetcd.prompt.shell.scheduler import Steps
@@ -33,7 +33,6 @@ COMPARISONS = {
     "-ge": operator.ge,
 }
 MAX_SEQUENCE = 1_000
-DATE_FORMAT = re.compile(r"\+(?:[^%\0]|%[%FHMSTYZabdemsy])*")
 
 
 class UsageError(Exception):
@@ -149,18 +148,16 @@ def _seq(context: Context, arguments: list[str]) -> int:
 
 
 def _date(context: Context, arguments: list[str]) -> int:
-    words = parse_options("date", arguments, "u")[1] or ["+%a %b %e %T %Z %Y"]
-    if len(words) > 1 or not DATE_FORMAT.fullmatch(words[0]):
-        raise UnsupportedError("this form of `date`", "Use a format such as `date +%F-%H%M%S`.")
+    words = parse_options("date", arguments, "u")[1] or ["+%F %T UTC"]
+    if len(words) > 1 or not re.fullmatch(r"\+([^%]|%[FTYmdHMSs%])*", words[0]):
+        raise UnsupportedError("this form of `date`", "Try `date +%F-%H%M%S` or `date +%s`.")
     world = context.scheduler.world
     seconds = (world.setup.wall_ms + world.now) // 1000
-    local = {"%s": str(seconds), "%Z": "UTC"}  # `strftime` would use the machine's time zone
-
-    def fill(found: re.Match[str]) -> str:
-        return local.get(found[0]) or time.strftime(found[0], time.gmtime(seconds))
-
+    day, clock = format_ns(seconds * 10**9).removesuffix("Z").split("T")
+    fields = dict(zip("YmdHMS", (*day.split("-"), *clock.split(":")), strict=True))
+    fields |= {"F": day, "T": clock, "s": str(seconds), "%": "%"}
     context.hint_once(hints.SIMULATED_CLOCK)
-    context.stdout.write(re.sub("%.", fill, words[0][1:]) + "\n")
+    context.stdout.write(re.sub("%(.)", lambda found: fields[found[1]], words[0][1:]) + "\n")
     return 0
 
 
