@@ -16,6 +16,7 @@ from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.effects import Effect, SaveSnapshot, WriteWal
 from learnetcd.core.member.inputs import (
     ApplyDue,
+    CampaignAsked,
     Input,
     RequestCancelled,
     RequestSubmitted,
@@ -144,9 +145,8 @@ def held(gate: Any) -> Iterator[None]:
 def test_single_member_leads_before_the_first_request():
     async def test(driven: DrivenMember) -> None:
         assert driven.driver.member.raft.leader == ONLY_MEMBER.id
-        assert (
-            TimerFired not in driven.input_types()[: driven.input_types().index(RequestSubmitted)]
-        )
+        types = driven.input_types()
+        assert not {TimerFired, RequestSubmitted} & {*types[: types.index(CampaignAsked)]}
 
     run(test)
 
