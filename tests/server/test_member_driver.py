@@ -342,6 +342,7 @@ def test_write_queued_behind_a_sync_waits_at_the_proposed_gate():
             second = driven.submit(replace(PUT, path="/second"))
             last_index = driven.driver.member.raft.log.last_index
             driven.gates.proposed.hold()
+        await eventually(lambda: driven.gates.proposed.waiting)
         await settle()
         assert driven.driver.member.raft.log.last_index == last_index + 1  # in memory ...
         assert driven.storage.wal.last_written == last_index  # ... and not on the disk
