@@ -137,6 +137,27 @@ def printable_lines(text: str) -> str:
     return "\n".join(map(printable, text.split("\n")))
 
 
+GO_ESCAPES = dict(zip('"\\\a\b\f\n\r\t\v', '"\\abfnrtv', strict=True))
+
+
+def go_quote(text: str) -> str:
+    """Quote a string as Go does, escaping unprintable characters."""
+    return f'"{"".join(map(_escape_as_in_go, text))}"'
+
+
+def _escape_as_in_go(character: str) -> str:
+    code = ord(character)
+    if character in GO_ESCAPES:
+        return f"\\{GO_ESCAPES[character]}"
+    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
+        return f"\\x{code - 0xDC00:02x}"
+    if character.isprintable():
+        return character
+    if code < 0x80:
+        return f"\\x{code:02x}"
+    return f"\\u{code:04x}" if code < 0x10000 else f"\\U{code:08x}"
+
+
 SAFE_CONTROL_CHARACTERS = "\n\t\x00\x01\x02\x03\x04\x06"
 """Characters that need no escaping: newline, tab, and control codes that terminals ignore."""
 

@@ -29,11 +29,11 @@ from http import HTTPStatus
 
 from learnetcd.ctl import keys
 from learnetcd.ctl.accounts import AUTH
-from learnetcd.ctl.client import KEYS, MEMBERS, EndpointClient
+from learnetcd.ctl.client import KEYS, EndpointClient
 from learnetcd.ctl.exchange import Request, Response
 from learnetcd.ctl.failures import CommandEnded, RequestError, print_error
 from learnetcd.ctl.keys import Result, StoreError
-from learnetcd.ctl.members import Member, list_members, parse_member, parse_response
+from learnetcd.ctl.members import fetch_leader, list_members
 from learnetcd.text import printable
 
 TRACE_REQUEST_HEADERS = {"X-Learnetcd-Explain": "yes"}
@@ -184,22 +184,14 @@ def explain_write(response: Response, result: Result, client: EndpointClient) ->
 def explain_path_to_leader(response: Response, client: EndpointClient, term: str | None) -> str:
     """Explain how the request got to the leader."""
     try:
-        leader = fetch_leader(client)
+        found = fetch_leader(client)
+        leader = next((member for member in list_members(client) if member.id == found.id), found)
     except RequestError:
         return f"There was a leader in term {term}, but no member reports a current one."
     if str(response.endpoint) in leader.client_urls:
         return f"This member is the leader of term {term}, so it appended the request to its log."
     name = leader.name or leader.id
     return f"This member forwarded the request to {name}, the leader of term {term}."
-
-
-def fetch_leader(client: EndpointClient) -> Member:
-    """Fetch the current leader."""
-    found = parse_member(
-        parse_response(client.send_request(Request("GET", f"{MEMBERS}/leader")), 200)
-    )
-    members_by_id = {member.id: member for member in list_members(client)}
-    return members_by_id.get(found.id, found)
 
 
 def explain_watch_event(node: keys.Node, client: EndpointClient) -> str:

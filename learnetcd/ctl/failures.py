@@ -56,11 +56,8 @@ class RequestError(Exception):
     """Whether the member may have received the request, and so may still execute it."""
     body = b""
     """The body of the member's response, if there was one."""
-
-    @property
-    def detail(self) -> str:
-        """More lines for the error, one for each endpoint."""
-        return ""
+    detail = ""
+    """More lines for the error, one for each endpoint."""
 
 
 class ConnectionFailedError(RequestError):
@@ -87,14 +84,9 @@ class AllEndpointsFailedError(RequestError):
         lines = [f"error #{number}: {error}\n" for number, error in enumerate(errors)]
         summary = "client: etcd cluster is unavailable or misconfigured"
         super().__init__("; ".join([summary, *lines]))
-        self._lines = lines
+        self.detail = "".join(lines)
         self.errors = errors
         self.is_connection_error = all(error.is_connection_error for error in errors)
-
-    @property
-    def detail(self) -> str:
-        """Each endpoint's error, repeated on a separate line."""
-        return "".join(self._lines)
 
 
 class NotEtcdServerError(RequestError):

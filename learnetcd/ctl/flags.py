@@ -52,6 +52,26 @@ class Flag:
         return self.names[0]
 
 
+def switch(names: str, usage: str, default: str = "") -> Flag:
+    """Return a flag without a value: `switch("recursive, r", ...)`."""
+    return Flag(tuple(names.split(", ")), FlagKind.SWITCH, usage, default)
+
+
+def text(names: str, usage: str, default: str = "") -> Flag:
+    """Return a flag with a string value."""
+    return Flag(tuple(names.split(", ")), FlagKind.TEXT, usage, default)
+
+
+def integer(name: str, usage: str, default: str = "") -> Flag:
+    """Return a flag with an integer value."""
+    return Flag((name,), FlagKind.NUMBER, usage, default)
+
+
+def duration(name: str, usage: str, default: str) -> Flag:
+    """Return a flag with a value such as `5s`."""
+    return Flag((name,), FlagKind.DURATION, usage, default)
+
+
 Value = bool | str | int | float
 """A duration is a number of seconds."""
 

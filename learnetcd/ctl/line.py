@@ -12,7 +12,6 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from importlib import import_module
 
 from learnetcd.ctl import help as helps
 from learnetcd.ctl.call import Call
@@ -89,9 +88,7 @@ def run_verb(verb: Verb, call: Call) -> None:
         call.client.sync()
     elif verb.endpoint_mode == "given":
         call.client.show_endpoints()
-    module, name = verb.handler.split(":")
-    function: Callable[[Call], None] = getattr(import_module(f"learnetcd.ctl.{module}"), name)
-    function(call)
+    verb.load_handler()(call)
 
 
 # --- mistakes on the command line ---------------------------------------------------------------

@@ -64,9 +64,7 @@ def member_list(call: Call) -> None:
     except RequestError as error:
         raise plain_error(error) from None
     try:
-        leader = parse_member(
-            parse_response(call.client.send_request(Request("GET", f"{MEMBERS}/leader")), 200)
-        )
+        leader = fetch_leader(call.client)
     except RequestError as error:
         raise plain_error(f"Failed to get leader:  {error}") from None
     for member in members:
@@ -150,9 +148,7 @@ def no_leader_hint(call: Call, error: RequestError) -> str:
     ):
         return ""
     try:
-        leader = parse_member(
-            parse_response(call.client.send_request(Request("GET", f"{MEMBERS}/leader")), 200)
-        )
+        leader = fetch_leader(call.client)
     except RequestError:
         return ""
     return (
@@ -171,6 +167,12 @@ def list_members(client: EndpointClient) -> list[Member]:
         return [parse_member(member) for member in message["members"] or []]
     except (LookupError, TypeError):
         raise NotEtcdServerError from None
+
+
+def fetch_leader(client: EndpointClient) -> Member:
+    """Ask a member for the current leader."""
+    response = client.send_request(Request("GET", f"{MEMBERS}/leader"))
+    return parse_member(parse_response(response, 200))
 
 
 def parse_response(
@@ -208,9 +210,7 @@ def check_peer_url(url: str) -> str:
         endpoint = endpoints.parse(url)
     except InvalidUrlError as error:
         raise RequestError(str(error)) from None
-    if not url.partition("://")[1]:
-        raise RequestError(f"URL scheme must be http, https, unix, or unixs: {url}")
-    if endpoint.scheme not in ("http", "https", "unix", "unixs"):
+    if "://" not in url or endpoint.scheme not in ("http", "https", "unix", "unixs"):
         raise RequestError(f"URL scheme must be http, https, unix, or unixs: {url}")
     if endpoint.port is None:
         raise RequestError(f'URL address does not have the form "host:port": {url}')

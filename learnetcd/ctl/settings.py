@@ -22,55 +22,32 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import Endpoint, InvalidUrlError
 from learnetcd.ctl.failures import plain_error
-from learnetcd.ctl.flags import Flag, FlagKind, Value
+from learnetcd.ctl.flags import Value, duration, switch, text
 
 TIMEOUT_S = 2
 TOTAL_TIMEOUT_S = 5
 
 GLOBAL_FLAGS = (
-    Flag(
-        ("debug",),
-        FlagKind.SWITCH,
-        "output cURL commands which can be used to reproduce the request",
+    switch("debug", "output cURL commands which can be used to reproduce the request"),
+    switch("explain", "explain what the cluster did for this command"),
+    switch("no-sync", "don't synchronize cluster information before sending request"),
+    text(
+        "output, o", "output response in the given format (`simple`, extended or json)", '"simple"'
     ),
-    Flag(("explain",), FlagKind.SWITCH, "explain what the cluster did for this command"),
-    Flag(
-        ("no-sync",),
-        FlagKind.SWITCH,
-        "don't synchronize cluster information before sending request",
-    ),
-    Flag(
-        ("output", "o"),
-        FlagKind.TEXT,
-        "output response in the given format (`simple`, extended or json)",
-        '"simple"',
-    ),
-    Flag(("peers", "C"), FlagKind.TEXT, 'DEPRECATED - "--endpoints" should be used instead'),
-    Flag(("endpoint",), FlagKind.TEXT, 'DEPRECATED - "--endpoints" should be used instead'),
-    Flag(
-        ("endpoints",),
-        FlagKind.TEXT,
+    text("peers, C", 'DEPRECATED - "--endpoints" should be used instead'),
+    text("endpoint", 'DEPRECATED - "--endpoints" should be used instead'),
+    text(
+        "endpoints",
         "a comma-delimited list of machine addresses in the cluster",
         f'"{endpoints.DEFAULT}"',
     ),
-    Flag(("cert-file",), FlagKind.TEXT, "identify HTTPS client using this SSL certificate file"),
-    Flag(("key-file",), FlagKind.TEXT, "identify HTTPS client using this SSL key file"),
-    Flag(
-        ("ca-file",),
-        FlagKind.TEXT,
-        "verify certificates of HTTPS-enabled servers using this CA bundle",
-    ),
-    Flag(
-        ("username", "u"),
-        FlagKind.TEXT,
-        "provide username[:password] and prompt if password is not supplied.",
-    ),
-    Flag(("timeout",), FlagKind.DURATION, "connection timeout per request", f"{TIMEOUT_S}s"),
-    Flag(
-        ("total-timeout",),
-        FlagKind.DURATION,
-        "timeout for the command execution (except watch)",
-        f"{TOTAL_TIMEOUT_S}s",
+    text("cert-file", "identify HTTPS client using this SSL certificate file"),
+    text("key-file", "identify HTTPS client using this SSL key file"),
+    text("ca-file", "verify certificates of HTTPS-enabled servers using this CA bundle"),
+    text("username, u", "provide username[:password] and prompt if password is not supplied."),
+    duration("timeout", "connection timeout per request", f"{TIMEOUT_S}s"),
+    duration(
+        "total-timeout", "timeout for the command execution (except watch)", f"{TOTAL_TIMEOUT_S}s"
     ),
 )
 
@@ -168,6 +145,6 @@ def parse_endpoints(
     else:
         urls = endpoints.DEFAULT
     try:
-        return tuple(endpoints.parse(text) for text in urls.split(","))
+        return tuple(endpoints.parse(url) for url in urls.split(","))
     except InvalidUrlError as error:
         raise plain_error(str(error)) from None

@@ -9,9 +9,12 @@ etcd 2's `import` no longer exists in 3.4.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
+from importlib import import_module
 
-from learnetcd.ctl.flags import Flag, FlagKind
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.flags import Flag, integer, switch, text
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,43 +31,40 @@ class Verb:
     """`module:function` below `learnetcd.ctl`."""
     flags: tuple[Flag, ...] = ()
     description: str = ""
-    argument_count: int | None = None
-    """The required number of arguments, for verbs where etcdctl checks that first."""
     argument_error: str = ""
-    """The error message for the wrong number of arguments."""
+    """The error for the wrong number of arguments, for verbs where etcdctl checks that first."""
     endpoint_mode: str = "synced"
     """Its endpoints: `synced` (the URLs that members advertise), `given` (by flags) or `none`."""
 
+    @property
+    def argument_count(self) -> int | None:
+        """One for each `<name>` in `arguments`, or None if the handler checks them itself."""
+        return self.arguments.count("<") if self.argument_error else None
 
-TTL = Flag(("ttl",), FlagKind.NUMBER, "key time-to-live in seconds", "0")
-SORT = Flag(("sort",), FlagKind.SWITCH, "returns result in sorted order")
-QUORUM = Flag(("quorum", "q"), FlagKind.SWITCH, "require quorum for get request")
-AFTER_INDEX = Flag(("after-index",), FlagKind.NUMBER, "watch after the given index", "0")
-HELP = Flag(("help", "h"), FlagKind.SWITCH, "show help")
-VERSION = Flag(("version", "v"), FlagKind.SWITCH, "print the version")
-
-
-def switch(names: str, usage: str) -> Flag:
-    """Return a flag without a value: `switch("recursive, r", ...)`."""
-    return Flag(tuple(names.split(", ")), FlagKind.SWITCH, usage)
+    def load_handler(self) -> Callable[[Call], None]:
+        """Import the function that implements the verb."""
+        module, name = self.handler.split(":")
+        function: Callable[[Call], None] = getattr(import_module(f"learnetcd.ctl.{module}"), name)
+        return function
 
 
-def text(name: str, usage: str) -> Flag:
-    """Return a flag with a string value."""
-    return Flag((name,), FlagKind.TEXT, usage)
+TTL = integer("ttl", "key time-to-live in seconds", "0")
+SORT = switch("sort", "returns result in sorted order")
+QUORUM = switch("quorum, q", "require quorum for get request")
+AFTER_INDEX = integer("after-index", "watch after the given index", "0")
+HELP = switch("help, h", "show help")
+VERSION = switch("version, v", "print the version")
 
 
 NEW_CLUSTER = (
-    Flag(("name",), FlagKind.TEXT, "name of this member", '"default"'),
-    Flag(
-        ("initial-cluster",),
-        FlagKind.TEXT,
+    text("name", "name of this member", '"default"'),
+    text(
+        "initial-cluster",
         "all members of the new cluster, as NAME=PEER-URL, separated by commas",
         '"NAME=http://localhost:2380"',
     ),
-    Flag(
-        ("initial-cluster-token",),
-        FlagKind.TEXT,
+    text(
+        "initial-cluster-token",
         "a token that distinguishes this cluster from others",
         '"etcd-cluster"',
     ),
@@ -72,34 +72,15 @@ NEW_CLUSTER = (
 """The flags, shared by both `restore` verbs, that describe the restored member's cluster."""
 
 
-def index_flag(name: str) -> Flag:
-    """Return a flag for the index that a key must have."""
-    return Flag((name,), FlagKind.NUMBER, "previous index", "0")
-
-
 ROLES = (text("roles", "List of roles to grant or revoke"),)
 
 
-def user_verb(verb: str, usage: str) -> Verb:
-    """Return a verb that takes the name of one user."""
-    handler, argument_error = f"accounts:user_{verb}", "Please provide a username"
-    return Verb(
-        f"user {verb}", usage, "<user>", handler, argument_count=1, argument_error=argument_error
-    )
-
-
-def role_verb(verb: str, usage: str) -> Verb:
-    """Return a verb that takes the name of one role."""
-    handler, argument_error = f"accounts:role_{verb}", "Please provide a role name"
-    return Verb(
-        f"role {verb}", usage, "<role>", handler, argument_count=1, argument_error=argument_error
-    )
-
-
-def no_argument_verb(name: str, usage: str) -> Verb:
-    """Return a verb about accounts without arguments."""
+def account_verb(name: str, usage: str, arguments: str = " ") -> Verb:
+    """Return a verb about accounts, whose only argument, if any, is a user or a role."""
+    errors = {"<user>": "Please provide a username", "<role>": "Please provide a role name"}
+    argument_error = errors.get(arguments, "No arguments accepted")
     handler = f"accounts:{name.replace(' ', '_')}"
-    return Verb(name, usage, " ", handler, argument_count=0, argument_error="No arguments accepted")
+    return Verb(name, usage, arguments, handler, argument_error=argument_error)
 
 
 VERBS = (
@@ -154,7 +135,7 @@ VERBS = (
             switch("dir", "removes the key if it is an empty directory or a key-value pair"),
             switch("recursive, r", "removes the key and all child keys(if it is a directory)"),
             text("with-value", "previous value"),
-            index_flag("with-index"),
+            integer("with-index", "previous index", "0"),
         ),
     ),
     Verb(
@@ -181,7 +162,11 @@ VERBS = (
         "set the value of a key",
         "<key> <value>",
         "write_commands:set_key",
-        (TTL, text("swap-with-value", "previous value"), index_flag("swap-with-index")),
+        (
+            TTL,
+            text("swap-with-value", "previous value"),
+            integer("swap-with-index", "previous index", "0"),
+        ),
         description="""\
 Set sets the value of a key.
 
@@ -247,7 +232,6 @@ $ set -- <key> <value>""",
         "enumerate existing cluster members",
         " ",
         "members:member_list",
-        argument_count=0,
         argument_error="No arguments accepted",
     ),
     Verb(
@@ -255,7 +239,6 @@ $ set -- <key> <value>""",
         "add a new member to the etcd cluster",
         "<name> <peerURL>",
         "members:member_add",
-        argument_count=2,
         argument_error="Provide a name and a single member peerURL",
     ),
     Verb(
@@ -263,7 +246,6 @@ $ set -- <key> <value>""",
         "remove an existing member from the etcd cluster",
         "<memberID>",
         "members:member_remove",
-        argument_count=1,
         argument_error="Provide a single member ID",
     ),
     Verb(
@@ -271,21 +253,20 @@ $ set -- <key> <value>""",
         "update an existing member in the etcd cluster",
         "<memberID> <peerURLs>",
         "members:member_update",
-        argument_count=2,
         argument_error="Provide an ID and a list of comma separated peerURL "
         "(0xabcd http://example.com,http://example1.com)",
     ),
-    user_verb("add", "add a new user for the etcd cluster"),
-    user_verb("get", "get details for a user"),
-    no_argument_verb("user list", "list all current users"),
-    user_verb("remove", "remove a user for the etcd cluster"),
+    account_verb("user add", "add a new user for the etcd cluster", "<user>"),
+    account_verb("user get", "get details for a user", "<user>"),
+    account_verb("user list", "list all current users"),
+    account_verb("user remove", "remove a user for the etcd cluster", "<user>"),
     Verb("user grant", "grant roles to an etcd user", "<user>", "accounts:user_grant", ROLES),
     Verb("user revoke", "revoke roles for an etcd user", "<user>", "accounts:user_revoke", ROLES),
-    user_verb("passwd", "change password for a user"),
-    role_verb("add", "add a new role for the etcd cluster"),
-    role_verb("get", "get details for a role"),
-    no_argument_verb("role list", "list all roles"),
-    role_verb("remove", "remove a role from the etcd cluster"),
+    account_verb("user passwd", "change password for a user", "<user>"),
+    account_verb("role add", "add a new role for the etcd cluster", "<role>"),
+    account_verb("role get", "get details for a role", "<role>"),
+    account_verb("role list", "list all roles"),
+    account_verb("role remove", "remove a role from the etcd cluster", "<role>"),
     Verb(
         "role grant",
         "grant path matches to an etcd role",
@@ -310,8 +291,8 @@ $ set -- <key> <value>""",
             switch("readwrite, rw", "Revoke read-write access"),
         ),
     ),
-    no_argument_verb("auth enable", "enable auth access controls"),
-    no_argument_verb("auth disable", "disable auth access controls"),
+    account_verb("auth enable", "enable auth access controls"),
+    account_verb("auth disable", "disable auth access controls"),
 )
 
 GROUPS = {

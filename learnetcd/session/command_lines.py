@@ -13,8 +13,6 @@ Left out: verbs that need a server, such as `member` and `backup`, and `exec-wat
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable
-from importlib import import_module
 from typing import NoReturn
 
 from learnetcd.core.member.request import KeyRequest, WatchRequest
@@ -58,10 +56,7 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
         raise UserError(f"{line!r}: the v2 command `{name}` has no flag {flag!r}.")
     if unusable := sorted(global_flags.keys() & SERVER_ONLY_FLAGS):
         raise UserError(f"{line!r}: --{unusable[0]} does not apply to a simulated cluster.")
-    module, function_name = verb.handler.split(":")
-    execute: Callable[[Call], None] = getattr(
-        import_module(f"learnetcd.ctl.{module}"), function_name
-    )
+    execute = verb.load_handler()
     ctl_settings = settings({}, {})
     try:
         execute(NoStdinCall(ctl_settings, flags, arguments, CapturingClient(ctl_settings), {}))

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from learnetcd.ctl.flags import Flag
-from learnetcd.ctl.verbs import Verb, switch, text
+from learnetcd.ctl.flags import Flag, switch, text
+from learnetcd.ctl.verbs import Verb
 
 PREFIX = switch("prefix", "all keys with the prefix <key>")
 FROM_KEY = switch("from-key", "all keys greater than or equal to <key>, in byte order")
@@ -12,18 +12,9 @@ FROM_KEY = switch("from-key", "all keys greater than or equal to <key>, in byte 
 def account_verb(verb: str, usage: str, arguments: str, argument_error: str, *flags: Flag) -> Verb:
     """Return a user, role or auth verb that requires each `<name>` in `arguments`."""
     group, _, name = verb.partition(" ")
-    handler = name if group == "auth" else f"{group}_{name.replace('-', '_')}"
-    argument_count = arguments.count("<") if argument_error else None
-    return Verb(
-        verb,
-        usage,
-        arguments,
-        f"v3.commands.accounts:{handler}",
-        flags,
-        "",
-        argument_count,
-        argument_error,
-    )
+    function = name if group == "auth" else f"{group}_{name.replace('-', '_')}"
+    handler = f"v3.commands.accounts:{function}"
+    return Verb(verb, usage, arguments, handler, flags, argument_error=argument_error)
 
 
 USER_NAME_REQUIRED = "command requires user name as its argument"

@@ -191,9 +191,4 @@ class ClusterUnreachableError(RequestError):
     def __init__(self, detail: str) -> None:
         """Store the endpoints' errors, one per line."""
         super().__init__("context deadline exceeded")
-        self._detail = detail
-
-    @property
-    def detail(self) -> str:
-        """The error of each endpoint."""
-        return self._detail
+        self.detail = detail

@@ -41,7 +41,7 @@ from learnetcd.core.wire.rpcpb.lease import (
 from learnetcd.core.wire.rpcpb.maintenance import AlarmResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
-from learnetcd.text import bytes_to_text
+from learnetcd.text import bytes_to_text, go_quote
 
 Field = tuple[str, object]
 EMPTY_LINE: Field = ("", None)
@@ -80,13 +80,8 @@ def fields_of(response: Message) -> Iterator[Field]:
         case TxnResponse():
             yield "Succeeded", response.succeeded
             for op_response in response.responses:
-                inner = (
-                    op_response.response_range
-                    or op_response.response_put
-                    or op_response.response_delete_range
-                )
-                if inner:
-                    yield from fields_of(inner)
+                if op_response.response:
+                    yield from fields_of(op_response.response)
         case WatchResponse():
             for event in response.events:
                 yield "Type", event.type
@@ -170,25 +165,3 @@ def format_value(value: object) -> str:
         case tuple():
             return f"[{' '.join(value)}]"
     return str(value)
-
-
-SHORT_ESCAPES = dict(zip('"\\\a\b\f\n\r\t\v', '"\\abfnrtv', strict=True))
-
-
-def go_quote(text: str) -> str:
-    """Quote a string as Go does, escaping unprintable characters."""
-    return f'"{"".join(map(escape_character, text))}"'
-
-
-def escape_character(character: str) -> str:
-    """Return one character as Go quotes it."""
-    code = ord(character)
-    if character in SHORT_ESCAPES:
-        return f"\\{SHORT_ESCAPES[character]}"
-    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
-        return f"\\x{code - 0xDC00:02x}"
-    if character.isprintable():
-        return character
-    if code < 0x80:
-        return f"\\x{code:02x}"
-    return f"\\u{code:04x}" if code < 0x10000 else f"\\U{code:08x}"

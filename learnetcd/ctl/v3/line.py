@@ -7,9 +7,8 @@ Source: spf13/cobra 1.1, command.go; etcd 3.4 etcdctl/ctlv3/ctl.go.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
-from importlib import import_module
 
 from learnetcd import __version__
 from learnetcd.ctl import help as helps
@@ -98,10 +97,7 @@ def prompt_for_missing_password(flag_values: dict[str, Value]) -> dict[str, Valu
 
 def run_verb(verb: Verb, call: Call) -> None:
     """Log in if there is a user, then call the function of the verb."""
-    module, name = verb.handler.split(":")
-    function: Callable[[Call], None] = host().simulated_verb(verb.name) or getattr(
-        import_module(f"learnetcd.ctl.{module}"), name
-    )
+    function = host().simulated_verb(verb.name) or verb.load_handler()
     try:
         if call.settings.username:
             log_in(call)

@@ -17,10 +17,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd.ctl.flags import Flag, FlagKind
+from learnetcd.ctl.flags import Flag, integer, switch, text
 from learnetcd.ctl.v3.settings import GLOBAL_FLAGS
 from learnetcd.ctl.v3.verbs import REV, VERBS
-from learnetcd.ctl.verbs import Verb, switch, text
+from learnetcd.ctl.verbs import Verb
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,9 +67,9 @@ ETCDCTL = Program(
     VERBS,
     (
         *GLOBAL_FLAGS,
-        Flag(("max-request-bytes",), FlagKind.NUMBER, "do not send a larger request"),
-        Flag(("max-recv-bytes",), FlagKind.NUMBER, "do not accept a larger response"),
-        Flag(("discovery-srv", "d"), FlagKind.TEXT, "not supported: use --endpoints"),
+        integer("max-request-bytes", "do not send a larger request"),
+        integer("max-recv-bytes", "do not accept a larger response"),
+        text("discovery-srv, d", "not supported: use --endpoints"),
         text("discovery-srv-name", "not supported: use --endpoints"),
         switch("insecure-discovery", "not supported: use --endpoints"),
     ),
@@ -85,7 +85,6 @@ ETCDUTL = Program(
             " ",
             "v3.commands.maintenance:defragment_offline",
             (text("data-dir", "the member's data directory (required)"),),
-            argument_count=0,
             argument_error="defrag takes no arguments: name the directory with --data-dir",
             endpoint_mode="none",
         ),
@@ -96,7 +95,6 @@ ETCDUTL = Program(
             "v3.commands.restore:hash_keys",
             (REV,),
             description="In the simple format: hash, hash revision, compact revision.",
-            argument_count=1,
             argument_error="hashkv requires exactly one argument",
             endpoint_mode="none",
         ),

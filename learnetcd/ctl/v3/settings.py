@@ -18,7 +18,7 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import Endpoint, InvalidUrlError
 from learnetcd.ctl.failures import CommandEnded
-from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
+from learnetcd.ctl.flags import Flag, UsageError, Value, duration, switch, text
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.failures import BAD_FEATURE, bad_arguments_error, error
 from learnetcd.ctl.v3.flags import parse_value
@@ -26,46 +26,28 @@ from learnetcd.ctl.v3.flags import parse_value
 DEFAULT = "127.0.0.1:2379"
 
 GLOBAL_FLAGS = (
-    Flag(("endpoints",), FlagKind.TEXT, "the members to try, in order", DEFAULT),
-    Flag(
-        ("write-out", "w"),
-        FlagKind.TEXT,
+    text("endpoints", "the members to try, in order", DEFAULT),
+    text(
+        "write-out, w",
         "set the output format (fields, json, protobuf, `simple`, table)",
         '"simple"',
     ),
-    Flag(("hex",), FlagKind.SWITCH, "print byte strings as hex encoded strings"),
-    Flag(("cacert",), FlagKind.TEXT, "verify server certificates using this CA bundle"),
-    Flag(("cert",), FlagKind.TEXT, "identify this client using this TLS certificate file"),
-    Flag(("key",), FlagKind.TEXT, "identify this client using this TLS key file"),
-    Flag(
-        ("insecure-transport",),
-        FlagKind.SWITCH,
-        "do not use TLS for HOST:PORT unless a TLS file is given",
-        "true",
+    switch("hex", "print byte strings as hex encoded strings"),
+    text("cacert", "verify server certificates using this CA bundle"),
+    text("cert", "identify this client using this TLS certificate file"),
+    text("key", "identify this client using this TLS key file"),
+    switch("insecure-transport", "do not use TLS for HOST:PORT unless a TLS file is given", "true"),
+    switch(
+        "insecure-skip-tls-verify", "skip server certificate verification (CAUTION: for tests only)"
     ),
-    Flag(
-        ("insecure-skip-tls-verify",),
-        FlagKind.SWITCH,
-        "skip server certificate verification (CAUTION: for tests only)",
-    ),
-    Flag(("user",), FlagKind.TEXT, "username[:password] (prompt if no password is given)"),
-    Flag(("password",), FlagKind.TEXT, "the password, if --user does not include one"),
-    Flag(("command-timeout",), FlagKind.DURATION, "timeout for a command (except watch)", "5s"),
-    Flag(("dial-timeout",), FlagKind.DURATION, "timeout for connecting", "2s"),
-    Flag(
-        ("keepalive-time",),
-        FlagKind.DURATION,
-        "has no effect",
-        "2s",
-    ),
-    Flag(
-        ("keepalive-timeout",),
-        FlagKind.DURATION,
-        "has no effect",
-        "6s",
-    ),
-    Flag(("debug",), FlagKind.SWITCH, "show each request as a curl command"),
-    Flag(("explain",), FlagKind.SWITCH, "explain what the cluster did for this command"),
+    text("user", "username[:password] (prompt if no password is given)"),
+    text("password", "the password, if --user does not include one"),
+    duration("command-timeout", "timeout for a command (except watch)", "5s"),
+    duration("dial-timeout", "timeout for connecting", "2s"),
+    duration("keepalive-time", "has no effect", "2s"),
+    duration("keepalive-timeout", "has no effect", "6s"),
+    switch("debug", "show each request as a curl command"),
+    switch("explain", "explain what the cluster did for this command"),
 )
 
 FORMATS = ("simple", "json", "fields", "protobuf", "table")
@@ -80,9 +62,9 @@ def fill_flags_from_environment(
     values = dict(given)
     for flag in flags:
         variable = f"ETCDCTL_{flag.name.upper().replace('-', '_')}"
-        if flag.name not in given and (text := environment.get(variable)):
+        if flag.name not in given and (setting := environment.get(variable)):
             try:
-                values[flag.name] = parse_value(flag, text)
+                values[flag.name] = parse_value(flag, setting)
             except UsageError as failure:
                 raise bad_arguments_error(f"{variable}: {failure}") from None
     return values
@@ -98,7 +80,7 @@ def settings(given: Mapping[str, Value]) -> Settings:
     is_secure = bool(ca or cert or key) or not given.get("insecure-transport", True)
     urls = str(given.get("endpoints", DEFAULT)).split(",")
     try:
-        parsed_endpoints = tuple(parse_endpoint(text, is_secure=is_secure) for text in urls)
+        parsed_endpoints = tuple(parse_endpoint(url, is_secure=is_secure) for url in urls)
     except InvalidUrlError as failure:
         raise bad_arguments_error(str(failure)) from None
     return Settings(
@@ -132,11 +114,11 @@ def check_certificates(files: Certificates) -> Certificates:
     return files
 
 
-def parse_endpoint(text: str, *, is_secure: bool) -> Endpoint:
+def parse_endpoint(url: str, *, is_secure: bool) -> Endpoint:
     """Parse an endpoint. If it has no scheme, `is_secure` selects https or http."""
-    if "://" in text:
-        return endpoints.parse(text)
-    address = f"127.0.0.1{text}" if text.startswith(":") else text  # `:2379` is this machine
+    if "://" in url:
+        return endpoints.parse(url)
+    address = f"127.0.0.1{url}" if url.startswith(":") else url  # `:2379` is this machine
     if is_secure:
         return endpoints.parse(f"https://{address}")
-    return replace(endpoints.parse(f"http://{address}"), text=text)
+    return replace(endpoints.parse(f"http://{address}"), text=url)

@@ -6,71 +6,43 @@ that 3.6 has added, except `downgrade`.
 
 from __future__ import annotations
 
-from learnetcd.ctl.flags import Flag, FlagKind
+from learnetcd.ctl.flags import Flag, integer, switch, text
 from learnetcd.ctl.v3.account_verbs import ACCOUNTS, FROM_KEY, PREFIX
-from learnetcd.ctl.verbs import NEW_CLUSTER, Verb, switch, text
+from learnetcd.ctl.verbs import NEW_CLUSTER, Verb
 
 PREV_KV = switch("prev-kv", "also show the previous key-value pair")
 CLUSTER = switch("cluster", "use all endpoints from the cluster member list")
 PEER_URLS = text("peer-urls", "the member's peer URLs, separated by commas")
 DECODE = switch("decode", "print Kubernetes objects in a readable form")
-REV = Flag(("rev",), FlagKind.NUMBER, "the revision to read or start at", "0")
+REV = integer("rev", "the revision to read or start at", "0")
 CONSISTENCY = text("consistency", "l: linearizable; s: serializable (may be stale)")
 
 
-def int_flag(name: str, usage: str) -> Flag:
-    """Return a flag with an integer value."""
-    return Flag((name,), FlagKind.NUMBER, usage)
-
-
-def lease_verb(verb: str, usage: str, handler: str, required: str, *flags: Flag) -> Verb:
+def lease_verb(verb: str, usage: str, function: str, required: str, *flags: Flag) -> Verb:
     """Return a verb with one argument: the id of a lease, or its time to live."""
     argument = "<ttl>" if verb == "grant" else "<leaseID>"
-    argument_error = f"lease {verb} command needs {required}"
-    return Verb(
-        f"lease {verb}",
-        usage,
-        argument,
-        f"v3.commands.leases:{handler}",
-        flags,
-        "",
-        1,
-        argument_error,
-    )
+    handler, error = f"v3.commands.leases:{function}", f"lease {verb} command needs {required}"
+    return Verb(f"lease {verb}", usage, argument, handler, flags, argument_error=error)
 
 
 def member_verb(verb: str, usage: str, *flags: Flag) -> Verb:
     """Return a verb with one argument: the id of a member."""
-    argument_error = "member ID is not provided"
-    return Verb(
-        f"member {verb}",
-        usage,
-        "<memberID>",
-        f"v3.commands.members:{verb}",
-        flags,
-        "",
-        1,
-        argument_error,
-    )
+    handler, error = f"v3.commands.members:{verb}", "member ID is not provided"
+    return Verb(f"member {verb}", usage, "<memberID>", handler, flags, argument_error=error)
 
 
-def alarm_verb(verb: str, usage: str, handler: str) -> Verb:
+def alarm_verb(verb: str, usage: str, function: str) -> Verb:
     """Return a verb without arguments."""
-    argument_error = f"alarm {verb} command accepts no arguments"
+    error = f"alarm {verb} command accepts no arguments"
     return Verb(
-        f"alarm {verb}", usage, " ", f"v3.commands.maintenance:{handler}", (), "", 0, argument_error
+        f"alarm {verb}", usage, " ", f"v3.commands.maintenance:{function}", argument_error=error
     )
 
 
 def make_check_verb(verb: str, usage: str) -> Verb:
     """Return a verb that writes many keys and then deletes them."""
     flags = (
-        Flag(
-            ("load",),
-            FlagKind.TEXT,
-            "the workload: s(small), m(medium), l(large), xl(xLarge)",
-            '"s"',
-        ),
+        text("load", "the workload: s(small), m(medium), l(large), xl(xLarge)", '"s"'),
         text("prefix", f"the prefix of the test keys (default: /etcdctl-check-{verb}/)"),
         switch("auto-compact", "compact afterward"),
         switch("auto-defrag", "defragment afterward"),
@@ -105,16 +77,16 @@ $ put <key> -- <value>""",
             PREFIX,
             FROM_KEY,
             REV,
-            Flag(("limit",), FlagKind.NUMBER, "the maximum number of keys", "0"),
+            integer("limit", "the maximum number of keys", "0"),
             text("order", "ASCEND or DESCEND"),
             text("sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION"),
             switch("keys-only", "show only the keys"),
             switch("print-value-only", "show only the values"),
             switch("count-only", "show only the number of keys; needs --write-out=fields"),
-            int_flag("min-create-rev", "only keys created at or after this revision"),
-            int_flag("max-create-rev", "only keys created at or before this revision"),
-            int_flag("min-mod-rev", "only keys last modified at or after this revision"),
-            int_flag("max-mod-rev", "only keys last modified at or before this revision"),
+            integer("min-create-rev", "only keys created at or after this revision"),
+            integer("max-create-rev", "only keys created at or before this revision"),
+            integer("min-mod-rev", "only keys last modified at or after this revision"),
+            integer("max-mod-rev", "only keys last modified at or before this revision"),
             CONSISTENCY,
             DECODE,
             text("snapshot", "read this snapshot file instead of a server"),
@@ -184,11 +156,7 @@ del b""",
         "acquire a lock, and hold it while a command runs or until Ctrl+C",
         "<lockname> [exec-command arg1 arg2 ...]",
         "v3.commands.locks:lock",
-        (
-            Flag(
-                ("ttl",), FlagKind.NUMBER, "release the lock this many seconds after a crash", "10"
-            ),
-        ),
+        (integer("ttl", "release the lock this many seconds after a crash", "10"),),
         description="""\
 When the command has flags, insert '--' before it:
 
@@ -210,7 +178,6 @@ $ lock <lockname> -- make -j 4""",
         "<memberName>",
         "v3.commands.members:add",
         (PEER_URLS, switch("learner", "add it as a non-voting learner")),
-        argument_count=1,
         argument_error="member name not provided",
     ),
     member_verb("remove", "remove a member permanently"),
@@ -221,7 +188,6 @@ $ lock <lockname> -- make -j 4""",
         "transfer leadership to another member",
         "<transferee-member-id>",
         "v3.commands.members:move_leader",
-        argument_count=1,
         argument_error="move-leader command needs 1 argument",
     ),
     Verb(
@@ -236,7 +202,7 @@ $ lock <lockname> -- make -j 4""",
         "show a hash of each endpoint's key history",
         " ",
         "v3.commands.cluster:hash_keys",
-        (CLUSTER, Flag(("rev",), FlagKind.NUMBER, "hash the keys up to this revision", "all")),
+        (CLUSTER, integer("rev", "hash the keys up to this revision", "all")),
     ),
     Verb(
         "endpoint status",
@@ -251,7 +217,6 @@ $ lock <lockname> -- make -j 4""",
         "<revision>",
         "v3.commands.maintenance:compaction",
         (switch("physical", "wait until the old revisions are removed from the database"),),
-        argument_count=1,
         argument_error="compaction command needs 1 argument",
     ),
     Verb(
@@ -266,7 +231,6 @@ $ lock <lockname> -- make -j 4""",
         "save a member's database to a file",
         "<filename>",
         "v3.commands.snapshot:save",
-        argument_count=1,
         argument_error="snapshot save expects one argument",
     ),
     Verb(
@@ -275,7 +239,6 @@ $ lock <lockname> -- make -j 4""",
         "<filename>",
         "v3.commands.snapshot:status",
         description="In the simple format: hash, revision, total keys, total size.",
-        argument_count=1,
         argument_error="snapshot status requires exactly one argument",
         endpoint_mode="none",
     ),
@@ -293,13 +256,12 @@ $ lock <lockname> -- make -j 4""",
                 "this member's peer URLs, which must match --initial-cluster",
             ),
             switch("skip-hash-check", "accept a file without a checksum, such as member/snap/db"),
-            Flag(("bump-revision",), FlagKind.NUMBER, "add this to the latest revision", "0"),
+            integer("bump-revision", "add this to the latest revision", "0"),
             switch(
                 "mark-compacted", "compact up to that revision, so that watchers must list again"
             ),
-            int_flag("initial-memory-map-size", "has no effect, because the file is not mapped"),
+            integer("initial-memory-map-size", "has no effect, because the file is not mapped"),
         ),
-        argument_count=1,
         argument_error="snapshot restore requires exactly one argument",
         endpoint_mode="none",
     ),
@@ -312,8 +274,8 @@ $ lock <lockname> -- make -j 4""",
             text("prefix", "mirror only keys with this prefix"),
             text("dest-prefix", "replace the prefix with this one in the destination cluster"),
             switch("no-dest-prefix", "remove the prefix in the destination cluster"),
-            int_flag("rev", "skip the initial copy, and mirror the changes from this revision"),
-            int_flag("max-txn-ops", "the most operations in one transaction (default: 128)"),
+            integer("rev", "skip the initial copy, and mirror the changes from this revision"),
+            integer("max-txn-ops", "the most operations in one transaction (default: 128)"),
             text("dest-user", "username[:password] for the destination cluster"),
             text("dest-password", "the password, if --dest-user does not include one"),
             text("dest-cacert", "verify the destination's certificates using this CA bundle"),
@@ -324,7 +286,6 @@ $ lock <lockname> -- make -j 4""",
                 "do not use TLS for the destination unless a TLS file is given",
             ),
         ),
-        argument_count=1,
         argument_error="make-mirror takes one destination argument",
     ),
     make_check_verb("perf", "check performance by writing 150 keys per second for a minute"),

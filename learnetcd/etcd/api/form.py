@@ -34,6 +34,7 @@ from learnetcd.core.store.errors import INVALID_FORM, EtcdError
 from learnetcd.etcd.api.curl import FORM
 from learnetcd.etcd.api.http import MAX_FORM_BYTES, HttpRequest
 from learnetcd.etcd.api.target import BAD_ESCAPE, percent_decode
+from learnetcd.text import bytes_to_text, go_quote
 
 Form: TypeAlias = dict[str, str]
 
@@ -78,29 +79,13 @@ def unescape(text: str) -> str:
         return text
     if bad := BAD_ESCAPE.search(text):
         escape = text[bad.start() : bad.start() + 3]
-        raise form_error(f"invalid URL escape {go_quote(escape)}")
+        raise form_error(f"invalid URL escape {quote_raw(escape)}")
     return percent_decode(text.replace("+", " "))
 
 
-_SHORT_ESCAPES = {"\a": "a", "\b": "b", "\f": "f", "\n": "n", "\r": "r", "\t": "t", "\v": "v"}
-
-
-def go_quote(text: str) -> str:
-    """Quote part of a request target or body like Go's strconv.Quote."""
-    return f'"{"".join(map(_quote_character, percent_decode(text.replace("%", "%25"))))}"'
-
-
-def _quote_character(character: str) -> str:
-    if character in {'"', "\\"}:
-        return f"\\{character}"
-    if character.isprintable():
-        return character
-    code = ord(character)
-    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not valid UTF-8
-        return f"\\x{code - 0xDC00:02x}"
-    if character in _SHORT_ESCAPES:
-        return f"\\{_SHORT_ESCAPES[character]}"
-    return f"\\x{code:02x}" if code < 0x80 else f"\\u{code:04x}"
+def quote_raw(text: str) -> str:
+    """Quote part of a request target or body, which has one character per byte, as Go does."""
+    return go_quote(bytes_to_text(text.encode("iso-8859-1")))
 
 
 # -- media types ------------------------------------------------------------------------------

@@ -205,10 +205,7 @@ def count_operations(response: object) -> tuple[int, int, int]:
         )
     ranges = puts = deletes = 0
     for operation in response.responses:
-        inner = (
-            operation.response_range or operation.response_put or operation.response_delete_range
-        )
-        more_ranges, more_puts, more_deletes = count_operations(inner or operation.response_txn)
+        more_ranges, more_puts, more_deletes = count_operations(operation.response)
         ranges, puts, deletes = ranges + more_ranges, puts + more_puts, deletes + more_deletes
     return ranges, puts, deletes
 

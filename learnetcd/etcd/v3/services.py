@@ -27,7 +27,7 @@ from learnetcd.core.wire.rpcpb import (
     watch,
 )
 from learnetcd.core.wire.rpcpb.errors import Code, Status
-from learnetcd.etcd.api.form import go_quote
+from learnetcd.etcd.api.form import quote_raw
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -161,7 +161,7 @@ def unknown_method_status(path: str) -> Status:
     """Build gRPC's error for a method that the server does not implement."""
     service, slash, name = path.removeprefix("/").rpartition("/")
     if not slash:
-        return Status(Code.RESOURCE_EXHAUSTED, f"malformed method name: {go_quote(path)}")
+        return Status(Code.RESOURCE_EXHAUSTED, f"malformed method name: {quote_raw(path)}")
     if service in SERVICES:
         return Status(Code.UNIMPLEMENTED, f"unknown method {name} for service {service}")
     return Status(Code.UNIMPLEMENTED, f"unknown service {service}")

@@ -166,6 +166,16 @@ class ResponseOp(Message):
     response_delete_range: DeleteRangeResponse | None = union(3, DeleteRangeResponse)
     response_txn: TxnResponse | None = union(4, "TxnResponse")
 
+    @property
+    def response(self) -> RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse | None:
+        """The field that is set."""
+        return (
+            self.response_range
+            or self.response_put
+            or self.response_delete_range
+            or self.response_txn
+        )
+
 
 @fast_dataclass(frozen=True, slots=True)
 class TxnRequest(Message):

@@ -22,12 +22,12 @@ from learnetcd.core.wire.rpcpb.auth import Permission, PermissionType
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.credentials import prompt_password
 from learnetcd.ctl.failures import RequestError
-from learnetcd.ctl.v3.commands.keys import FIRST_KEY, OPEN_RANGE_END, end_of_prefix
+from learnetcd.ctl.v3.commands.keys import OPEN_RANGE_END, end_of_prefix, select_range
 from learnetcd.ctl.v3.failures import bad_arguments_error
 from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.go_fields import format_value
 from learnetcd.ctl.v3.output import print_lines, show, unsupported_format_error
-from learnetcd.text import bytes_to_text, text_to_bytes
+from learnetcd.text import bytes_to_text
 
 ROOT = "root"
 
@@ -271,9 +271,4 @@ def key_range(call: Call, args: list[str]) -> tuple[bytes, bytes]:
     if len(args) > 1 and (is_prefix or is_open):
         flag = "--prefix" if is_prefix else "--from-key"
         raise bad_arguments_error(f"unexpected endkey argument with {flag} flag")
-    key, *ends = map(text_to_bytes, args)
-    if is_prefix:
-        return key or FIRST_KEY, end_of_prefix(key)
-    if is_open:
-        return key or FIRST_KEY, OPEN_RANGE_END
-    return key, ends[0] if ends else b""
+    return select_range(call, args)

@@ -13,7 +13,7 @@ Source: etcd 3.4 etcdctl/ctlv3/command/put_command.go, get_command.go, del_comma
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.kv import (
@@ -179,14 +179,19 @@ def key_range(call: Call, verb: str) -> tuple[bytes, bytes]:
         raise bad_arguments_error(
             "`--prefix` and `--from-key` cannot be set at the same time, choose one",
         )
-    key, *ends = map(text_to_bytes, call.arguments[:2])
-    if ends and (is_prefix or is_open):
+    if len(call.arguments) > 1 and (is_prefix or is_open):
         raise bad_arguments_error(
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set"
         )
-    if is_prefix:
+    return select_range(call, call.arguments)
+
+
+def select_range(call: Call, args: Sequence[str]) -> tuple[bytes, bytes]:
+    """Return the key and the range end that `args`, `--prefix` or `--from-key` select."""
+    key, *ends = map(text_to_bytes, args)
+    if call.bool_flag("prefix"):
         return key or FIRST_KEY, end_of_prefix(key)
-    if is_open:
+    if call.bool_flag("from-key"):
         return key or FIRST_KEY, OPEN_RANGE_END
     return key, ends[0] if ends else b""
 

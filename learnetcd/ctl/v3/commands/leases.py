@@ -50,12 +50,8 @@ def grant(call: Call) -> None:
     except RequestError as failure:
         raise error(f"failed to grant lease ({failure})") from None
     line = f"lease {response.ID:016x} granted with TTL({response.TTL}s)"
-    show(
-        call,
-        response,
-        [line],
-        flatten_header(response.header, ID=response.ID, TTL=response.TTL, Error=""),
-    )
+    json = flatten_header(response.header, ID=response.ID, TTL=response.TTL, Error="")
+    show(call, response, [line], json)
 
 
 def revoke(call: Call) -> None:
@@ -90,12 +86,8 @@ def list_leases(call: Call) -> None:
         f"found {len(response.leases)} leases",
         *(f"{lease.ID:016x}" for lease in response.leases),
     ]
-    show(
-        call,
-        response,
-        lines,
-        flatten_header(response.header, leases=[{"id": lease.ID} for lease in response.leases]),
-    )
+    json = flatten_header(response.header, leases=[{"id": lease.ID} for lease in response.leases])
+    show(call, response, lines, json)
 
 
 def keep_alive(call: Call) -> None:
@@ -106,12 +98,8 @@ def keep_alive(call: Call) -> None:
         if response.TTL <= 0:
             break
         line = f"lease {response.ID:016x} keepalived with TTL({response.TTL})"
-        show(
-            call,
-            response,
-            [line],
-            flatten_header(response.header, ID=response.ID, TTL=response.TTL),
-        )
+        json = flatten_header(response.header, ID=response.ID, TTL=response.TTL)
+        show(call, response, [line], json)
         if call.bool_flag("once"):
             return
         host().sleep(response.TTL / 3)

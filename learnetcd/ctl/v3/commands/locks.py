@@ -44,12 +44,11 @@ from learnetcd.ctl.host import host
 from learnetcd.ctl.v3.commands import keys, watch_command
 from learnetcd.ctl.v3.failures import bad_arguments_error, error
 from learnetcd.ctl.v3.gateway import send_request, stream_responses
-from learnetcd.ctl.v3.go_fields import go_quote
 from learnetcd.ctl.v3.output import show
 from learnetcd.ctl.v3.session import RETRY_S, Session, send_until_response, session
 from learnetcd.ctl.v3.supervision import has_lease_time_left
 from learnetcd.etcd.v3 import lock_queue
-from learnetcd.text import text_to_bytes
+from learnetcd.text import go_quote, text_to_bytes
 
 LOCK_TTL_S = 10
 LEADER_TTL_S = 60

@@ -39,9 +39,10 @@ from learnetcd.ctl.v3.commands.cluster import list_members, selected_endpoints
 from learnetcd.ctl.v3.commands.keys import is_serializable
 from learnetcd.ctl.v3.failures import bad_arguments_error
 from learnetcd.ctl.v3.gateway import send_request
-from learnetcd.ctl.v3.go_fields import format_value, go_quote
+from learnetcd.ctl.v3.go_fields import format_value
 from learnetcd.ctl.v3.numbers import InvalidNumberError, parse_member_id
 from learnetcd.ctl.v3.output import as_json, print_lines, show, table
+from learnetcd.text import go_quote
 
 HEADER = ("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER")
 

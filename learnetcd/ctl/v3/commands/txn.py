@@ -90,13 +90,8 @@ def format_response(call: Call, response: TxnResponse) -> Iterator[str]:
     yield "SUCCESS" if response.succeeded else "FAILURE"
     for op_response in response.responses:
         yield ""
-        inner = (
-            op_response.response_put
-            or op_response.response_range
-            or op_response.response_delete_range
-        )
-        if inner:
-            yield from keys.format_response(call, inner)
+        if op_response.response:
+            yield from keys.format_response(call, op_response.response)
 
 
 # --- conditions ---------------------------------------------------------------------------------

@@ -32,10 +32,10 @@ from learnetcd.ctl.shell import execute
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.failures import BAD_INPUT, INTERRUPTED, REJECTED, bad_arguments_error, error
 from learnetcd.ctl.v3.gateway import stream_responses
-from learnetcd.ctl.v3.go_fields import format_value, go_quote
+from learnetcd.ctl.v3.go_fields import format_value
 from learnetcd.ctl.v3.output import as_json, print_lines, show
 from learnetcd.ctl.v3.programs import PROGRAMS
-from learnetcd.text import text_to_bytes
+from learnetcd.text import go_quote
 
 PAUSE_S = 0.2
 
@@ -101,12 +101,9 @@ def create_request(call: Call, args: Sequence[str]) -> WatchCreateRequest:
     """Return the request for a watcher."""
     if not 1 <= len(args) <= 2:
         raise bad_arguments_error("bad number of arguments")
-    key, *ends = map(text_to_bytes, args)
-    if ends and call.bool_flag("prefix"):
+    if len(args) > 1 and call.bool_flag("prefix"):
         raise bad_arguments_error("`range_end` and `--prefix` are mutually exclusive")
-    range_end = ends[0] if ends else b""
-    if call.bool_flag("prefix"):
-        range_end = keys.end_of_prefix(key)
+    key, range_end = keys.select_range(call, args)
     return WatchCreateRequest(
         key or keys.FIRST_KEY,
         range_end,
