@@ -57,3 +57,10 @@ def did_you_mean(word: str, known_words: Iterable[str]) -> str:
 def closest_match(word: str, known_words: Iterable[str]) -> str:
     """Return the known word with the closest spelling, or an empty string if none is close."""
     return next(iter(get_close_matches(word, sorted(known_words), n=1)), "")
+
+
+def unwrap_exception_group(error: BaseException) -> BaseException:
+    """Unwrap the exception groups that trio's nurseries put around an error."""
+    while isinstance(error, BaseExceptionGroup):
+        error = error.exceptions[0]
+    return error

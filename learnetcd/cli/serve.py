@@ -18,13 +18,12 @@ from pathlib import Path
 
 from learnetcd import __version__
 from learnetcd.core.raft.overrides import NO_OVERRIDES, Overrides
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.resource_limits import exhaustion_message
 from learnetcd.server import server_log
 from learnetcd.server.assembly import Server
 from learnetcd.server.bootstrap.discovery import ClusterFullError
 from learnetcd.server.data_directory import should_run_as_proxy
-from learnetcd.server.failures import unwrap_exception_group
 from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.observe.recording import MemberStart, Recorder, Write
 from learnetcd.server.observe.trace_stream import Formatters

@@ -101,9 +101,8 @@ class ResponseReader:
     def on_headers_complete(self) -> None:
         """The head is complete."""
         self.has_head = True
-        self.keeps_alive = (
-            self._parser.should_keep_alive()
-        )  # at the end the parser has forgotten this
+        # At the end of the response, the parser has forgotten this.
+        self.keeps_alive = self._parser.should_keep_alive()
         self.is_complete = self.has_no_body
 
     def on_body(self, chunk: bytes) -> None:

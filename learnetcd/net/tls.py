@@ -257,13 +257,33 @@ class Tls:
 def server_context(files: TlsFiles) -> ssl.SSLContext:
     """The context for accepted connections; `UnusableCertificateError` if a file is bad."""
     with translate_file_errors(files):
-        return _server_context(files)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.minimum_version = ssl.TLSVersion.TLSv1_2
+        restrict_ciphers(context, files.cipher_suites)
+        context.options |= ssl.OP_NO_TICKET | ssl.OP_NO_RENEGOTIATION
+        context.num_tickets = 0
+        context.load_cert_chain(files.cert_file, files.key_file, reject_encrypted_key)
+        # etcd 3.4 pkg/transport/listener.go, ServerConfig: a CA implies client certificates.
+        if files.trusted_ca_file or files.requires_client_cert:
+            context.verify_mode = ssl.CERT_REQUIRED
+            load_authorities(context, files)
+    return context
 
 
 def client_context(files: TlsFiles) -> ssl.SSLContext:
     """The context for our own connections; `UnusableCertificateError` if a file is bad."""
     with translate_file_errors(files):
-        return _client_context(files)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.minimum_version = ssl.TLSVersion.TLSv1_2
+        restrict_ciphers(context, files.cipher_suites)
+        if files.is_self_signed:
+            context.check_hostname = False
+            context.verify_mode = ssl.CERT_NONE
+        else:
+            load_authorities(context, files)
+        if files.cert_file:
+            context.load_cert_chain(files.cert_file, files.key_file, reject_encrypted_key)
+    return context
 
 
 @contextmanager
@@ -274,34 +294,6 @@ def translate_file_errors(files: TlsFiles) -> Iterator[None]:
     except OSError as error:
         trusted = tuple(filter(None, (files.trusted_ca_file, files.crl_file)))
         raise certificate_error(error, files.cert_file, files.key_file, trusted) from error
-
-
-def _server_context(files: TlsFiles) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
-    restrict_ciphers(context, files.cipher_suites)
-    context.options |= ssl.OP_NO_TICKET | ssl.OP_NO_RENEGOTIATION
-    context.num_tickets = 0
-    context.load_cert_chain(files.cert_file, files.key_file, reject_encrypted_key)
-    # etcd 3.4 pkg/transport/listener.go, ServerConfig: a CA implies client certificates.
-    if files.trusted_ca_file or files.requires_client_cert:
-        context.verify_mode = ssl.CERT_REQUIRED
-        load_authorities(context, files)
-    return context
-
-
-def _client_context(files: TlsFiles) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
-    restrict_ciphers(context, files.cipher_suites)
-    if files.is_self_signed:
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-    else:
-        load_authorities(context, files)
-    if files.cert_file:
-        context.load_cert_chain(files.cert_file, files.key_file, reject_encrypted_key)
-    return context
 
 
 def reject_encrypted_key() -> str:

@@ -85,9 +85,8 @@ class Applier:
         entry, fork = member.apply_queue[last + 1], member.v3.store.fork()
         prepared = await trio.to_thread.run_sync(prepare, fork, entry, abandon_on_cancel=True)
         self._count_slow_apply(began)
-        self._feed_member(
-            entry.index, prepared
-        )  # the member ignores it if a snapshot came meanwhile
+        # The member ignores it if a snapshot came meanwhile.
+        self._feed_member(entry.index, prepared)
 
     def _end_of_batch(self) -> int:
         """The index of the last entry that fits into one step."""

@@ -13,14 +13,8 @@ from __future__ import annotations
 from pathlib import Path
 from traceback import extract_tb
 
+from learnetcd.errors import unwrap_exception_group
 from learnetcd.server import server_log
-
-
-def unwrap_exception_group(error: BaseException) -> BaseException:
-    """Unwrap the exception groups that trio's nurseries put around an error."""
-    while isinstance(error, BaseExceptionGroup):
-        error = error.exceptions[0]
-    return error
 
 
 def log_failed_request(path: str, error: BaseException) -> None:

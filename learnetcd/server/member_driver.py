@@ -69,7 +69,13 @@ from learnetcd.server.gates import Gate, Gates
 from learnetcd.server.group_commit import GroupCommit
 from learnetcd.server.purging import PurgeLimits, keep_purging
 from learnetcd.server.tokens import Tokens
-from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK, LocalClient, V3Watcher, WaitingClient
+from learnetcd.server.waiting_client import (
+    LOCAL_CLIENT_HOOK,
+    LocalClient,
+    V2Watcher,
+    V3Watcher,
+    WaitingClient,
+)
 
 MAX_WALL_CLOCK_DRIFT_MS = 100
 
@@ -189,7 +195,7 @@ class MemberDriver:
         """Perform one effect, and return the gate that follows it, if any."""
         match effect:
             case Reply():
-                self._reply(effect)
+                self._tell_client(effect)
                 return self.gates.answered
             case WriteWal():
                 self.storage.write(effect.entries, effect.hard_state)
@@ -200,11 +206,8 @@ class MemberDriver:
                 self.gates.committed.run_or_queue(
                     partial(self._applier.apply, effect.through), effect
                 )
-            case NotifyWatcher():
-                self._notify(effect)
-                return self.gates.answered
-            case NotifyV3Watcher():
-                self._notify_v3(effect)
+            case NotifyWatcher() | NotifyV3Watcher():
+                self._tell_client(effect)
                 return self.gates.answered
             case LearnToken():
                 self.tokens.add(effect.token, effect.user, self.now_ms)
@@ -233,39 +236,27 @@ class MemberDriver:
             self._group_commit.request_snapshot_sync(effect.snapshot.index)
         self._snapshot_saved.release()
 
-    def _reply(self, reply: Reply) -> None:
-        is_done = reply.answer.outcome is not Outcome.WAITING
-        client = self._client(reply.request_id, is_done=is_done)
-        if client is not None:
-            try:
-                client.on_reply(reply.answer)
-            except Exception as error:
-                self._fail_request(reply.request_id, client, error)
-
-    def _notify(self, notice: NotifyWatcher) -> None:
-        client = self._client(notice.request_id, is_done=notice.done)
-        if client is not None:
-            try:
-                client.on_event(notice.event, notice.done)
-            except Exception as error:
-                self._fail_request(notice.request_id, client, error)
-
-    def _notify_v3(self, notice: NotifyV3Watcher) -> None:
-        client = self._client(notice.request_id, is_done=notice.done)
-        if client is not None:
-            try:
-                cast("V3Watcher", client).on_watch_response(notice.response)
-            except Exception as error:
-                self._fail_request(notice.request_id, client, error)
-
-    def _fail_request(self, request_id: int, client: WaitingClient, error: Exception) -> None:
-        """Fail only this request, not the member, after a bug in its handler (`failures`)."""
-        self.cancel(request_id)
-        client.on_error(error)
-
-    def _client(self, request_id: int, *, is_done: bool) -> WaitingClient | None:
-        """Return a request's client if it is still waiting, removing it if `is_done`."""
-        return self._clients.pop(request_id, None) if is_done else self._clients.get(request_id)
+    def _tell_client(self, effect: Reply | NotifyWatcher | NotifyV3Watcher) -> None:
+        """Pass a response or an event to its client, if that is still waiting."""
+        request_id = effect.request_id
+        is_last = (
+            effect.answer.outcome is not Outcome.WAITING
+            if isinstance(effect, Reply)
+            else effect.done
+        )
+        client = self._clients.pop(request_id, None) if is_last else self._clients.get(request_id)
+        if client is None:
+            return
+        try:
+            if isinstance(effect, Reply):
+                client.on_reply(effect.answer)
+            elif isinstance(effect, NotifyWatcher):
+                cast("V2Watcher", client).on_event(effect.event, effect.done)
+            else:
+                cast("V3Watcher", client).on_watch_response(effect.response)
+        except Exception as error:  # a handler's bug fails only its request (see `failures`)
+            self.cancel(request_id)
+            client.on_error(error)
 
     # -- clients ------------------------------------------------------------------------------
 

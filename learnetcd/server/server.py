@@ -126,9 +126,7 @@ async def run(server: Server, started: Callable[[Server], None]) -> int:
                 nursery.cancel_scope.cancel()
 
             nursery.start_soon(run_all)
-            async for number in signals:
-                ended_by = number
-                break
+            ended_by = await anext(signals)
             server_log.info("stopping", signal=signal.Signals(ended_by).name)
             await stop_gracefully(driver, server.clients_server, server.ports)
             nursery.cancel_scope.cancel()

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextvars import ContextVar
-from typing import Protocol, runtime_checkable
+from typing import Protocol
 
 import trio
 
@@ -29,14 +29,17 @@ class WaitingClient(Protocol):
     def on_reply(self, reply: MemberResponse) -> None:
         """Receive the response."""
 
-    def on_event(self, event: Event | None, done: bool) -> None:
-        """Receive a watch event. `done` is true for the last one."""
-
     def on_error(self, error: Exception) -> None:
         """Report a bug in one of the other methods, and fail the request."""
 
 
-@runtime_checkable
+class V2Watcher(WaitingClient, Protocol):
+    """A client that watches keys of the v2 store."""
+
+    def on_event(self, event: Event | None, done: bool) -> None:
+        """Receive a watch event. `done` is true for the last one."""
+
+
 class V3Watcher(WaitingClient, Protocol):
     """A client that watches keys of the v3 store."""
 
@@ -56,10 +59,6 @@ class LocalClient:
         """Wake the task that asked."""
         self.response = reply
         self.has_response.set()
-
-    def on_event(self, event: Event | None, done: bool) -> None:
-        """Never called, because a `LocalClient` is not a watch."""
-        raise AssertionError("only a watch receives events")
 
     def on_error(self, error: Exception) -> None:
         """Log a bug in the `on_reply` of a subclass."""

@@ -16,6 +16,7 @@ Source: etcd 2.3 store/node_extern.go, store/event.go, error/error.go; Go's enco
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable
 
@@ -53,6 +54,28 @@ def _escape(match: re.Match[str]) -> str:
 def encode_object(pairs: Iterable[tuple[str, str]]) -> str:
     """Encode an object whose values are already JSON."""
     return "{" + ",".join(f'"{name}":{value}' for name, value in pairs) + "}"
+
+
+def encode_value(value: object) -> str:
+    """Encode a value that consists of dictionaries, sequences, strings, numbers and None."""
+    if isinstance(value, str):
+        return encode_string(value)
+    if isinstance(value, dict):
+        return encode_object((name, encode_value(item)) for name, item in value.items())
+    if isinstance(value, (list, tuple)):
+        return f"[{','.join(encode_value(item) for item in value)}]"
+    return format_float(value) if isinstance(value, float) else json.dumps(value)
+
+
+def format_float(value: float) -> str:
+    """Format a float like Go's JSON encoder: `0.00008`, but `8e-7` below 1e-6."""
+    if value and abs(value) < 1e-6:
+        return repr(value).replace("e-0", "e-")
+    mantissa, _, exponent = repr(value).partition("e")
+    if not exponent:
+        return mantissa.removesuffix(".0")
+    digits, power = mantissa.replace(".", ""), int(exponent)
+    return "0." + "0" * (-power - 1) + digits if power < 0 else digits.ljust(power + 1, "0")
 
 
 # -- what clients see -------------------------------------------------------------------------

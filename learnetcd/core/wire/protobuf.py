@@ -73,10 +73,6 @@ class MalformedMessageError(ValueError):
 # --- field tables -------------------------------------------------------------------------------
 
 
-ZERO_BYTE = b"\0"
-"""The encoding of 0, of false, and of an empty value's length."""
-
-
 class Presence(Enum):
     """Whether a field may be missing."""
 
@@ -106,7 +102,7 @@ class FieldKind:
 
     @property
     def has_zero_value(self) -> bool:
-        """Whether `ZERO_BYTE` encodes a valid value, which is false for messages and some enums."""
+        """Whether a zero byte encodes a valid value, which is false for messages and some enums."""
         try:
             return self.nested is None and self.zero is not None
         except ValueError:
@@ -114,7 +110,7 @@ class FieldKind:
 
     @property
     def zero(self) -> Any:  # noqa: ANN401
-        """The value that `ZERO_BYTE` decodes to."""
+        """The value that a zero byte decodes to."""
         raw_zero: Any = 0 if self.wire_type == VARINT else b""
         return raw_zero if self.unpack is None else self.unpack(raw_zero)
 

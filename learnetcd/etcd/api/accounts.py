@@ -28,7 +28,7 @@ import json
 from collections.abc import Iterable
 
 from learnetcd.core.member.namespace import AUTH
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.core.store.path import child
 from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import Directory, find, node_of
@@ -56,19 +56,6 @@ class Permissions:
         patterns = (self.write if write else self.read) or ()
         return any(matches(pattern, key, recursive=recursive) for pattern in patterns)
 
-    def as_json(self) -> str:
-        """Serialize in etcd's JSON format."""
-        return encode_object(
-            [
-                (
-                    "kv",
-                    encode_object(
-                        [("read", encode_names(self.read)), ("write", encode_names(self.write))]
-                    ),
-                )
-            ]
-        )
-
     def __bool__(self) -> bool:
         """Whether there are any patterns."""
         return bool(self.read or self.write)
@@ -81,11 +68,14 @@ class Role:
     name: str
     permissions: Permissions
 
+    def as_dict(self) -> dict[str, object]:
+        """Return the fields of etcd's JSON format."""
+        patterns = {"read": self.permissions.read, "write": self.permissions.write}
+        return {"role": self.name, "permissions": {"kv": patterns}}
+
     def as_json(self) -> str:
         """Serialize in etcd's JSON format."""
-        return encode_object(
-            [("role", encode_string(self.name)), ("permissions", self.permissions.as_json())]
-        )
+        return encode_value(self.as_dict())
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -99,13 +89,7 @@ class User:
 
     def as_json(self) -> str:
         """Serialize in etcd's storage format, the only one that includes the hash."""
-        return encode_object(
-            [
-                ("user", encode_string(self.name)),
-                ("password", encode_string(self.hash)),
-                ("roles", encode_names(self.roles)),
-            ]
-        )
+        return encode_value({"user": self.name, "password": self.hash, "roles": self.roles})
 
 
 ROOT_ROLE = Role(ROOT, Permissions(ALL_KEYS, ALL_KEYS))
@@ -117,11 +101,6 @@ def matches(pattern: str, key: str, *, recursive: bool) -> bool:
     if pattern.endswith("*"):
         return key.startswith(pattern[:-1])
     return bool(pattern) and key == pattern and not recursive
-
-
-def encode_names(names: Names) -> str:
-    """A list as JSON."""
-    return "null" if names is None else f"[{','.join(map(encode_string, names))}]"
 
 
 # -- reading ----------------------------------------------------------------------------------

@@ -32,7 +32,7 @@ from learnetcd.core.member.request import (
     ReadKind,
 )
 from learnetcd.core.store.errors import KEY_EXISTS, KEY_NOT_FOUND, EtcdError
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.core.store.path import child
 from learnetcd.etcd.api import accounts
 from learnetcd.etcd.api.account_changes import (
@@ -49,7 +49,13 @@ from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.credentials import NOT_ALLOWED, require_root
 from learnetcd.etcd.api.form import parse_form
 from learnetcd.etcd.api.http import HttpResponse, Result, SlowWork, Submission
-from learnetcd.etcd.api.responses import JSON, json_error, json_response, method_not_allowed
+from learnetcd.etcd.api.responses import (
+    INTERNAL_ERROR,
+    json_error,
+    json_line_response,
+    json_response,
+    method_not_allowed,
+)
 
 PREFIX = "/v2/auth"
 
@@ -95,10 +101,8 @@ def list_users(call: Call) -> HttpResponse:
     check_query(call)
     store = call.member.store
     users = (accounts.find_user(store, name) for name in accounts.user_names(store))
-    encoded = [format_user(call, user, must_exist=False) for user in users if user is not None]
-    return json_line_response(
-        encode_object([("users", f"[{','.join(encoded)}]" if encoded else "null")])
-    )
+    listed = [user_with_roles(call, user) for user in users if user is not None]
+    return json_line_response(encode_value({"users": listed or None}))
 
 
 def list_roles(call: Call) -> HttpResponse:
@@ -106,40 +110,45 @@ def list_roles(call: Call) -> HttpResponse:
     check_query(call)
     store = call.member.store
     roles = (accounts.find_role(store, name) for name in accounts.role_names(store))
-    encoded = [role.as_json() for role in roles if role is not None]
-    return json_line_response(encode_object([("roles", f"[{','.join(encoded)}]")]))
+    listed = [role.as_dict() for role in roles if role is not None]
+    return json_line_response(encode_value({"roles": listed}))
 
 
 def get_user(call: Call, name: str) -> Result:
-    """One user."""
-    user = accounts.find_user(call.member.store, name)
-    if user is None:
-        raise AuthHttpError(404, f"auth: User {name} does not exist.")
+    """One user, all of whose roles must still exist."""
+    user = require_user(call, name)
     check_query(call)
-    return json_line_response(format_user(call, user, must_exist=True))
+    for role in user.roles or ():
+        require_role(call, role)
+    return json_line_response(encode_value(user_with_roles(call, user)))
 
 
-def format_user(call: Call, user: User, *, must_exist: bool) -> str:
-    """Format a user with the permissions of each of their roles."""
-    roles = []
-    for name in user.roles or ():
-        found = accounts.find_role(call.member.store, name)
-        if found is not None:
-            roles.append(found.as_json())
-        elif must_exist:
-            raise AuthHttpError(404, f"auth: Role {name} does not exist.")
-    return encode_object(
-        [("user", encode_string(user.name))]
-        + ([("roles", f"[{','.join(roles)}]")] if roles else [])
-    )
+def user_with_roles(call: Call, user: User) -> dict[str, object]:
+    """Describe a user with the permissions of each of their roles."""
+    found = (accounts.find_role(call.member.store, name) for name in user.roles or ())
+    roles = [role.as_dict() for role in found if role is not None]
+    return {"user": user.name, "roles": roles} if roles else {"user": user.name}
 
 
 def get_role(call: Call, name: str) -> Result:
     """One role."""
+    return json_line_response(require_role(call, name).as_json())
+
+
+def require_user(call: Call, name: str) -> User:
+    """Look up a user, or reject the request."""
+    user = accounts.find_user(call.member.store, name)
+    if user is None:
+        raise AuthHttpError(404, f"auth: User {name} does not exist.")
+    return user
+
+
+def require_role(call: Call, name: str) -> Role:
+    """Look up a role, or reject the request."""
     role = accounts.find_role(call.member.store, name)
     if role is None:
         raise AuthHttpError(404, f"auth: Role {name} does not exist.")
-    return json_line_response(role.as_json())
+    return role
 
 
 def check_query(call: Call) -> None:
@@ -148,11 +157,6 @@ def check_query(call: Call) -> None:
         parse_form(call.request)
     except EtcdError:
         raise AuthHttpError(500, "Internal Server Error") from None
-
-
-def json_line_response(json: str, status: int = 200) -> HttpResponse:
-    """Build a response containing one line of JSON."""
-    return HttpResponse(status, (JSON,), f"{json}\n".encode())
 
 
 DONE = json_response("")
@@ -193,44 +197,30 @@ def create_user(call: Call, change: UserChange, status: int) -> Result:
 
     def write(hash: str) -> Result:
         error_responses = {KEY_EXISTS: json_error(409, f"auth: User {change.name} already exists.")}
-        request = put(
-            child(USERS, user.name), User(user.name, hash, user.roles).as_json(), new=True
-        )
-        return ensure_directories(
-            call,
-            partial(
-                submit_then,
-                request,
-                partial(json_line_response, user_json(user), status),
-                error_responses,
-            ),
-        )
+        stored = User(user.name, hash, user.roles)
+        request = put(child(USERS, user.name), stored.as_json(), new=True)
+        response = json_line_response(user_json(user), status)
+        return write_account(call, request, response, error_responses)
 
     return hash_password_then(call, change.password, write)
 
 
 def change_user(call: Call, change: UserChange) -> Result:
     """Change a user's password or roles."""
-    user = accounts.find_user(call.member.store, change.name)
-    if user is None:
-        raise AuthHttpError(404, f"auth: User {change.name} does not exist.")
+    user = require_user(call, change.name)
     apply_user_change(user, change, change.password or user.hash)  # validate before the slow hash
 
     def write(hash: str) -> Result:
         after = apply_user_change(user, change, hash)
         request = put(child(USERS, change.name), after.as_json(), new=False)
-        return ensure_directories(
-            call, partial(submit_then, request, partial(json_line_response, user_json(after)))
-        )
+        return write_account(call, request, json_line_response(user_json(after)))
 
     return hash_password_then(call, change.password, write) if change.password else write(user.hash)
 
 
 def user_json(user: User) -> str:
     """Format the response body for a user write, which lists roles by name only."""
-    return encode_object(
-        [("user", encode_string(user.name)), ("roles", accounts.encode_names(user.roles))]
-    )
+    return encode_value({"user": user.name, "roles": user.roles})
 
 
 def hash_password_then(call: Call, password: str, then: Callable[[str], Result]) -> Result:
@@ -247,9 +237,7 @@ def delete_user(call: Call, name: str) -> Result:
     if accounts.is_auth_enabled(call.member.store) and name == ROOT:
         raise AuthHttpError(403, "auth: Cannot delete root user while auth is enabled.")
     error_responses = {KEY_NOT_FOUND: json_error(404, f"auth: User {name} does not exist")}
-    return ensure_directories(
-        call, partial(submit_then, delete(child(USERS, name)), success, error_responses)
-    )
+    return write_account(call, delete(child(USERS, name)), DONE, error_responses)
 
 
 # -- roles ------------------------------------------------------------------------------------
@@ -273,33 +261,22 @@ def create_role(call: Call, role: Role) -> Result:
     """Create a role."""
     error_responses = {KEY_EXISTS: json_error(409, f"auth: Role {role.name} already exists.")}
     request = put(child(ROLES, role.name), role.as_json(), new=True)
-    return ensure_directories(
-        call,
-        partial(
-            submit_then, request, partial(json_line_response, role.as_json(), 201), error_responses
-        ),
-    )
+    return write_account(call, request, json_line_response(role.as_json(), 201), error_responses)
 
 
 def change_role(call: Call, change: RoleChange) -> Result:
     """Grant and revoke patterns."""
-    role = accounts.find_role(call.member.store, change.name)
-    if role is None:
-        raise AuthHttpError(404, f"auth: Role {change.name} does not exist.")
+    role = require_role(call, change.name)
     after = apply_role_change(role, change)
     request = put(child(ROLES, change.name), after.as_json(), new=False)
-    return ensure_directories(
-        call, partial(submit_then, request, partial(json_line_response, after.as_json()))
-    )
+    return write_account(call, request, json_line_response(after.as_json()))
 
 
 def delete_role(call: Call, name: str) -> Result:
     """Delete a role. Its name remains in the role lists of users who had it."""
     reject_root_change(name)
     error_responses = {KEY_NOT_FOUND: json_error(404, f"auth: Role {name} doesn't exist.")}
-    return ensure_directories(
-        call, partial(submit_then, delete(child(ROLES, name)), success, error_responses)
-    )
+    return write_account(call, delete(child(ROLES, name)), DONE, error_responses)
 
 
 def reject_root_change(name: str) -> None:
@@ -318,13 +295,10 @@ ROLE_METHODS: dict[str, Handler] = {"GET": get_role, "PUT": put_role, "DELETE": 
 
 def handle_enable(call: Call) -> Result:
     """GET, PUT and DELETE /v2/auth/enable."""
-    store = call.member.store
     match call.request.method:
         case "GET":
-            enabled = "true" if accounts.is_auth_enabled(store) else "false"
-            return json_line_response(encode_object([("enabled", enabled)])).with_headers(
-                (call.facts.cluster_header,)
-            )
+            state = encode_value({"enabled": accounts.is_auth_enabled(call.member.store)})
+            return json_line_response(state).with_headers((call.facts.cluster_header,))
         case "PUT":
             return run_as_root(call, partial(enable_auth, call))
         case _:
@@ -388,7 +362,7 @@ def submit_then(
         if response.outcome is Outcome.DONE:
             return then()
         code = response.error.code if response.error is not None else 0
-        return (error_responses or {}).get(code) or json_error(500, "Internal Server Error")
+        return (error_responses or {}).get(code) or INTERNAL_ERROR
 
     return Submission(AuthRequest(request), respond)
 
@@ -398,7 +372,7 @@ def after_earlier_writes(call: Call, path: str, then: Callable[[], Result]) -> S
 
     def respond(response: MemberResponse) -> Result:
         if response.outcome is Outcome.UNKNOWN:
-            return json_error(500, "Internal Server Error")
+            return INTERNAL_ERROR
         try:
             return then()
         except AuthHttpError as error:
@@ -416,11 +390,17 @@ SETUP_REQUESTS: Sequence[KeyRequest] = (
 """The directories that accounts need."""
 
 
-def ensure_directories(call: Call, then: Callable[[], Result]) -> Result:
-    """Call `then`, first creating the account directories if necessary."""
+def write_account(
+    call: Call,
+    request: KeyRequest,
+    response: HttpResponse,
+    error_responses: dict[int, HttpResponse] | None = None,
+) -> Result:
+    """Submit a write, first creating the account directories if necessary."""
+    write = partial(submit_then, request, lambda: response, error_responses)
     if accounts.has_account_directories(call.member.store):
-        return then()
-    return create_directories(then, 0)
+        return write()
+    return create_directories(write, 0)
 
 
 def create_directories(then: Callable[[], Result], number: int) -> Result:
@@ -430,7 +410,7 @@ def create_directories(then: Callable[[], Result], number: int) -> Result:
 
     def respond(response: MemberResponse) -> Result:
         if response.outcome is Outcome.UNKNOWN:
-            return json_error(500, "Internal Server Error")
+            return INTERNAL_ERROR
         return create_directories(then, number + 1)
 
     return Submission(AuthRequest(SETUP_REQUESTS[number]), respond)

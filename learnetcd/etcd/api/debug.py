@@ -14,7 +14,7 @@ import json
 
 from learnetcd.core.member.cluster import format_id
 from learnetcd.core.raft.roles import Leader
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.api.responses import json_error
@@ -37,53 +37,40 @@ LEVELS = {
 def debug_vars(call: Call) -> HttpResponse:
     """GET /debug/vars."""
     usage = call.facts.usage()
-    memory = encode_object(
-        [("Sys", str(usage.virtual_bytes)), ("HeapSys", str(usage.resident_bytes))]
-    )
-    pairs = [
-        ("cmdline", f"[{','.join(map(encode_string, call.facts.command_line))}]"),
-        ("file_descriptor_limit", str(usage.max_open_files)),
-        ("memstats", memory),
-        ("raft.status", raft_status(call)),
-    ]
-    body = ",\n".join(f"{encode_string(name)}: {value}" for name, value in pairs)
+    variables: dict[str, object] = {
+        "cmdline": call.facts.command_line,
+        "file_descriptor_limit": usage.max_open_files,
+        "memstats": {"Sys": usage.virtual_bytes, "HeapSys": usage.resident_bytes},
+        "raft.status": raft_status(call),
+    }
+    body = ",\n".join(f'"{name}": {encode_value(value)}' for name, value in variables.items())
     return HttpResponse(200, (JSON_TEXT,), f"{{\n{body}\n}}\n".encode())
 
 
-def raft_status(call: Call) -> str:
+def raft_status(call: Call) -> dict[str, object]:
     """This member's Raft status, including follower progress if it is the leader."""
     raft = call.member.raft
     role = raft.role
     progress = role.progress if isinstance(role, Leader) else {}
-    followers = (
-        (
-            format_id(member),
-            encode_object(
-                [
-                    ("match", str(follower.match_index)),
-                    ("next", str(follower.next_index)),
-                    ("state", encode_string(f"State{follower.mode.value.capitalize()}")),
-                ]
-            ),
-        )
+    followers = {
+        format_id(member): {
+            "match": follower.match_index,
+            "next": follower.next_index,
+            "state": f"State{follower.mode.value.capitalize()}",
+        }
         for member, follower in sorted(progress.items())
-    )
-    return encode_object(
-        [
-            ("id", encode_string(format_id(call.member.id))),
-            ("term", str(raft.term)),
-            ("vote", encode_string(format_id(raft.vote))),
-            ("commit", str(raft.log.commit_index)),
-            ("lead", encode_string(format_id(raft.leader))),
-            ("raftState", encode_string(state_name(role))),
-            ("applied", str(call.member.applied_index)),
-            ("progress", encode_object(followers)),
-            (
-                "leadtransferee",
-                encode_string(format_id(role.transfer_target if isinstance(role, Leader) else 0)),
-            ),
-        ]
-    )
+    }
+    return {
+        "id": format_id(call.member.id),
+        "term": raft.term,
+        "vote": format_id(raft.vote),
+        "commit": raft.log.commit_index,
+        "lead": format_id(raft.leader),
+        "raftState": state_name(role),
+        "applied": call.member.applied_index,
+        "progress": followers,
+        "leadtransferee": format_id(role.transfer_target if isinstance(role, Leader) else 0),
+    }
 
 
 def handle_log_level(call: Call) -> HttpResponse:

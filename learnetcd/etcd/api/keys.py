@@ -215,7 +215,8 @@ def parse_bool(form: Form, name: str, display_name: str = "") -> bool:
     if text is None:
         return False
     if text not in BOOLEANS:
-        raise EtcdError(INVALID_FIELD, f"invalid value for {display_name or quote_name(name)}", 0)
+        shown = display_name or f'"{name}"'
+        raise EtcdError(INVALID_FIELD, f"invalid value for {shown}", 0)
     return BOOLEANS[text]
 
 
@@ -229,10 +230,5 @@ def parse_uint(form: Form, name: str, code: int) -> int:
     if digits is None:
         return 0
     if not _DIGITS.fullmatch(digits) or (value := int(digits)) >= _TOO_LARGE:
-        raise EtcdError(code, f"invalid value for {quote_name(name)}", 0)
+        raise EtcdError(code, f'invalid value for "{name}"', 0)
     return value
-
-
-def quote_name(name: str) -> str:
-    """Quote a parameter name as most error messages do."""
-    return f'"{name}"'

@@ -16,14 +16,13 @@ Source: etcd 3.4 etcdserver/api/v2http/client.go (membersHandler).
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from functools import partial
 
 from learnetcd.core.member import cluster
 from learnetcd.core.member.cluster import ClusterMember, format_id
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.raft.configuration import ChangeKind
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.credentials import NOT_ALLOWED, require_root
 from learnetcd.etcd.api.http import HttpResponse, Result, Submission
@@ -38,7 +37,13 @@ from learnetcd.etcd.api.member_changes import (
     new_member,
 )
 from learnetcd.etcd.api.peer_urls import BadRequestError, parse_peer_urls
-from learnetcd.etcd.api.responses import JSON, json_error, method_not_allowed, text_response
+from learnetcd.etcd.api.responses import (
+    INTERNAL_ERROR,
+    json_error,
+    json_line_response,
+    method_not_allowed,
+    text_response,
+)
 
 PREFIX = "/v2/members"
 
@@ -88,37 +93,20 @@ def list_members(call: Call, name: str) -> HttpResponse:
     """List all members, or only the leader."""
     cluster_members = cluster.members(call.member.store)
     if not name:
-        return json_line_response(
-            200, encode_object([("members", f"[{','.join(map(member_json, cluster_members))}]")])
-        )
+        listed = ",".join(map(member_json, cluster_members))
+        return json_line_response(f'{{"members":[{listed}]}}')
     if name != "leader":
         return json_error(404, "Not found")
     for member in cluster_members:
         if member.id == call.member.raft.leader:
-            return json_line_response(200, member_json(member))
+            return json_line_response(member_json(member))
     return json_error(503, "During election")
-
-
-def json_line_response(status: int, json: str) -> HttpResponse:
-    """Build a response containing one line of JSON."""
-    return HttpResponse(status, (JSON,), f"{json}\n".encode())
 
 
 def member_json(member: ClusterMember) -> str:
     """A member as JSON."""
-    return encode_object(
-        [
-            ("id", encode_string(format_id(member.id))),
-            ("name", encode_string(member.name)),
-            ("peerURLs", encode_urls(member.peer_urls)),
-            ("clientURLs", encode_urls(member.client_urls)),
-        ]
-    )
-
-
-def encode_urls(urls: Iterable[str]) -> str:
-    """A list of URLs as JSON."""
-    return f"[{','.join(map(encode_string, urls))}]"
+    urls = {"peerURLs": member.peer_urls, "clientURLs": member.client_urls}
+    return encode_value({"id": format_id(member.id), "name": member.name, **urls})
 
 
 # -- changing ---------------------------------------------------------------------------------
@@ -132,8 +120,8 @@ def add(call: Call) -> Result:
         return json_error(error.status, str(error))
     member = new_member(call.member, urls)
     if check_add(call.member, call.facts, member):
-        return json_error(500, "Internal Server Error")
-    success = json_line_response(201, member_json(member))
+        return INTERNAL_ERROR
+    success = json_line_response(member_json(member), 201)
     error_responses = {
         ID_EXISTS: json_error(409, ID_EXISTS),
         URL_EXISTS: json_error(409, URL_EXISTS),
@@ -163,7 +151,7 @@ def remove(call: Call, name: str) -> Result:
     if member_id is None:
         return unknown
     if check_remove(call.member, call.facts, member_id):
-        return json_error(500, "Internal Server Error")
+        return INTERNAL_ERROR
     gone = json_error(410, f"Member permanently removed: {format_id(member_id)}")
     error_responses = {ID_NOT_FOUND: unknown, ID_REMOVED: gone}
     return build_submission(
@@ -190,7 +178,7 @@ def response_to_change(
     if response.outcome is Outcome.DONE:
         return success
     cause = response.error.cause if response.error is not None else ""
-    return error_responses.get(cause) or json_error(500, "Internal Server Error")
+    return error_responses.get(cause) or INTERNAL_ERROR
 
 
 def parse_member_id(name: str) -> int | None:

@@ -38,8 +38,9 @@ def http_request(request: Request) -> HttpRequest | None:
     """Return the equivalent HTTP request, or None if there is none."""
     match request:
         case WatchRequest():
-            parameters = {"wait": "true"} | _bool_query_param("recursive", request.recursive)
-            parameters |= _bool_query_param("stream", request.stream)
+            parameters = _query_switches(
+                wait=True, recursive=request.recursive, stream=request.stream
+            )
             if request.since_index:
                 parameters["waitIndex"] = str(request.since_index)
             return _build_request("GET", request.path, parameters)
@@ -53,7 +54,7 @@ def http_request(request: Request) -> HttpRequest | None:
                 _form_fields(request),
             )
         case KeyRequest():
-            quorum = _bool_query_param("quorum", request.read is ReadKind.QUORUM)
+            quorum = _query_switches(quorum=request.read is ReadKind.QUORUM)
             return _build_request(
                 request.method.value, request.path, _condition_params(request) | quorum
             )
@@ -71,16 +72,15 @@ def _build_request(
     )
 
 
-def _bool_query_param(name: str, is_set: bool) -> dict[str, str]:
-    return {name: "true"} if is_set else {}
+def _query_switches(**switches: bool) -> dict[str, str]:
+    return {name: "true" for name, is_set in switches.items() if is_set}
 
 
 def _condition_params(request: KeyRequest) -> dict[str, str]:
     """The conditions and options, for the query."""
-    parameters = _bool_query_param("dir", request.is_dir) | _bool_query_param(
-        "recursive", request.recursive
+    parameters = _query_switches(
+        dir=request.is_dir, recursive=request.recursive, refresh=request.refresh
     )
-    parameters |= _bool_query_param("refresh", request.refresh)
     if request.prev_exist is not None:
         parameters["prevExist"] = "true" if request.prev_exist else "false"
     if request.prev_value:
@@ -135,21 +135,17 @@ def _subcommand(request: Request) -> list[str]:
     match request:
         case WatchRequest(since_index=since):
             after = ["--after-index", str(since - 1)] if since > 1 else []
-            switches = _bool_flag_args("recursive", request.recursive) + _bool_flag_args(
-                "forever", request.stream
-            )
+            switches = _flag_switches(recursive=request.recursive, forever=request.stream)
             return ["watch", *switches, *after, request.key]
         case KeyRequest(refresh=True) | KeyRequest(read=ReadKind.INDEX):
             return []
         case KeyRequest(method=Method.GET):
-            quorum = _bool_flag_args("quorum", request.read is ReadKind.QUORUM)
+            quorum = _flag_switches(quorum=request.read is ReadKind.QUORUM)
             if request.recursive:
                 return ["ls", "--recursive", *quorum, request.key]
             return ["get", *quorum, request.key]
         case KeyRequest(method=Method.DELETE):
-            switches = _bool_flag_args("dir", request.is_dir) + _bool_flag_args(
-                "recursive", request.recursive
-            )
+            switches = _flag_switches(dir=request.is_dir, recursive=request.recursive)
             return ["rm", *switches, *_compare_flags(request, "with"), request.key]
         case KeyRequest(method=Method.POST):
             return [
@@ -169,8 +165,8 @@ def _subcommand(request: Request) -> list[str]:
             return []
 
 
-def _bool_flag_args(name: str, is_on: bool) -> list[str]:
-    return [f"--{name}"] if is_on else []
+def _flag_switches(**switches: bool) -> list[str]:
+    return [f"--{name}" for name, is_set in switches.items() if is_set]
 
 
 def _ttl_flags(request: KeyRequest) -> list[str]:

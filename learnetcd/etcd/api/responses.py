@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.core.store import event_json
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.etcd.api.http import Headers, HttpResponse
 
 JSON = ("Content-Type", "application/json")
@@ -37,6 +37,11 @@ def json_response(body: str) -> HttpResponse:
     return HttpResponse(200, (JSON,), body.encode())
 
 
+def json_line_response(json: str, status: int = 200) -> HttpResponse:
+    """Build a response containing one line of JSON."""
+    return HttpResponse(status, (JSON,), f"{json}\n".encode())
+
+
 def plain_error(status: int, content: str, *headers: tuple[str, str]) -> HttpResponse:
     """Build an error response containing one line of text."""
     return HttpResponse(status, (*headers, PLAIN_TEXT, NO_SNIFFING), f"{content}\n".encode())
@@ -48,13 +53,9 @@ def not_found() -> HttpResponse:
 
 
 def method_not_allowed(*methods: str) -> HttpResponse:
-    """Build a 405 response: the path exists, but does not support this method."""
-    return plain_error(405, "Method Not Allowed", *allow_header(methods))
-
-
-def allow_header(methods: tuple[str, ...]) -> Headers:
-    """Build the Allow header, if methods are given. etcd omits it in one case."""
-    return (("Allow", ",".join(methods)),) if methods else ()
+    """Build a 405 response, which lists the allowed methods. etcd omits them in one case."""
+    allowed = [("Allow", ",".join(methods))] if methods else []
+    return plain_error(405, "Method Not Allowed", *allowed)
 
 
 def moved(method: str, location: str) -> HttpResponse:
@@ -83,5 +84,7 @@ def bad_request() -> HttpResponse:
 
 def json_error(status: int, content: str) -> HttpResponse:
     """Build a machine-readable error: one JSON object with no trailing newline."""
-    body = event_json.encode_object([("message", event_json.encode_string(content))])
-    return HttpResponse(status, (JSON,), body.encode())
+    return HttpResponse(status, (JSON,), encode_value({"message": content}).encode())
+
+
+INTERNAL_ERROR = json_error(500, "Internal Server Error")

@@ -15,7 +15,7 @@ import json
 
 from learnetcd.core.member import cluster
 from learnetcd.core.member.version import SERVER_VERSION
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.core.store.store import Store
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.http import HttpResponse
@@ -33,11 +33,7 @@ def version(call: Call) -> HttpResponse:
 def version_response(store: Store) -> HttpResponse:
     """Build the version response, which is also served on the peer port."""
     agreed = cluster.version(store) or "not_decided"
-    return json_response(
-        encode_object(
-            [("etcdserver", encode_string(SERVER_VERSION)), ("etcdcluster", encode_string(agreed))]
-        )
-    )
+    return json_response(encode_value({"etcdserver": SERVER_VERSION, "etcdcluster": agreed}))
 
 
 def parse_version(response: HttpResponse, of: str = "etcdserver") -> str:

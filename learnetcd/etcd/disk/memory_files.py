@@ -224,17 +224,14 @@ class MemoryFiles:
             folder.current[name] = _Folder()
             self._record_change(folder)
 
-    def remove(self, path: str) -> None:
-        """Remove a file."""
-        self._remove(path)
-
     def remove_folder(self, path: str) -> None:
         """Remove a directory and the files in it."""
         for name in self.names(path):
-            self._remove(f"{path}/{name}")
-        self._remove(path)
+            self.remove(f"{path}/{name}")
+        self.remove(path)
 
-    def _remove(self, path: str) -> None:
+    def remove(self, path: str) -> None:
+        """Remove a file."""
         self._lookup(path)
         self.call(f"remove {path}")
         folder, name = self._split_path(path)

@@ -42,7 +42,6 @@ from learnetcd.etcd.peer.handshake import (
     Caller,
     Check,
     LocalIdentity,
-    Rejection,
     first_rejection,
     parse_id,
 )
@@ -130,7 +129,7 @@ class Endpoints:
         try:
             message = messages.decode(request.body)
         except MalformedMessageError:
-            return self._rejection_response(Rejection(400, "error unmarshalling raft message"))
+            return self._reject(400, "error unmarshalling raft message")
         return self._deliver(message)
 
     def _handle_snapshot(self, request: HttpRequest) -> PeerResult:
@@ -143,16 +142,12 @@ class Endpoints:
         try:
             install = delivery.decode_body(raw_snapshot.body)
         except MalformedMessageError as error:
-            return self._rejection_response(
-                Rejection(400, f"failed to decode raft message ({error})")
-            )
+            return self._reject(400, f"failed to decode raft message ({error})")
         return self._deliver(install, delivery.extract_database(raw_snapshot.body))
 
     def _deliver(self, message: Message | None, database: bytes = b"") -> HttpResponse | Delivery:
         if message is not None and message.sender in cluster.removed_member_ids(self.member.store):
-            return self._rejection_response(
-                Rejection(403, "cannot process message from removed member")
-            )
+            return self._reject(403, "cannot process message from removed member")
         return Delivery(message, HttpResponse(204, self._headers()), database)
 
     def _handle_stream(self, request: HttpRequest) -> PeerResult:
@@ -168,7 +163,7 @@ class Endpoints:
         if rejection := self._check_caller(REQUEST_CHECKS, caller):
             return rejection
         if kind not in {stream_kind.value for stream_kind in StreamKind}:
-            return self._rejection_response(Rejection(404, "invalid path"))
+            return self._reject(404, "invalid path")
         if rejection := self._check_caller(STREAM_CHECKS, caller):
             return rejection
         assert caller.sender is not None, "the checks refuse a caller without an id"
@@ -190,10 +185,10 @@ class Endpoints:
 
     def _check_caller(self, checks: tuple[Check, ...], caller: Caller) -> HttpResponse | None:
         rejection = first_rejection(checks, caller)
-        return None if rejection is None else self._rejection_response(rejection)
+        return None if rejection is None else self._reject(rejection.status, rejection.reason)
 
-    def _rejection_response(self, rejection: Rejection) -> HttpResponse:
-        return responses.plain_error(rejection.status, rejection.reason, *self._headers())
+    def _reject(self, status: int, reason: str) -> HttpResponse:
+        return responses.plain_error(status, reason, *self._headers())
 
     def _headers(self) -> tuple[tuple[str, str], ...]:
         return tuple(self.local.response_headers.items())

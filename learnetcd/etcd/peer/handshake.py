@@ -86,11 +86,6 @@ class Rejection:
     status: int
     reason: str
 
-    @property
-    def body(self) -> bytes:
-        """The response body, formatted as by Go's http.Error."""
-        return f"{self.reason}\n".encode()
-
 
 # --- the checks -----------------------------------------------------------------------------------
 

@@ -10,7 +10,7 @@ Source: grpc-gateway runtime/errors.go; etcd 3.4 embed/serve.go for `/v3beta`.
 
 from __future__ import annotations
 
-from learnetcd.core.store.event_json import encode_object, encode_string
+from learnetcd.core.store.event_json import encode_value
 from learnetcd.core.wire.rpcpb.errors import Code, Status
 from learnetcd.etcd.api.http import PHRASES
 from learnetcd.etcd.v3.services import GATEWAY, Method
@@ -51,17 +51,18 @@ def http_status(status: Status) -> int:
 
 def error_body(status: Status) -> str:
     """Build the response body for a failed call."""
-    text = encode_string(status.message)
-    return encode_object([("error", text), ("message", text), ("code", str(int(status.code)))])
+    return encode_value(
+        {"error": status.message, "message": status.message, "code": int(status.code)}
+    )
 
 
 def stream_error_body(status: Status) -> str:
     """Build the error for a streaming response that has already started."""
     number = http_status(status)
-    pairs = [
-        ("grpc_code", str(int(status.code))),
-        ("http_code", str(number)),
-        ("message", encode_string(status.message)),
-        ("http_status", encode_string(PHRASES[number])),
-    ]
-    return encode_object([("error", encode_object(pairs))])
+    error = {
+        "grpc_code": int(status.code),
+        "http_code": number,
+        "message": status.message,
+        "http_status": PHRASES[number],
+    }
+    return encode_value({"error": error})

@@ -18,7 +18,6 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterator
 
 from learnetcd.core.member.api_v3.v3_descriptions import COMPARE_SYMBOLS
 from learnetcd.core.mvcc.key_range import OPEN_END, end_of_prefix
@@ -186,10 +185,7 @@ def format_comparison(compare: Compare) -> str:
 
 def format_operation(operation: RequestOp) -> str:
     """`put x 1`."""
-    parts: Iterator[Message | None] = iter(
-        (operation.request_put, operation.request_range, operation.request_delete_range)
-    )
-    message = next((part for part in parts if part is not None), None)
+    message = operation.request_put or operation.request_range or operation.request_delete_range
     return "" if message is None else " ".join(map(quote_arg, etcdctl_args(message)))
 
 

@@ -29,6 +29,7 @@ from learnetcd.client import (
     OutcomeUnknownError,
 )
 from learnetcd.client.failover import Body, Transport
+from learnetcd.errors import unwrap_exception_group
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.net.http_client import NoResponseError, NotConnectedError
 
@@ -137,7 +138,7 @@ class Program:
                     await work(self)
                     is_done = True
                 except* ClientError as failures:
-                    self.log(f"restarts: {first_failure(failures)}")
+                    self.log(f"restarts: {unwrap_exception_group(failures)}")
                     await trio.sleep(RETRY_DELAY_S)
 
     async def simulate_work(self, seconds: float) -> None:
@@ -161,13 +162,6 @@ class Program:
     def resume(self) -> None:
         """Resume the program."""
         self.link.running.set()
-
-
-def first_failure(failures: BaseException) -> BaseException:
-    """Return the first failure; each nursery has wrapped it in a group."""
-    while isinstance(failures, BaseExceptionGroup):
-        failures = failures.exceptions[0]
-    return failures
 
 
 async def retry(send: Callable[[], Awaitable[ResultT]]) -> ResultT:

@@ -18,9 +18,8 @@ from contextlib import closing, suppress
 import trio
 
 from learnetcd.client import AnyClient, ClientError, KeyNotFoundError, RequestRejectedError
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.demo_runner import first_failure
 from learnetcd.recipes.demo.demos import DemoResult
 
 DEMO_DIRECTORIES = ("/services", "/topics", "/config", "/locks", "/queues", "/elections")
@@ -49,7 +48,7 @@ async def run_on_external_cluster(
                 verdict = await run_demo()
                 nursery.cancel_scope.cancel()
         except* ClientError as errors:
-            monitor.last_error = monitor.last_error or str(first_failure(errors))
+            monitor.last_error = monitor.last_error or str(unwrap_exception_group(errors))
             monitor.is_down = True
         finally:
             with trio.move_on_after(CLEANUP_TIMEOUT_S, shield=True), suppress(ClientError):

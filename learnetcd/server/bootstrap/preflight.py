@@ -223,9 +223,8 @@ def find_own_id(members: tuple[ClusterMember, ...], settings: Settings, url: str
     ours = {resolve_urls(member.peer_urls): member for member in settings.initial_cluster}
     if missing := [member for urls, member in ours.items() if urls not in theirs]:
         raise UserError(
-            f"--initial-cluster lists {format_member_flag(missing[0])}, but {url} knows no "
-            "member with these "
-            "URLs. Add it first (`etcdctl member add`), or correct the list."
+            f"--initial-cluster lists {missing[0]}, but {url} knows no member with these URLs. "
+            "Add it first (`etcdctl member add`), or correct the list."
         )
     if unknown := [member for urls, member in theirs.items() if urls not in ours]:
         raise UserError(
@@ -243,8 +242,3 @@ def remote_peer_urls(settings: Settings) -> list[str]:
     """The peer URLs of the other members, in etcd's order."""
     others = [member for member in settings.initial_cluster if member.name != settings.name]
     return sorted(url for member in others for url in member.peer_urls)
-
-
-def format_member_flag(member: InitialMember) -> str:
-    """A member in the form of the command line."""
-    return ",".join(f"{member.name}={url}" for url in member.peer_urls)

@@ -26,9 +26,9 @@ from urllib.parse import urlsplit
 import trio
 
 from learnetcd.errors import UserError
+from learnetcd.net.http_client import PORTS
 from learnetcd.server.options.settings import InitialMember, Settings
 
-PORTS = {"http": 80, "https": 443}
 Addresses = frozenset[tuple[str, int]]
 
 

@@ -131,7 +131,7 @@ class Responder:
             self.close()
         else:
             self._cancel_pending()
-            self.respond(responses.json_error(500, "Internal Server Error"))
+            self.respond(responses.INTERNAL_ERROR)
 
     def give_up(self) -> None:
         """Fail any request that is waiting for the member, because the server is stopping."""

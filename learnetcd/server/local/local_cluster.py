@@ -293,9 +293,8 @@ async def report_when_ready(
         )
     if "--trace-stream" in members[0].command:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
-    terminal.print_line(
-        "", f"processes: {running.processes()}"
-    )  # their first lines are far above by now
+    # Their first lines are far above by now.
+    terminal.print_line("", f"processes: {running.processes()}")
 
 
 async def wait_until_responding(client: HttpClient, member: LocalMember) -> None:

@@ -74,14 +74,10 @@ def consecutive_addresses(first_port: int, count: int, scheme: str = "http") -> 
     ]
 
 
-def free_addresses(count: int, scheme: str = "http") -> list[Address]:
+def free_addresses(count: int) -> list[Address]:
     """Like `consecutive_addresses`, but with arbitrary free ports."""
-    ports = free_ports(2 * count)
-    pairs = zip(*[iter(ports)] * 2, strict=True)
-    return [
-        Address(localhost_url(client_port, scheme), localhost_url(peer_port, scheme))
-        for client_port, peer_port in pairs
-    ]
+    urls = [localhost_url(port) for port in free_ports(2 * count)]
+    return [Address(*urls[first : first + 2]) for first in range(0, len(urls), 2)]
 
 
 def local_members(

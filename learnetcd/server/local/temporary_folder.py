@@ -36,9 +36,8 @@ class TemporaryFolder:
         self._descriptor = -1
         while self._descriptor < 0:
             self.path = Path(tempfile.mkdtemp(prefix=PREFIX))
-            self._descriptor = try_lock(
-                self.path, os.O_CREAT
-            )  # another process may just have removed it
+            # Another process may just have removed it.
+            self._descriptor = try_lock(self.path, os.O_CREAT)
 
     def release_and_remove(self) -> None:
         """Remove the folder."""

@@ -29,10 +29,9 @@ from typing import Any
 
 import trio
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.net.credentials import Credentials
 from learnetcd.net.http_client import ClientConnection, HttpClient, NoResponseError
-from learnetcd.server.failures import unwrap_exception_group
 from learnetcd.server.observe import v3_observer
 from learnetcd.server.observe.v3_observer import V3Observer
 

@@ -43,11 +43,6 @@ class ValueKind:
     """
 
 
-def read_text(text: str) -> str:
-    """Any text."""
-    return text
-
-
 def read_boolean(text: str) -> bool:
     """True or false, in Go's spellings."""
     if text in {"1", "t", "T", "true", "TRUE", "True"}:
@@ -156,7 +151,7 @@ def one_of(*choices: str, may_be_empty: bool = False) -> ValueKind:
     return ValueKind(read_choice, placeholder="|".join(choices))
 
 
-TEXT = ValueKind(read_text)
+TEXT = ValueKind(str)
 SWITCH = ValueKind(read_boolean, in_yaml=bool, placeholder="true|false", is_switch=True)
 NUMBER = ValueKind(read_number, in_yaml=int, placeholder="N")
 INTEGER = ValueKind(read_integer, in_yaml=int, placeholder="N")
@@ -166,5 +161,5 @@ ROUTES = ValueKind(read_routes, placeholder="URL=URL,...")
 ORIGINS = ValueKind(read_origins, placeholder="URL,...")
 NAMES = ValueKind(read_names, placeholder="NAME,...")
 LIST = ValueKind(read_list, in_yaml=list, placeholder="WORD,...")
-IGNORED = ValueKind(read_text, is_switch=True)
+IGNORED = ValueKind(str, is_switch=True)
 PROFILE = one_of(*sorted(PROFILES))

@@ -47,9 +47,7 @@ def help_text() -> str:
         if flag.support is FlagSupport.HONOURED:
             groups[flag.group] += format_flag(flag)
     parts = [INTRODUCTION, *(f"{group}:\n{lines}" for group, lines in groups.items())]
-    parts.append(
-        "Accepted with a warning, but without effect:\n" + format_by_reason(FlagSupport.UNUSED)
-    )
+    parts.append("Accepted with a warning, but without effect:\n" + format_unused_flags())
     return "\n".join([*parts, EXIT_CODES])
 
 
@@ -58,11 +56,11 @@ def format_flag(flag: Flag) -> str:
     return f"  --{flag.name} '{flag.default}'\n{INDENT}{flag.help}\n"
 
 
-def format_by_reason(support: FlagSupport) -> str:
+def format_unused_flags() -> str:
     """Flags grouped by their reason, with the reason as a heading."""
     names: dict[str, list[str]] = {}
     for flag in FLAGS:
-        if flag.support is support:
+        if flag.support is FlagSupport.UNUSED:
             names.setdefault(flag.help, []).append(f"--{flag.name}")
     return "".join(f"  {reason}:\n{wrap_flags(flags)}\n" for reason, flags in names.items())
 

@@ -12,7 +12,6 @@ Source: etcd 3.4 embed/config.go, embed/etcd.go (configurePeerListeners, configu
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -111,22 +110,20 @@ def with_auto_certificates(settings: Settings) -> Settings:
 
     fixtures = Path(settings.data_dir) / "fixtures"
     if settings.auto_tls and not settings.cert_file:
-        hosts = sorted(hosts_of(settings.listen_client_urls + settings.advertise_client_urls))
+        hosts = hosts_of(settings.listen_client_urls + settings.advertise_client_urls)
         cert, key = make_self_signed(fixtures / "client", hosts)
         settings = replace(settings, cert_file=cert, key_file=key)
     elif settings.auto_tls:
         settings = replace(settings, auto_tls=False)
     if settings.peer_auto_tls and not settings.peer_cert_file:
         urls = settings.listen_peer_urls + settings.initial_advertise_peer_urls
-        cert, key = make_self_signed(fixtures / "peer", sorted(hosts_of(urls)))
+        cert, key = make_self_signed(fixtures / "peer", hosts_of(urls))
         settings = replace(settings, peer_cert_file=cert, peer_key_file=key)
     elif settings.peer_auto_tls:
         settings = replace(settings, peer_auto_tls=False)
     return settings
 
 
-def hosts_of(urls: tuple[str, ...]) -> Iterator[str]:
-    """The hosts in some URLs."""
-    for host in {urlsplit(url).hostname or "" for url in urls}:
-        if host:
-            yield host
+def hosts_of(urls: tuple[str, ...]) -> list[str]:
+    """The distinct hosts in some URLs, sorted."""
+    return sorted({host for url in urls if (host := urlsplit(url).hostname)})

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from typing import Protocol, TypeVar
 
 import trio
@@ -70,14 +71,10 @@ class ClusterThread:
 
     def call(self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
         """Run this in the thread, and wait for its result."""
-        if not self._thread.is_alive():
-            raise UserError(f"The members have stopped: {self._failure or 'they were closed'}.")
-        try:
-            return trio.from_thread.run(work, *arguments, trio_token=self._token)
-        except (trio.RunFinishedError, trio.Cancelled):
-            raise UserError(
-                f"The members have stopped: {self._failure or 'they were closed'}."
-            ) from None
+        if self._thread.is_alive():
+            with suppress(trio.RunFinishedError, trio.Cancelled):
+                return trio.from_thread.run(work, *arguments, trio_token=self._token)
+        raise UserError(f"The members have stopped: {self._failure or 'they were closed'}.")
 
     def close(self) -> None:
         """Stop all members abruptly, as in a power failure, leaving their files in place."""

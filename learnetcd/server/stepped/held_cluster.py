@@ -121,6 +121,7 @@ class MemberSlot:
         """No member runs here yet."""
         self.member_id = member_id
         self.settings = settings
+        self.directory = Directory(settings.data_dir, settings.wal_dir)
         self.clock = HeldClock(wall_ms)
         self.start_count = 0
         """How often the member was started."""
@@ -186,8 +187,7 @@ class HeldCluster:
 
     def stored(self, member: int) -> StoredState:
         """What the files of a member hold, or would hold at its first start."""
-        settings = self.slots[member].settings
-        directory = Directory(settings.data_dir, settings.wal_dir)
+        directory = self.slots[member].directory
         if is_new(self._files, directory):
             return bootstrap.initial_stored_state(self._build_cluster(member).members)
         return recover(self._files, directory, SEGMENT_BYTES).stored
@@ -307,7 +307,7 @@ class HeldCluster:
         )
         timeout_s = UNREACHABLE_S if is_unreachable or sender_has_died else LOST_S
         return await self._release_matching(
-            gate, lambda subject: is_same_message(subject, message), timeout_s
+            gate, partial(is_same_message, message=message), timeout_s
         )
 
     async def deliver_snapshot_report(self, member: int, peer: int) -> bool:
@@ -330,18 +330,14 @@ class HeldCluster:
     async def lose_message(self, member: int, message: Message) -> None:
         """Drop a message that waits at a member's gate, or will arrive there."""
         gate = self.slots[member].gates.delivered
-        waiting = await self._wait_at_gate(
-            gate, lambda subject: is_same_message(subject, message), LOST_S
-        )
+        waiting = await self._wait_at_gate(gate, partial(is_same_message, message=message), LOST_S)
         if waiting is not None:
             gate.waiting.remove(waiting)
 
     async def duplicate_message(self, member: int, message: Message) -> None:
         """Deliver a message twice."""
         gate = self.slots[member].gates.delivered
-        waiting = await self._wait_at_gate(
-            gate, lambda subject: is_same_message(subject, message), LOST_S
-        )
+        waiting = await self._wait_at_gate(gate, partial(is_same_message, message=message), LOST_S)
         if waiting is not None:
             gate.waiting.append(WaitingAction(waiting.action, waiting.subject))
 
@@ -408,7 +404,7 @@ class HeldCluster:
         if slot.server is not None:
             slot.log.read_new_records(slot.server.data.storage.wal.held)
             return slot.log
-        directory = Directory(slot.settings.data_dir, slot.settings.wal_dir)
+        directory = slot.directory
         with ExitStack() as opened:
             files = []
             for segment in segments(self._files, directory):
@@ -420,8 +416,7 @@ class HeldCluster:
 
     async def list_files(self, member: int) -> tuple[list[SegmentName], list[SnapshotName]]:
         """The log files of a member and its snapshots, the oldest first."""
-        settings = self.slots[member].settings
-        directory = Directory(settings.data_dir, settings.wal_dir)
+        directory = self.slots[member].directory
         return segments(self._files, directory), snapshots(self._files, directory)
 
     async def list_tasks(self, member: int) -> list[RunningTask]:

@@ -88,8 +88,9 @@ def new_addresses(folder: Path, size: int, *, default_ports: bool = True) -> lis
     """Choose ports for a new cluster, and write them into the folder."""
     if not 1 <= size <= MAX_MEMBERS:
         raise UserError(f"A cluster must have 1 to {MAX_MEMBERS} members, not {size}.")
-    defaults = [port for index in range(size) for port in (2379 + 10_000 * _port_prefix(index), 0)]
-    defaults = [port or defaults[index - 1] + 1 for index, port in enumerate(defaults)]
+    # etcd's Procfile has 2379, 22379, 32379: there is no 12379.
+    client_ports = [2379, *(10_000 * number + 2379 for number in range(2, size + 1))]
+    defaults = [port for client_port in client_ports for port in (client_port, client_port + 1)]
     ports = free_ports(defaults) if default_ports else any_free_ports(len(defaults))
     urls = [f"http://127.0.0.1:{port}" for port in ports]
     addresses = [(f"S{index + 1}", urls[2 * index], urls[2 * index + 1]) for index in range(size)]
@@ -100,11 +101,6 @@ def new_addresses(folder: Path, size: int, *, default_ports: bool = True) -> lis
     except OSError as error:
         raise UserError(f"Cannot write to {folder}: {error.strerror}.") from None
     return addresses
-
-
-def _port_prefix(index: int) -> int:
-    """Etcd's Procfile has 2379, 22379, 32379: there is no 12379."""
-    return index + 1 if index else 0
 
 
 def free_ports(preferred: list[int]) -> list[int]:

@@ -16,7 +16,8 @@ from __future__ import annotations
 
 import linecache
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import groupby
 from pathlib import Path
 from types import FrameType
 
@@ -58,8 +59,10 @@ class RunningTask:
 
 
 def list_task_tree(task: trio.lowlevel.Task) -> list[RunningTask]:
-    """A task and all that it has started, in the order of the tree."""
-    return list(_merge_duplicate_tasks(_walk(task, 0)))
+    """A task and all that it has started, in tree order. Equal neighbors share one row."""
+    runs = groupby(_walk(task, 0), lambda row: (row.name, row.depth, row.where))
+    groups = [list(rows) for _, rows in runs]
+    return [replace(rows[-1], count=len(rows)) for rows in groups]
 
 
 def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[RunningTask]:
@@ -87,23 +90,3 @@ def _source_location(ours: tuple[FrameType, int] | None) -> tuple[str, str]:
         return "", ""
     path = ours[0].f_code.co_filename
     return f"{Path(path).name}:{ours[1]}", linecache.getline(path, ours[1]).strip()
-
-
-def _merge_duplicate_tasks(tasks: Iterator[RunningTask]) -> Iterator[RunningTask]:
-    """Merge equal neighbours into one row with a count."""
-    last: RunningTask | None = None
-    for task in tasks:
-        if last is not None and _is_duplicate_task(last, task):
-            last = RunningTask(
-                task.name, task.depth, task.waits_for, task.where, task.line, last.count + 1
-            )
-            continue
-        if last is not None:
-            yield last
-        last = task
-    if last is not None:
-        yield last
-
-
-def _is_duplicate_task(task: RunningTask, other: RunningTask) -> bool:
-    return (task.name, task.depth, task.where) == (other.name, other.depth, other.where)

@@ -87,7 +87,6 @@ class Peers:
         self._endpoints = Endpoints(driver.member, local)
         self._links: dict[int, Link] = {}
         self._nursery: trio.Nursery
-        """The term and the time of the last heartbeat to each member."""
         self._last_members: Item | None = None
         """The members directory as of the last check."""
 
@@ -241,9 +240,8 @@ class Peers:
         async def fetch_version(index: int, urls: tuple[str, ...]) -> None:
             versions[index] = await self._fetch_peer_version(urls)
 
-        async with (
-            trio.open_nursery() as nursery
-        ):  # all at once, so that a silent one delays no other
+        # All at once, so that a silent one delays no other.
+        async with trio.open_nursery() as nursery:
             for index, other in enumerate(others):
                 nursery.start_soon(fetch_version, index, other.peer_urls)
         return versions

@@ -301,16 +301,13 @@ def serve_blocking(settings: Settings) -> int:
 async def serve(settings: Settings) -> int:
     """The asynchronous version of `serve_blocking`."""
     raise_file_limit()
-    ended_by = 0
     async with running_proxy(prepare_tls(settings)) as proxy:
         with trio.open_signal_receiver(*STOP_SIGNALS) as signals:
             server_log.info(
                 "proxy: ready to serve client requests", urls=settings.listen_client_urls
             )
             notify_systemd_ready()
-            async for number in signals:
-                ended_by = number
-                break
+            ended_by = await anext(signals)
             await proxy.server.stop(proxy.listeners)
     return ended_by
 

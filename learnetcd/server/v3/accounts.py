@@ -64,8 +64,7 @@ class AccountService:
 
     async def authenticate(self, call: Call) -> Message:
         """Exchange a password for a token."""
-        request = await call.request()
-        assert isinstance(request, AuthenticateRequest), f"unexpected request: {request}"
+        request = await call.request_of(AuthenticateRequest)
         while True:
             revision = await self._verify_password(request)
             token = "".join(secrets.choice(ascii_letters) for _ in range(TOKEN_LETTERS))

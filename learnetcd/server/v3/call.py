@@ -24,9 +24,13 @@ import trio
 
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import DONE, Code, RpcError, Status
-from learnetcd.server.failures import log_failed_request, unwrap_exception_group
+from learnetcd.errors import unwrap_exception_group
+from learnetcd.server.failures import log_failed_request
 
 INTERNAL_ERROR = Status(Code.INTERNAL, "etcdserver: internal error; the server log has the cause")
+
+
+MessageT = TypeVar("MessageT", bound=Message)
 
 
 class Call(ABC):
@@ -59,6 +63,12 @@ class Call(ABC):
         request = await self.next_request()
         if request is None:
             raise RpcError(Status(Code.UNKNOWN, "EOF"))  # Go's word for the end of the bytes
+        return request
+
+    async def request_of(self, kind: type[MessageT]) -> MessageT:
+        """Like `request`, for a handler that knows the type of its method's request."""
+        request = await self.request()
+        assert isinstance(request, kind), f"unexpected request: {request}"
         return request
 
     def __aiter__(self) -> Self:

@@ -21,22 +21,15 @@ from learnetcd.server.v3.call import Call
 
 async def check_health(call: Call) -> Message:
     """Report the status once."""
-    if await specifies_service(call):
+    request = await call.request_of(HealthCheckRequest)
+    if request.service:
         raise RpcError(Status(Code.NOT_FOUND, "unknown service"))
     return HealthCheckResponse(ServingStatus.SERVING)
 
 
 async def watch_health(call: Call) -> None:
     """Report the status, which never changes, and wait until the client leaves."""
-    status = (
-        ServingStatus.SERVICE_UNKNOWN if await specifies_service(call) else ServingStatus.SERVING
-    )
+    request = await call.request_of(HealthCheckRequest)
+    status = ServingStatus.SERVICE_UNKNOWN if request.service else ServingStatus.SERVING
     await call.send(HealthCheckResponse(status))
     await trio.sleep_forever()
-
-
-async def specifies_service(call: Call) -> bool:
-    """Whether the request is about one service instead of the whole server."""
-    request = await call.request()
-    assert isinstance(request, HealthCheckRequest), f"{request} is not a health check"
-    return bool(request.service)

@@ -53,8 +53,7 @@ async def time_to_live(
     driver: MemberDriver, peers: Peers, callers: Authenticator, call: Call
 ) -> Message:
     """Report a lease's remaining TTL and, if requested and permitted, its keys."""
-    request = await call.request()
-    assert isinstance(request, LeaseTimeToLiveRequest), f"unexpected request: {request}"
+    request = await call.request_of(LeaseTimeToLiveRequest)
     caller = await callers.authorize(call, request)
     response = await execute_on_leader(driver, peers, request)
     store = driver.member.v3.store

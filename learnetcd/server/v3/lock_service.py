@@ -78,8 +78,7 @@ def mask_error_codes(
 @mask_error_codes
 async def lock(client: Client, call: Call) -> Message:
     """Respond once the client holds the lock."""
-    request = await call.request()
-    assert isinstance(request, LockRequest), f"unexpected request: {request}"
+    request = await call.request_of(LockRequest)
     waiter = await join(client, request.name, request.lease)
     if not await wait_to_be_first(client, waiter):
         raise RpcError(SESSION_EXPIRED)
@@ -89,8 +88,7 @@ async def lock(client: Client, call: Call) -> Message:
 @mask_error_codes
 async def unlock(client: Client, call: Call) -> Message:
     """Release a lock."""
-    request = await call.request()
-    assert isinstance(request, UnlockRequest), f"unexpected request: {request}"
+    request = await call.request_of(UnlockRequest)
     response = await execute_typed(client, DeleteRangeRequest(request.key), DeleteRangeResponse)
     return UnlockResponse(response.header)
 
@@ -101,8 +99,7 @@ async def unlock(client: Client, call: Call) -> Message:
 @mask_error_codes
 async def campaign(client: Client, call: Call) -> Message:
     """Respond once the client is the leader."""
-    request = await call.request()
-    assert isinstance(request, CampaignRequest), f"unexpected request: {request}"
+    request = await call.request_of(CampaignRequest)
     waiter = await join(client, request.name, request.lease, request.value)
     kv = waiter.kv
     leader = LeaderKey(request.name, kv.key, kv.create_revision, waiter.lease)
@@ -116,8 +113,7 @@ async def campaign(client: Client, call: Call) -> Message:
 @mask_error_codes
 async def proclaim(client: Client, call: Call) -> Message:
     """Change the value of a leader."""
-    request = await call.request()
-    assert isinstance(request, ProclaimRequest), f"unexpected request: {request}"
+    request = await call.request_of(ProclaimRequest)
     leader = require_leader_key(request.leader)
     response = await update_leader_key(
         client, leader, PutRequest(leader.key, request.value, leader.lease)
@@ -138,8 +134,7 @@ async def update_leader_key(client: Client, leader: LeaderKey, put: PutRequest) 
 @mask_error_codes
 async def resign(client: Client, call: Call) -> Message:
     """Let the next candidate lead."""
-    request = await call.request()
-    assert isinstance(request, ResignRequest), f"unexpected request: {request}"
+    request = await call.request_of(ResignRequest)
     leader = require_leader_key(request.leader)
     delete = RequestOp(request_delete_range=DeleteRangeRequest(leader.key))
     condition = compare_create_revision(leader.key, leader.rev)
@@ -157,8 +152,7 @@ def require_leader_key(leader: LeaderKey | None) -> LeaderKey:
 @mask_error_codes
 async def get_leader(client: Client, call: Call) -> Message:
     """Return the current leader."""
-    request = await call.request()
-    assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
+    request = await call.request_of(LeaderRequest)
     response = await leader_of(client, request)
     if response.kv is None:
         raise RpcError(NO_LEADER)
@@ -174,8 +168,7 @@ async def leader_of(client: Client, request: LeaderRequest) -> LeaderResponse:
 @mask_error_codes
 async def observe(client: Client, call: Call) -> None:
     """Send each leader and each of its proclamations, until the client leaves."""
-    request = await call.request()
-    assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
+    request = await call.request_of(LeaderRequest)
     driver, queue, sent = client.driver, read_queue(request.name), None
     while True:  # again only if the events that the client needs next were compacted
         found = await execute_typed(client, queue, RangeResponse)

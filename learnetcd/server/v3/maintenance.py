@@ -62,8 +62,7 @@ async def status(driver: MemberDriver, call: Call) -> Message:
 
 async def hash_keys(driver: MemberDriver, call: Call) -> Message:
     """Compute a checksum of all keys up to a revision."""
-    request = await call.request()
-    assert isinstance(request, HashKVRequest), f"unexpected request: {request}"
+    request = await call.request_of(HashKVRequest)
     keys = driver.member.v3.store.keys.fork()
     response = await trio.to_thread.run_sync(hash_kv, keys, request.revision)
     return replace(response, header=header(driver.member, keys.revision))
@@ -79,8 +78,7 @@ async def hash_all(driver: MemberDriver, call: Call) -> Message:
 
 async def compact(driver: MemberDriver, callers: Authenticator, call: Call) -> Message:
     """Discard old revisions. With `physical`, respond once they have left the database."""
-    request = await call.request()
-    assert isinstance(request, CompactionRequest), f"{request} is not a compaction"
+    request = await call.request_of(CompactionRequest)
     response = await execute(driver, request, await callers.authorize(call, request))
     if request.physical:
         await driver.database.save()
@@ -110,8 +108,7 @@ async def snapshot(driver: MemberDriver, call: Call) -> None:
 
 async def move_leader(driver: MemberDriver, call: Call) -> Message:
     """Transfer leadership to another member, and wait until it has taken over."""
-    request = await call.request()
-    assert isinstance(request, MoveLeaderRequest), f"unexpected request: {request}"
+    request = await call.request_of(MoveLeaderRequest)
     raft, target = driver.member.raft, request.targetID
     if not isinstance(raft.role, Leader):
         raise RpcError(NOT_LEADER)

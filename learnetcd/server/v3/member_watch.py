@@ -14,7 +14,6 @@ import trio
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.mvcc.account_rules import Caller
-from learnetcd.core.store.event import Event as V2Event
 from learnetcd.core.wire.rpcpb.errors import RpcError, Status
 from learnetcd.core.wire.rpcpb.values import Event
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
@@ -66,10 +65,6 @@ class EventCollector:
         ]
         if self.events or response.canceled:
             self.done.set()
-
-    def on_event(self, event: V2Event | None, done: bool) -> None:
-        """Events of the v2 store never arrive here."""
-        raise AssertionError("a v3 watcher was notified of a v2 event")
 
     def on_error(self, error: Exception) -> None:
         """Fail the handler's call."""

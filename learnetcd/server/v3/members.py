@@ -52,8 +52,7 @@ async def propose_change(driver: MemberDriver, change: MembershipRequest) -> Non
 
 async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
     """Promote a learner to a voter. A follower forwards the request to the leader."""
-    request = await call.request()
-    assert isinstance(request, MemberPromoteRequest), f"unexpected request: {request}"
+    request = await call.request_of(MemberPromoteRequest)
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
             unsafe = check_promote(driver.member, request.ID)

@@ -33,7 +33,6 @@ from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.mvcc.errors import EMPTY_WATCH
-from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.errors import COMPACTED, RpcError, Status
 from learnetcd.core.wire.rpcpb.watch import (
     WatchCancelRequest,
@@ -337,10 +336,6 @@ class Watcher:
             self._next_revision = self._next_revision or created.header.revision + 1
             self._stream.put(replace(created, watch_id=self.id))
 
-    def on_event(self, event: Event | None, done: bool) -> None:
-        """Never called, because v2 events do not arrive here."""
-        raise AssertionError("a v3 watcher was notified of a v2 event")
-
     def on_error(self, error: Exception) -> None:
         """End the whole stream."""
         self._stream.fail(error)
@@ -373,10 +368,6 @@ class StreamResponseSender:
         response = unwrap_response(reply)
         assert isinstance(response, WatchResponse), f"{response} has no revision"
         self._stream.queue_stream_response(replace(self._response, header=response.header))
-
-    def on_event(self, event: Event | None, done: bool) -> None:
-        """Never called, because this is not a watch."""
-        raise AssertionError("only a watch receives events")
 
     def on_error(self, error: Exception) -> None:
         """End the whole stream."""

@@ -7,12 +7,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from learnetcd.core.store.event_json import format_float
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest, AlarmType
 from learnetcd.duration import format_duration
 from learnetcd.etcd.api.meters import Histogram, Meters, SendStats
 from learnetcd.etcd.api.metrics import METRICS
 from learnetcd.etcd.api.server_info import Usage
-from learnetcd.etcd.api.stats import format_float
 from tests.etcd.api.in_memory_server import START_MS, InMemoryServer
 
 

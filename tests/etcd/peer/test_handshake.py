@@ -72,7 +72,7 @@ def test_cluster_member_passes_the_handshake():
 )
 def test_invalid_caller_is_rejected_as_in_etcd(caller, status, reason):
     rejection = first_rejection(STREAM_CHECKS, caller)
-    assert (rejection.status, rejection.body) == (status, f"{reason}\n".encode())
+    assert (rejection.status, rejection.reason) == (status, reason)
 
 
 def test_first_failing_check_determines_the_response():
