@@ -41,7 +41,6 @@ class CommandEnded(Exception):
     """Raised to end a command with an exit code and a message on stderr."""
 
     def __init__(self, exit_code: int, text: str = "") -> None:
-        """Store the exit code and an optional message."""
         super().__init__(text)
         self.exit_code = exit_code
         self.text = text
@@ -72,7 +71,6 @@ class DeadlineExceededError(RequestError):
     is_connection_error = True
 
     def __init__(self) -> None:
-        """Use etcdctl's message."""
         super().__init__("context deadline exceeded")
 
 
@@ -80,7 +78,6 @@ class AllEndpointsFailedError(RequestError):
     """Every endpoint failed, each with its own error."""
 
     def __init__(self, errors: Sequence[RequestError]) -> None:
-        """Store the errors in request order."""
         lines = [f"error #{number}: {error}\n" for number, error in enumerate(errors)]
         summary = "client: etcd cluster is unavailable or misconfigured"
         super().__init__("; ".join([summary, *lines]))
@@ -93,7 +90,6 @@ class NotEtcdServerError(RequestError):
     """The server that responded is not an etcd server."""
 
     def __init__(self) -> None:
-        """Use etcdctl's message."""
         super().__init__(
             "client: response is invalid json. "
             "The endpoint is probably not valid etcd cluster endpoint"
@@ -107,7 +103,6 @@ class V2ApiUnavailableError(RequestError):
     """
 
     def __init__(self, endpoint: str) -> None:
-        """Name the cause, and what to type instead."""
         super().__init__(
             f"the etcd at {endpoint} does not serve the v2 API, which is off by default since "
             "etcd 3.4 and was removed in 3.6. Use `learnetcd etcdctl` for the v3 API."

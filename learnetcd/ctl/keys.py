@@ -58,7 +58,6 @@ class StoreError(RequestError):
     """The store rejected a request."""
 
     def __init__(self, code: int, message: str, cause: str, index: int) -> None:
-        """Build the error from the fields of the JSON response."""
         super().__init__(f"{code}: {message} ({cause}) [{index}]")
         self.code = code
         self.index = index

@@ -40,7 +40,6 @@ class Applier:
     """Applies the committed entries of one member."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """Create the applier for this driver's member."""
         self._driver = driver
         self._through = 0
         """The last entry that may be applied."""

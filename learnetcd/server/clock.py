@@ -20,7 +20,6 @@ class Clock:
     """The real clock of this machine."""
 
     def __init__(self) -> None:
-        """Start at 0."""
         self._began = time.monotonic()
 
     @property

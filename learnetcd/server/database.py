@@ -42,7 +42,6 @@ class V3Database:
     """The database of one member."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """Create the database for this driver's member."""
         self._driver = driver
         self._storage = driver.storage
         self._lock = trio.Lock()

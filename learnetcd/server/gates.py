@@ -102,7 +102,6 @@ class Gates:
     )
 
     def __init__(self) -> None:
-        """Start with all gates open."""
         self.due = Gate("due")
         self.received = Gate("received")
         self.proposed = Gate("proposed")

@@ -47,7 +47,6 @@ class GroupCommit:
     """Schedules the fsyncs of one member's WAL."""
 
     def __init__(self, driver: MemberDriver, meters: Meters) -> None:
-        """Create the scheduler for this driver's member."""
         self._driver = driver
         self._meters = meters
         self._sync_requested = trio.Event()

@@ -112,7 +112,6 @@ class MemberDriver:
         meters: Meters | None = None,
         tokens: Tokens | None = None,
     ) -> None:
-        """Drive a new member."""
         self.member = member
         self.storage = storage
         self.gates = gates or Gates()

@@ -29,7 +29,6 @@ class Tokens:
     """The tokens that a server accepts."""
 
     def __init__(self, ttl_s: int = TTL_S) -> None:
-        """Start with no tokens."""
         self._ttl_ms = 1000 * ttl_s
         self._tokens: dict[str, TokenInfo] = {}
         """Keyed by token, least recently used first."""

@@ -51,7 +51,6 @@ class LocalClient:
     """A client within this process."""
 
     def __init__(self) -> None:
-        """Start without a response."""
         self.has_response = trio.Event()
         self.response: MemberResponse | None = None
 

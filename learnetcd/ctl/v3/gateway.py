@@ -178,7 +178,6 @@ class RequestRejectedError(RequestError):
     """A member responded with an error."""
 
     def __init__(self, status: Status) -> None:
-        """Store the status code and message."""
         super().__init__(status.message)
         self.status = status
 

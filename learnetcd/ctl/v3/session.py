@@ -62,7 +62,6 @@ class Session:
     """A lease, and what its client knows about it."""
 
     def __init__(self, granted: LeaseGrantResponse, requested_at: float) -> None:
-        """Start tracking a newly granted lease."""
         self.lease = granted.ID
         self.ttl_s = granted.TTL
         self.valid_until = requested_at + granted.TTL

@@ -27,7 +27,6 @@ class AuthHttpError(Exception):
     """A rejected request, with the HTTP status and the reason."""
 
     def __init__(self, status: int, message: str) -> None:
-        """Store the status and the error message."""
         super().__init__(message)
         self.status = status
 

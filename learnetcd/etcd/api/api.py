@@ -76,7 +76,6 @@ class Api:
     __slots__ = ("_exact_routes", "_prefix_routes", "facts", "fallback", "member")
 
     def __init__(self, member: Member, facts: ServerInfo) -> None:
-        """Create the API for a member."""
         self.member = member
         self.facts = facts
         self.fallback: FallbackHandler = handle_not_found

@@ -84,7 +84,6 @@ class CallCounts:
     """The calls of one gRPC method, including those that came through the JSON gateway."""
 
     def __init__(self) -> None:
-        """Begin at zero."""
         self.started = 0
         self.handled: Counter[Code] = Counter()
         self.received = 0
@@ -151,7 +150,6 @@ class PeerCounts:
     """The traffic with one other member."""
 
     def __init__(self) -> None:
-        """Begin at zero."""
         self.sent_bytes = 0
         self.received_bytes = 0
         self.disconnections = 0
@@ -162,7 +160,6 @@ class StoreCounts:
     """The operations on the v3 store, counted from their responses."""
 
     def __init__(self) -> None:
-        """Begin at zero."""
         self.ranges = 0
         self.puts = 0
         self.deletes = 0

@@ -28,7 +28,6 @@ class BadRequestError(Exception):
     """A malformed request, with the HTTP status to return."""
 
     def __init__(self, status: int, message: str) -> None:
-        """Store the status and the error message."""
         super().__init__(message)
         self.status = status
 

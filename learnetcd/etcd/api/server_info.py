@@ -51,11 +51,9 @@ class Passwords(Protocol):
 
     def hash_password(self, password: str) -> str:
         """Hash a password for storage. Each call returns a different hash."""
-        ...
 
     def matches(self, password: str, stored_hash: str) -> bool:
         """Whether the password matches the stored hash."""
-        ...
 
 
 class NoPasswords:

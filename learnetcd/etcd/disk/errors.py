@@ -17,7 +17,6 @@ class CorruptDataError(UserError):
     """The data on disk cannot be a member's complete history."""
 
     def __init__(self, path: str, offset: int | None, reason: str) -> None:
-        """Record the file or directory, the offset within it, and the reason."""
         location = path if offset is None else f"{path}, byte {offset}"
         super().__init__(f"{location}: {reason}")
         self.path = path
@@ -33,7 +32,6 @@ class FileLockedError(UserError):
     """Another process has the file open for writing."""
 
     def __init__(self, path: str) -> None:
-        """Record which file is locked."""
         super().__init__(f"{path} is in use: is a member already running on this data directory?")
         self.path = path
 

@@ -24,19 +24,15 @@ class File(Protocol):
     @property
     def path(self) -> str:
         """The path that the file was opened with."""
-        ...
 
     def size(self) -> int:
         """The size in bytes."""
-        ...
 
     def read(self, offset: int, size: int) -> bytes:
         """Read `size` bytes at `offset`, or fewer if the file ends first."""
-        ...
 
     def write(self, offset: int, data: bytes) -> None:
         """Write all of `data` at `offset`."""
-        ...
 
     def preallocate(self, size: int) -> None:
         """Extend the file with zeros and reserve the space. Never shrinks the file.
@@ -44,27 +40,21 @@ class File(Protocol):
         Preallocation detects a full disk now rather than in the middle of a record. It also makes
         later syncs cheaper: the length no longer changes, so they only need to write the data.
         """
-        ...
 
     def truncate(self, size: int) -> None:
         """Set the file's length."""
-        ...
 
     def sync(self) -> None:
         """Make the contents and length durable. After an error, the state on disk is unknown."""
-        ...
 
     def lock(self) -> None:
         """Lock the file exclusively until it is closed, or raise `Locked`."""
-        ...
 
     def flock(self) -> None:
         """Lock the file with `flock`. The two kinds of lock are independent of each other."""
-        ...
 
     def close(self) -> None:
         """Close the file and release its lock."""
-        ...
 
 
 class Files(Protocol):
@@ -72,36 +62,27 @@ class Files(Protocol):
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
         """Open a file for reading and writing. With `create`, create it if it is missing."""
-        ...
 
     def read(self, path: str) -> bytes:
         """Read a whole file."""
-        ...
 
     def names(self, folder: str) -> list[str]:
         """List a directory's entries, sorted by name."""
-        ...
 
     def exists(self, path: str) -> bool:
         """Whether a file or directory exists at `path`."""
-        ...
 
     def make_folder(self, path: str, mode: int) -> None:
         """Create a directory unless it already exists."""
-        ...
 
     def remove(self, path: str) -> None:
         """Remove a file."""
-        ...
 
     def remove_folder(self, path: str) -> None:
         """Remove a directory and the files in it."""
-        ...
 
     def rename(self, old: str, new: str) -> None:
         """Atomically rename a file or directory."""
-        ...
 
     def sync_folder(self, path: str) -> None:
         """Make a directory's entries durable."""
-        ...

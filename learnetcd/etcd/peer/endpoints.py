@@ -89,7 +89,6 @@ class Endpoints:
     __slots__ = ("local", "member")
 
     def __init__(self, member: Member, local: LocalIdentity) -> None:
-        """Serve peer requests on behalf of `member`."""
         self.member = member
         self.local = local
 

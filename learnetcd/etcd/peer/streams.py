@@ -63,7 +63,6 @@ class ReceiveBuffer:
     __slots__ = ("_at", "_data")
 
     def __init__(self) -> None:
-        """Create an empty buffer."""
         self._data = b""
         self._at = 0
 
@@ -108,7 +107,6 @@ class Decoder(ABC):
     """Decodes one stream for the lifetime of its connection."""
 
     def __init__(self) -> None:
-        """Create a decoder for a new connection."""
         self._incoming = ReceiveBuffer()
 
     def feed(self, data: bytes) -> Iterator[Message | None]:
@@ -188,7 +186,6 @@ class AppendEncoder:
     heartbeat = bytes([AppendFrame.LINK_HEARTBEAT])
 
     def __init__(self) -> None:
-        """Create an encoder for a new connection."""
         self._end = AppendPosition()
 
     def encode(self, append: AppendEntries) -> bytes:

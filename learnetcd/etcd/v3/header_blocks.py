@@ -62,7 +62,6 @@ class StringDecoder:
     __slots__ = ("_is_complete", "_is_huffman", "_state", "_text", "missing")
 
     def __init__(self, length: int, is_huffman: bool) -> None:
-        """Expect `length` bytes."""
         self.missing = length
         self._is_huffman = is_huffman
         self._text = bytearray()

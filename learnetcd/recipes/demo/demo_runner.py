@@ -44,7 +44,6 @@ class Link:
     """A program's connection to the cluster, which a fault can pause or cut."""
 
     def __init__(self, transport: Transport) -> None:
-        """Start with a working connection."""
         self.running = trio.Event()
         """Set while the program is not paused."""
         self.running.set()
@@ -119,7 +118,6 @@ class Program:
     """A program that uses the cluster."""
 
     def __init__(self, name: str, runner: DemoRunner) -> None:
-        """Create a program that does nothing yet."""
         self.name = name
         self.link = Link(runner.transport())
         self.client = runner.connect(runner.urls, self.link)

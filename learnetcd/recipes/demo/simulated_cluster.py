@@ -254,7 +254,6 @@ class WatchBody:
         request_id: int,
         first: bytes,
     ) -> None:
-        """Start with the response head."""
         self._transport = transport
         self._url = url
         self._submission = submission

@@ -56,7 +56,6 @@ class Capture:
     """The latest exchanges, by request id."""
 
     def __init__(self) -> None:
-        """Start empty."""
         self.exchanges: dict[int, Exchange] = {}
         self.calls: dict[int, Mapping[str, str]] = {}
         """The headers of gRPC calls."""
@@ -84,7 +83,6 @@ class CapturingConnection(Connection):
     """A connection that keeps its bytes."""
 
     def __init__(self, capture: Capture, server: HttpServer, connected: socket.socket) -> None:
-        """Serve the client as usual."""
         self._capture = capture
         self._request = b""
         self._exchange = Exchange()

@@ -34,7 +34,6 @@ class Poller:
     __slots__ = ("_afterwards", "_is_calling", "_selector")
 
     def __init__(self) -> None:
-        """Start without sockets."""
         self._selector = selectors.DefaultSelector()
         self._is_calling = False
         self._afterwards: list[Callable[[], None]] = []

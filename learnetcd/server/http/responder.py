@@ -58,7 +58,6 @@ class Responder:
     """Responds to one request at a time."""
 
     def __init__(self, server: HttpServer) -> None:
-        """Start without a request."""
         self.certificate_name = ""
         """The common name of the client's certificate, if it presented a valid one."""
         self.is_closed = False

@@ -194,7 +194,6 @@ class MemberProcesses:
     """The running members."""
 
     def __init__(self, nursery: trio.Nursery, terminal: Terminal) -> None:
-        """No member runs yet."""
         self.ended_by = 0
         self._nursery = nursery
         self._terminal = terminal

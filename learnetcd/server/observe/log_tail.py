@@ -28,7 +28,6 @@ class LogTail:
     """The newest records of one member's log."""
 
     def __init__(self) -> None:
-        """Nothing was read yet."""
         self.records: deque[tuple[int, LocatedRecord, bytes]] = deque(maxlen=MAX_RECORDS)
         """Each with its bytes and its number, counted from the oldest file that exists."""
         self._read = 0

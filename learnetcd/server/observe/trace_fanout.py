@@ -25,7 +25,6 @@ class TraceFanout:
     """All listeners of one member."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """There is no listener yet."""
         self._driver = driver
         self._observer = driver.observer
         self._listeners: list[Listener] = []

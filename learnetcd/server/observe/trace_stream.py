@@ -68,7 +68,6 @@ class Watcher:
     """One reader of the stream."""
 
     def __init__(self, number: int, sink: OutgoingStream, sentence: Sentence) -> None:
-        """Write to this stream."""
         self.number = number
         self.sink = sink
         self._sentence = sentence

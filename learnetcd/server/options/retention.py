@@ -54,7 +54,6 @@ class RevisionRetention:
     pause_ms = HOUR_MS // 12
 
     def __init__(self, revisions: int) -> None:
-        """Keep the latest `revisions` revisions."""
         self._revisions = revisions
 
     def due_revision(self, now_ms: int, revision: int) -> int:

@@ -118,7 +118,6 @@ class MemberSlot:
     """The files, the ports and the clock of one member, and its server while it runs."""
 
     def __init__(self, member_id: int, settings: Settings, wall_ms: int) -> None:
-        """No member runs here yet."""
         self.member_id = member_id
         self.settings = settings
         self.directory = Directory(settings.data_dir, settings.wal_dir)

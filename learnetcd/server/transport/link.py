@@ -78,15 +78,12 @@ class OutgoingStream(Protocol):
     @property
     def unsent(self) -> int:
         """The number of writes that the peer has not yet accepted."""
-        ...
 
     def write(self, data: bytes) -> None:
         """Send data, buffering it until the peer can accept it."""
-        ...
 
     def close(self) -> None:
         """End the stream."""
-        ...
 
 
 class Host(Protocol):
@@ -94,15 +91,12 @@ class Host(Protocol):
 
     def on_message(self, message: Message) -> None:
         """A message has arrived."""
-        ...
 
     def report_unreachable(self, member_id: int) -> None:
         """A message could not be delivered."""
-        ...
 
     def report_snapshot(self, member_id: int, delivered: bool) -> None:
         """A snapshot was delivered, or could not be."""
-        ...
 
     async def database(self) -> ReadTransaction:
         """The database with the v3 store as it is now."""
@@ -110,7 +104,6 @@ class Host(Protocol):
 
     def on_removed(self) -> None:
         """The other member says that we were removed from the cluster."""
-        ...
 
 
 class Link:
@@ -124,7 +117,6 @@ class Link:
         host: Host,
         client: HttpClient,
     ) -> None:
-        """Create a link with no connections yet."""
         self.member_id = member_id
         self.urls = urls
         """Its peer URLs; the first is tried first."""

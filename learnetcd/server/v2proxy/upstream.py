@@ -124,7 +124,6 @@ class Upstream:
     # fmt: on
 
     def __init__(self, url: str, connected: socket.socket, pool: UpstreamPool) -> None:
-        """Start without a request."""
         self.url = url
         self.host = urlsplit(url).netloc
         self.is_closed = False

@@ -41,7 +41,6 @@ class LargeReadExecutor:
     """Submits requests to one member, diverting large reads to a thread."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """Read from the member of this driver."""
         self._driver = driver
         self._readers = trio.CapacityLimiter(READERS)
 

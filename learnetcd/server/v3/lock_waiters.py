@@ -157,7 +157,6 @@ class JoinTransaction(LocalClient):
     """The transaction that creates a key. It outlives its call, so that the key can be removed."""
 
     def __init__(self, client: Client, name: bytes, lease: int) -> None:
-        """Nothing is proposed yet."""
         super().__init__()
         self._client = client
         self._name = name
@@ -213,7 +212,6 @@ class WaiterKeyDeletion(LocalClient):
     """The deletion of an unchanged key. It is idempotent, and so it can be retried."""
 
     def __init__(self, driver: MemberDriver, kv: KeyValue) -> None:
-        """Nothing is proposed yet."""
         super().__init__()
         unchanged = Compare(target=CompareTarget.MOD, key=kv.key, mod_revision=kv.mod_revision)
         delete = RequestOp(request_delete_range=DeleteRangeRequest(kv.key))

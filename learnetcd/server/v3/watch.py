@@ -95,7 +95,6 @@ class WatchStream:
     def __init__(
         self, driver: MemberDriver, callers: Authenticator, call: Call, progress_s: float
     ) -> None:
-        """Start with no watchers."""
         self._progress_s = progress_s
         self.driver = driver
         self._callers = callers

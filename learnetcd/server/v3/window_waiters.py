@@ -20,7 +20,6 @@ class WindowWaiters:
     """The waiting responses, by stream ID. A stream has one writer at a time."""
 
     def __init__(self, http2: Http2) -> None:
-        """Start with none."""
         self._http2 = http2
         self._wakeups: dict[int, trio.Event] = {}
         self._queue: OrderedDict[int, None] = OrderedDict()

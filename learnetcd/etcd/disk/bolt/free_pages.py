@@ -26,7 +26,6 @@ class FreePages:
     """Runs of free pages, each identified by its first page."""
 
     def __init__(self) -> None:
-        """Create an empty free list."""
         self.count = 0
         """The total number of free pages."""
         self._lengths: dict[int, int] = {}

@@ -40,15 +40,12 @@ class Readable(Protocol):
     @property
     def path(self) -> str:
         """The file's path, for error messages."""
-        ...
 
     def size(self) -> int:
         """The size in bytes."""
-        ...
 
     def read(self, offset: int, size: int) -> bytes:
         """Read `size` bytes at `offset`, or fewer if the file ends first."""
-        ...
 
 
 @fast_dataclass(frozen=True, slots=True)
