@@ -29,7 +29,6 @@ from learnetcd.core.wire.rpcpb.kv import (
     RangeRequest,
     RangeResponse,
     RequestOp,
-    ResponseOp,
     TxnRequest,
     TxnResponse,
 )
@@ -219,8 +218,8 @@ def describe_response_body(message: Message | None) -> str:
             return f"{message.deleted} deleted"
         case TxnResponse():
             branch = "then" if message.succeeded else "else"
-            results = "; ".join(map(describe_response_op, message.responses)) or "nothing"
-            return f"{branch}: {results}"
+            results = "; ".join(describe_response_body(part.response) for part in message.responses)
+            return f"{branch}: {results or 'nothing'}"
         case LeaseGrantResponse() | LeaseKeepAliveResponse() | LeaseTimeToLiveResponse():
             return f"lease {format_lease_id(message.ID)} has {message.TTL} s"
         case LeaseLeasesResponse():
@@ -240,14 +239,6 @@ def join_truncated(items: Sequence[Item], describe: Callable[[Item], str]) -> st
     """Join items as `a=1, b=2`, truncating a long list and counting what was omitted."""
     more = f" and {len(items) - MAX_LISTED} more" if len(items) > MAX_LISTED else ""
     return ", ".join(map(describe, items[:MAX_LISTED])) + more
-
-
-def describe_response_op(part: ResponseOp) -> str:
-    """Describe the response to one operation of a transaction."""
-    parts = (part.response_range, part.response_put, part.response_delete_range, part.response_txn)
-    return describe_response_body(
-        next((response for response in parts if response is not None), None)
-    )
 
 
 def describe_key_value(kv: KeyValue) -> str:
