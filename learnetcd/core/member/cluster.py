@@ -147,14 +147,20 @@ def publish(store: Store, request: ClusterRequest) -> Event | EtcdError | None:
 
 def encode_attributes(name: str, client_urls: tuple[str, ...]) -> str:
     """Serialize the attributes that a member publishes about itself, in etcd's format."""
-    fields = {"name": name, "clientURLs": client_urls}
-    return event_json.encode_value({key: value for key, value in fields.items() if value})
+    pairs = [("name", event_json.encode_string(name))] if name else []
+    return event_json.encode_object(
+        pairs + ([("clientURLs", _encode_urls(client_urls))] if client_urls else [])
+    )
 
 
 def encode_raft_attributes(peer_urls: tuple[str, ...], *, is_learner: bool = False) -> str:
     """Serialize a member's peer URLs and learner flag, in etcd's format."""
     learner = [("isLearner", "true")] if is_learner else []
-    return event_json.encode_object([("peerURLs", event_json.encode_value(peer_urls)), *learner])
+    return event_json.encode_object([("peerURLs", _encode_urls(peer_urls)), *learner])
+
+
+def _encode_urls(urls: tuple[str, ...]) -> str:
+    return f"[{','.join(event_json.encode_string(url) for url in urls)}]"
 
 
 # -- changes of members -----------------------------------------------------------------------
@@ -162,7 +168,7 @@ def encode_raft_attributes(peer_urls: tuple[str, ...], *, is_learner: bool = Fal
 
 def encode_context(member: ClusterMember, *, is_promotion: bool = False) -> bytes:
     """Serialize a member as the context of a membership change, in etcd's format."""
-    pairs = [("id", str(member.id)), ("peerURLs", event_json.encode_value(member.peer_urls))]
+    pairs = [("id", str(member.id)), ("peerURLs", _encode_urls(member.peer_urls))]
     if member.is_learner:
         pairs.append(("isLearner", "true"))
     if member.name:
