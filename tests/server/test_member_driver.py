@@ -409,7 +409,9 @@ def test_the_condition_of_a_cancelled_task_is_not_evaluated_again():
         evaluations = []
         with trio.move_on_after(0):
             await driven.driver.wait_until(lambda member: bool(evaluations.append(member)))
+        assert evaluations
+        evaluations.clear()  # an input may arrive before the cancelled task has woken up
         await wait_for_response(driven.submit(PUT))
-        assert len(evaluations) == 1
+        assert evaluations == []
 
     run(test)
