@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
+from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens import scenarios
 from learnetcd_lessons.chapters.leases_locks_and_fencing_tokens.checks import (
-    OTHER_LEASE,
     check_delayed_write,
     check_each_job_done_once,
     check_late_write,
     check_v2_lock_fenced,
     check_v3_lock_fenced,
 )
-from learnetcd_lessons.checks.clients import SAVED
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
-    ClientScenario,
     Hints,
     MakeIt,
     Option,
@@ -252,17 +250,6 @@ Each question shows an application that relies on etcd for one of the seven patt
 # --- locks with fencing tokens --------------------------------------------------------------------
 
 
-def takeover_commands(name: str, ttl: int) -> str:
-    """Another client acquires the v3 lock, and saves with its fencing token."""
-    return (
-        f"v3 lease S1 grant {ttl} id:{OTHER_LEASE}; "
-        f"v3 txn S1 if version(lock)=0 then put lock={name} lease:{OTHER_LEASE}; settle; "
-        f"put S1 {SAVED}={{revision}}:{name}; settle"
-    )
-
-
-PAUSE = f"settle; run 15 s; {takeover_commands('elm', 10)}"
-
 FENCED_UPDATE = ClientProgram(
     name="fenced_update",
     number=6,
@@ -291,42 +278,9 @@ If the lock is taken, wait for it. Your program may be paused at any point. No r
         "of the successful transaction is your token. Release by revoking your own lease, which "
         "can never remove someone else's lock.",
     ),
-    scenarios=(
-        ClientScenario("No other clients", "elect S1; settle", setup="members S1"),
-        ClientScenario(
-            "Oak holds the lock for 11 s",
-            f"elect S1; settle; {takeover_commands('oak', 11)}",
-            setup="members S1",
-        ),
-        ClientScenario(
-            "Your program pauses for 15 s after acquiring the lock",
-            "elect S1; settle",
-            (("write 1", PAUSE),),
-            "members S1",
-        ),
-        ClientScenario(
-            "Your program pauses for 15 s after its third request",
-            "elect S1; settle",
-            (("request 3", PAUSE),),
-            "members S1",
-        ),
-        ClientScenario(
-            "Your program pauses for 15 s after its first request",
-            "elect S1; settle",
-            (("request 1", "settle; run 15 s"),),
-            "members S1",
-        ),
-    ),
+    scenarios=scenarios.V3_LOCK,
     check_run=check_v3_lock_fenced,
 )
-
-LOST_RESPONSE = "deliver S1>S2 append; run 3 ms; cut 1|23; elect S2; put S2 z=1; settle"
-"""The write commits, but its client times out."""
-ELM_TAKES_OVER = (
-    "settle; run 15 s; put S1 lock=elm prev_exist:off ttl:10; settle; "
-    "put S1 saved={index}:elm; settle"
-)
-
 
 UPDATE_PRICES = ClientProgram(
     name="update_prices",
@@ -356,43 +310,12 @@ In that case, a later holder has saved newer prices, so leave them alone.
         near_solution="Retry until you have created the key, and save with that write's index. "
         "After a timeout, the key may already have your name. Delete it only if it still does.",
     ),
-    scenarios=(
-        ClientScenario("No faults", "elect S1; settle"),
-        ClientScenario(
-            "Oak holds the lock, and releases it right after your first request",
-            "elect S1; put S1 lock=oak ttl:10; settle",
-            (("request 1", "settle; put S1 saved={index}:oak; settle; delete S1 lock; settle"),),
-        ),
-        ClientScenario(
-            "You acquire the lock, but the response is lost",
-            "elect S1; settle",
-            (("write 1", LOST_RESPONSE),),
-        ),
-        ClientScenario(
-            "Your program pauses for 15 s after acquiring the lock",
-            "elect S1; settle",
-            (("write 1", ELM_TAKES_OVER),),
-        ),
-        ClientScenario(
-            "Your program pauses for 15 s after its second request",
-            "elect S1; settle",
-            (("request 2", ELM_TAKES_OVER),),
-        ),
-        ClientScenario(
-            "Elm holds the lock, and has crashed", "elect S1; put S1 lock=elm ttl:10; settle"
-        ),
-    ),
+    scenarios=scenarios.V2_LOCK,
     check_run=check_v2_lock_fenced,
     reference_symbols=("learnetcd.recipes.lock:locked",),
 )
 
 # --- a work queue ---------------------------------------------------------------------------------
-
-QUEUE = "elect S1; post S1 jobs=mow; post S1 jobs=cook; post S1 jobs=wash; settle"
-FIRST_JOB_ID = "00000000000000000001"
-ELM_CLAIMS = f"put S1 claims/{FIRST_JOB_ID}=elm prev_exist:off ttl:10; settle"
-ELM_FINISHES = f"put S1 jobs/{FIRST_JOB_ID}=done:elm; settle"
-
 
 DO_JOBS = ClientProgram(
     name="do_jobs",
@@ -423,23 +346,7 @@ A write raises `Refused` if its condition fails, and `NoAnswer` if it times out.
         "changed since you listed it. If that write times out, read the job to see whose name it "
         "has.",
     ),
-    scenarios=(
-        ClientScenario("No faults", QUEUE),
-        ClientScenario(
-            "Elm finishes the first job right after your first request",
-            QUEUE,
-            (("request 1", f"settle; {ELM_CLAIMS}; {ELM_FINISHES}"),),
-        ),
-        ClientScenario("Elm claimed the first job, and crashed", f"{QUEUE}; {ELM_CLAIMS}"),
-        ClientScenario(
-            "Your program pauses for 15 s after its first claim",
-            QUEUE,
-            (("write 1", f"settle; run 15 s; {ELM_CLAIMS}; {ELM_FINISHES}"),),
-        ),
-        ClientScenario(
-            "The response to your second write is lost", QUEUE, (("write 2", LOST_RESPONSE),)
-        ),
-    ),
+    scenarios=scenarios.WORK_QUEUE,
     check_run=check_each_job_done_once,
     reference_symbols=(
         "learnetcd.recipes.queue:claimed",
