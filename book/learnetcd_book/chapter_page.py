@@ -90,11 +90,8 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
                 listing += f"\n\n{raw_html(run)}"
             if exercise is None:
                 return listing
-            summary = (
-                f"The reference implementation. Solve exercise {chapter.label_of(exercise)} first."
-            )
-            opening = raw_html(f'<details class="later"><summary>{summary}</summary>')
-            return f"{opening}\n\n{listing}\n\n{raw_html('</details>')}"
+            advice = f"Solve exercise {chapter.label_of(exercise)} first."
+            return spoiler(f"The reference implementation. {advice}", listing)
         case lesson.ScenePart(name, in_strip=True):
             figure, claim = cells.picture_of_scene(chapter, part), chapter.scene(name).claim
             picture = figure_block(figure, claim, open_scene_command(chapter, name))
@@ -109,11 +106,15 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.WalkPart():
             return walk_block()
         case lesson.WorkedPart(name):
-            summary = f"<summary>{worked.warning(chapter, name)}</summary>"
-            opening = raw_html(f'<details class="later">{summary}')
-            return f"{opening}\n\n{worked.markdown(chapter, name)}\n\n{raw_html('</details>')}"
+            return spoiler(worked.warning(chapter, name), worked.markdown(chapter, name))
         case lesson.ExercisePart(name):
             return exercise_block(chapter, chapter.exercise(name))
+
+
+def spoiler(summary: str, markdown: str) -> str:
+    """Return text that stays folded until the reader asks for it."""
+    opening = raw_html(f'<details class="later"><summary>{summary}</summary>')
+    return f"{opening}\n\n{markdown}\n\n{raw_html('</details>')}"
 
 
 def walk_block() -> str:
@@ -178,20 +179,18 @@ def inline_html(text: str) -> str:
 def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     """What to do, and how it is checked."""
     id_ = chapter.id_of(exercise)
-    lines = [
-        raw_html(f'<div data-exercise-name="{exercise.name}">'),
-        "",
-        f"````{{admonition}} Exercise {label_of(id_)}: {title_with_note(exercise)}",
-        ":class: exercise",
-        "",
-    ]
-    lines += [exercise.task.strip(), ""]
     work = work_area_block(id_, exercise)
+    heading = f"Exercise {label_of(id_)}: {title_with_note(exercise)}"
     css_class = "in-terminal" if work else ""
     instructions = f"To check your answer, run <code>learnetcd lesson check {label_of(id_)}</code>."
-    lines += [raw_html(f'<p class="{css_class}">{instructions}</p>'), "````", ""]
-    lines.append(raw_html(work + hints_block(chapter, exercise) + "</div>"))
-    return "\n".join(lines)
+    blocks = [
+        raw_html(f'<div data-exercise-name="{exercise.name}">'),
+        f"````{{admonition}} {heading}\n:class: exercise",
+        exercise.task.strip(),
+        raw_html(f'<p class="{css_class}">{instructions}</p>') + "\n````",
+        raw_html(work + hints_block(chapter, exercise) + "</div>"),
+    ]
+    return "\n\n".join(blocks)
 
 
 def hints_block(chapter: Chapter, exercise: Exercise) -> str:
@@ -205,11 +204,11 @@ def hints_block(chapter: Chapter, exercise: Exercise) -> str:
 
 def work_area_block(id_: str, exercise: Exercise) -> str:
     """Return the reader's work area. Only predictions work in pages without Python."""
+    summary = f"<summary>Solve exercise {label_of(id_)} here</summary>"
     match exercise:
         case Predict():
             return predictions_block(id_, exercise)
         case MakeIt() | BreakIt():
-            summary = f"<summary>Solve exercise {label_of(id_)} here</summary>"
             look = 'class="frames work"' if exercise.optional else 'class="frames work stage" open'
             return f'<details {look} data-tries="{id_}">{summary}</details>'
         case OwnMember(run_simulation=None):
@@ -217,7 +216,6 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
         case Extension() | LabStage():
             return ""  # trio doesn't run in a browser
         case Code():
-            summary = f"<summary>Solve exercise {label_of(id_)} here</summary>"
             attributes = f'class="work" data-label="{label_of(id_)}" data-writes="{id_}"'
             return f"<details {attributes}>{summary}</details>"
         case _:

@@ -53,7 +53,6 @@ class PaneTexts:
     """The texts of each pane, each stored once and referenced by index."""
 
     def __init__(self) -> None:
-        """Begin with empty lists."""
         self.indexes: dict[str, dict[str, int]] = {name: {} for name in panes.TITLES}
 
     def intern(self, name: str, text: str) -> int:
@@ -165,11 +164,10 @@ def pack_run(run: object) -> str:
     return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
 
 
-def collapsible_stepper(name: str, *, is_open: bool = False) -> str:
+def collapsible_stepper(name: str) -> str:
     """Return a collapsible element that contains the stepper for the run `name`."""
     summary = f"<summary>Step through <code>{name}</code> here</summary>"
-    attributes = f'class="frames" data-run="{name}" data-at-start{" open" * is_open}'
-    return f"<details {attributes}>{summary}</details>"
+    return f'<details class="frames" data-run="{name}" data-at-start>{summary}</details>'
 
 
 def stage_element(

@@ -56,18 +56,15 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             if isinstance(picture := request.get("picture"), str):
                 clusters[number].controller.stage.show(picture)
         case {"cluster": int(number), "code": str(code), "step": int(step), "title": str(title)}:
-            session, opening = (
-                Session.of(replace(read_code(code), title=title)),
-                request.get("opening"),
-            )
+            session = Session.of(replace(read_code(code), title=title))
             if request.get("disks"):  # a share code does not say that each fsync is a beat
                 history = session.history
                 history.origin = replace(history.origin, step_size=StepSize.EFFECT)
             if isinstance(storyboard := request.get("storyboard"), dict):
                 session.history.storyboard = storyboard_from_json(storyboard)
-            clusters[number] = bridge_at_step(
-                step, session, opening if isinstance(opening, int) else 0
-            )
+            opening = request.get("opening")
+            first_step = opening if isinstance(opening, int) else 0
+            clusters[number] = bridge_at_step(step, session, first_step)
             if isinstance(picture := request.get("picture"), str):
                 clusters[number].controller.stage.show(picture)
         case {"cluster": int(number), "playground": True, "code": str(code), "step": int(step)}:

@@ -133,16 +133,12 @@ def claim_list() -> str:
 
 def misconception_list() -> str:
     """Common misconceptions, each with the chapters whose quizzes refute it."""
-    return "".join(
-        misconception_entry(
-            id_, belief, [chapter for chapter in chapters() if id_ in chapter.targets]
-        )
-        for id_, belief in BELIEFS.items()
-    )
+    return "".join(misconception_entry(id_, belief) for id_, belief in BELIEFS.items())
 
 
-def misconception_entry(id_: str, text: str, discussed_in: list[Chapter]) -> str:
+def misconception_entry(id_: str, text: str) -> str:
     """Format one misconception, with a link target."""
+    discussed_in = [chapter for chapter in chapters() if id_ in chapter.targets]
     where = f" See {', '.join(map(link, discussed_in))}." if discussed_in else ""
     return f"(belief-{id_.lower()})=\n**{id_}** {text.rstrip('.')}.{where}\n\n"
 

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable
@@ -20,7 +19,7 @@ from typing import Any
 
 import learnetcd
 from learnetcd.errors import UserError
-from learnetcd_book.python_runtime import SOURCE
+from learnetcd_book.python_runtime import SOURCE, run_program
 from learnetcd_lessons.grading.folder import write
 
 LOCK = "pyodide-lock.json"
@@ -59,10 +58,7 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
         write_notebooks(work / "notebooks", notebooks)
         args = ["build", "--lite-dir", str(work), "--output-dir", str(folder.resolve())]
         args += ["--contents", str(work / "notebooks"), "--no-sourcemaps", "--apps", "lab"]
-        result = subprocess.run(
-            [sys.executable, "-m", "jupyterlite_core", *args],
-            cwd=work, capture_output=True, text=True, check=False,
-        )  # fmt: skip
+        result = run_program([sys.executable, "-m", "jupyterlite_core", *args], work)
         if result.returncode:
             raise UserError(f"JupyterLite could not be built:\n{result.stdout}{result.stderr}")
 
@@ -121,11 +117,8 @@ def add_packages(pyodide: Path) -> None:
 def download_wheels(folder: Path, python: str, requirements: list[str]) -> dict[str, Path]:
     """Download wheels for a given Python version, using the user's pip configuration."""
     args = ["download", "--quiet", "--no-deps", "--only-binary=:all:", "--platform=any"]
-    args += [f"--python-version={python}"]
-    result = subprocess.run(
-        [sys.executable, "-m", "pip", *args, "--dest", str(folder), *requirements],
-        capture_output=True, text=True, check=False,
-    )  # fmt: skip
+    args += [f"--python-version={python}", "--dest", str(folder)]
+    result = run_program([sys.executable, "-m", "pip", *args, *requirements])
     if result.returncode:
         raise UserError(f"pip could not fetch the notebooks' packages: {result.stderr.strip()}")
     return {

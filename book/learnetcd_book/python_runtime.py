@@ -90,10 +90,7 @@ def download_pyodide(folder: Path) -> Path:
 
 def npm_pack(package: str, folder: Path) -> Path:
     """Download the archive of an npm package into a folder."""
-    result = subprocess.run(
-        [shutil.which("npm") or "npm", "pack", "--silent", package],
-        cwd=folder, capture_output=True, text=True, check=False,
-    )  # fmt: skip
+    result = run_program([shutil.which("npm") or "npm", "pack", "--silent", package], folder)
     if result.returncode:
         raise UserError(f"npm could not fetch {package.replace('@', ' ')}: {result.stderr.strip()}")
     return folder / result.stdout.strip().splitlines()[-1]
@@ -147,10 +144,12 @@ def write_bundle(folder: Path) -> None:
 
 def precompile(node: str, folder: Path) -> None:
     """Add bytecode to the archives. Without it the pages work too, but Python starts later."""
-    result = subprocess.run(
-        [node, "--input-type=module", "--eval", PRECOMPILE],
-        cwd=folder, capture_output=True, text=True, check=False,
-    )  # fmt: skip
+    result = run_program([node, "--input-type=module", "--eval", PRECOMPILE], folder)
     if result.returncode:
         reason = result.stderr.strip()[-300:]
         print(f"The pages will start slowly, because node failed: {reason}", file=sys.stderr)
+
+
+def run_program(args: list[str], folder: Path | None = None) -> subprocess.CompletedProcess[str]:
+    """Run a program, and capture its output."""
+    return subprocess.run(args, cwd=folder, capture_output=True, text=True, check=False)

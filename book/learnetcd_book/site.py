@@ -45,11 +45,8 @@ def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
     work.run_once("Adding Python", origin, partial(python_runtime.install_runtime, python, pyodide))
     work.run_once("Adding JupyterLite", origin, add_lab)
     if pyodide is None:  # with a folder, the build needs no npm
-        work.run_once(
-            "Adding the editor",
-            "",
-            partial(code_editor.install_editor, html / "_static" / "editor"),
-        )
+        add_editor = partial(code_editor.install_editor, html / "_static" / "editor")
+        work.run_once("Adding the editor", "", add_editor)
     python_runtime.pack_source(python / python_runtime.SOURCE)  # a chapter may have changed
     python_runtime.write_bundle(python)
     notebook_lab.update(html / "lab", python, notebooks)

@@ -152,12 +152,7 @@ def bundle_script(*, has_python: bool) -> str:
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
     version = f'const VERSION = "{build_version()}";'
-    names = [
-        "notices.js",
-        "excerpt.js",
-        *(["python.js", "work.js"] if has_python else []),
-        "book.js",
-    ]
-    names += ["playground.js"] if has_python else []
+    with_python = ["python.js", "work.js", "book.js", "playground.js"]
+    names = ["notices.js", "excerpt.js", *(with_python if has_python else ["book.js"])]
     theme_scripts = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]
     return "(() => {\n" + "\n".join([widget, flag, version, *theme_scripts]) + "})();\n"

@@ -1118,7 +1118,6 @@ RENAMED: dict[str, dict[str, str]] = {
         "Typed": "TerminalPart",
     },
     "learnetcd_lessons.content.merge_sources": {"Piece": "PartSource"},
-    "learnetcd_lessons.grading.member_file": {"Gathered": "MemberPart"},
     "learnetcd_lessons.grading.progress": {
         "Progress.of": "for_exercise",
         "Standing": "ExerciseProgress",

@@ -133,24 +133,18 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
         raise UserError(f"{out} already exists and is not a certificate. Use another name.")
     if not out.resolve().parent.is_dir():
         raise UserError(f"Cannot write the certificate: the folder {out.parent} does not exist.")
-    progress, solutions, lines = (
-        Progress.read(lessons_dir),
-        dict[str, dict[str, str]](),
-        dict[str, str](),
-    )
+    progress, solutions = Progress.read(lessons_dir), dict[str, dict[str, str]]()
     for id_ in all_ids():
-        if progress.for_exercise(id_).done and (verdict := grade(lessons_dir, id_)).passed:
+        if progress.for_exercise(id_).done and grade(lessons_dir, id_).passed:
             solutions[id_] = solution_files(lessons_dir, id_)
-            lines[id_] = solution_line(id_, verdict)
-            on_line(lines[id_])
-    if not lines:
+            on_line(f"{label_of(id_).removesuffix(f'.{QUIZ}')} {title_of(id_)}")
+    if not solutions:
         raise UserError("No exercise is complete yet. Run `learnetcd lesson` to see what is next.")
-    work = CertificateData(
-        solutions, Answers.read(lessons_dir).by_form, printable(name), date.today().isoformat()
-    )
-    work = replace(work, titles=current_titles(solutions))
-    folder.write(out, render_page(work, {id_: work.titles[id_] for id_ in lines}))
-    return len(lines)
+    answers, today = Answers.read(lessons_dir).by_form, date.today().isoformat()
+    titles = current_titles(solutions)
+    work = CertificateData(solutions, answers, printable(name), today, titles=titles)
+    folder.write(out, render_page(work, {id_: titles[id_] for id_ in solutions}))
+    return len(solutions)
 
 
 def current_titles(ids: Iterable[str]) -> dict[str, str]:
@@ -184,14 +178,12 @@ def grading_executes_code(id_: str) -> bool:
     return not isinstance(exercise_or_none(id_), Predict | MakeIt | BreakIt | None)
 
 
-def solution_line(id_: str, verdict: ExerciseResult, work: CertificateData | None = None) -> str:
+def solution_line(id_: str, verdict: ExerciseResult, work: CertificateData) -> str:
     """Return the line that lists a correct solution under its chapter's title."""
-    if work is not None and not FORMATS[work.format].shows_ids:
+    if not FORMATS[work.format].shows_ids:
         return work.titles[id_]
     if id_.endswith(QUIZ):
         return f"{id_.partition('.')[0]} Quiz"
-    if work is None:
-        return f"{label_of(id_)} {title_of(id_)}"
     commands = "" if verdict.acts is None else FORMATS[work.format].commands.format(verdict.acts)
     return f"{id_} {work.titles[id_]}{commands}"
 
@@ -253,9 +245,8 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
                 error = f"{label_of(id_)} {title_of(id_)}: {why}{version_note(work)}"
                 return VerificationReport(0, 0, error)
             lines[id_] = solution_line(id_, verdict, work)
-    for actual, expected in zip_longest(
-        text.split("\n"), render_page(work, lines).split("\n"), fillvalue=""
-    ):
+    page = render_page(work, lines)
+    for actual, expected in zip_longest(text.split("\n"), page.split("\n"), fillvalue=""):
         if actual != expected:
             difference = f"{visible_text(actual)}\nExpected: {visible_text(expected)}"
             return VerificationReport(0, 0, f"{difference}{version_note(work)}")

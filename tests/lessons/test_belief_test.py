@@ -12,12 +12,13 @@ import pytest
 from learnetcd.cli import main
 from learnetcd_lessons.belief_test.answers import FILE, Answers
 from learnetcd_lessons.belief_test.notebook import show_next_question
-from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm, correct_index
+from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, BeliefTestForm
 from learnetcd_lessons.belief_test.question import BeliefRound
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.answer_sheet import correct_index
 
 ALL = range(1, len(QUESTIONS) + 1)
 

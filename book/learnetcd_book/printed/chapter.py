@@ -22,7 +22,7 @@ from learnetcd.source_lookup import source_of
 from learnetcd.stage import Stage
 from learnetcd_book.printed.markup import blocks, call, inline, listing, string
 from learnetcd_lessons.checks import configurations
-from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right, Round
+from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Round
 from learnetcd_lessons.content import editor, lesson, walk, worked
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
@@ -192,7 +192,7 @@ class ChapterPrinter:
         """Return a question with its options."""
         self.quiz_count += 1
         options = answer_sheet.shuffled_options(quiz)
-        index, right = next((n, o) for n, o in enumerate(options) if isinstance(o, Right))
+        index, right = answer_sheet.right_option(quiz)
         answer = explanations.correct_answer_text(index, right.text, "")
         link = self.add_answer(f"Quiz {self.quiz_count}", blocks(f"{answer} {right.because}"))
         body = blocks(quiz.question) + call("options", *(inline(option.text) for option in options))
@@ -230,7 +230,7 @@ def predictions(exercise: Predict) -> str:
     ]
     is_shared = len({*choices}) == 1
     texts = [inline("The options for each question are:") + choices[0]] if is_shared else []
-    picture = image("".join(next(notebook.static_questions(exercise))["image/svg+xml"]))
+    picture = image(next(notebook.static_questions(exercise))["image/svg+xml"].strip("\n"))
     tables = [state_table(exercise, round_) for round_ in exercise.rounds]
     for index, round_ in enumerate(exercise.rounds):
         table = tables[index] if tables[index] not in tables[:index] else ""
@@ -254,7 +254,7 @@ def prediction_answers(exercise: Predict) -> list[str]:
     """Return the answer to each question, which its run decides."""
     answers = []
     for round_ in exercise.rounds:
-        right = answer_sheet.correct_option_index(round_, answer_sheet.run_to_end(round_)[0].world)
+        right = answer_sheet.correct_index(round_)
         answers.append(inline(explanations.explain_prediction(round_, right, right)))
     return answers
 

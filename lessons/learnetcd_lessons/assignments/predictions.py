@@ -40,7 +40,6 @@ class Dice:
     """Random choices that, unlike `random`'s, are the same in every version of Python."""
 
     def __init__(self, seed: int) -> None:
-        """Start a sequence of choices."""
         self._seed, self._count = seed % (1 << 31), 0
 
     def roll(self, low: int, high: int) -> int:

@@ -192,21 +192,19 @@ def earned_share(id_: str, result: ExerciseResult) -> float:
 def compare_submissions(reports: Sequence[Report]) -> list[Report]:
     """Flag several submissions by one student, and lab files that are nearly identical."""
     counts = Counter(report.student for report in reports)
-    flags = [
-        [f"one of {count} submissions by {report.student}"] if count > 1 else []
-        for report in reports
-        for count in [counts[report.student]]
-    ]
     labs = {n: originality.own_code(*report.lab) for n, report in enumerate(reports) if report.lab}
-    similar = {n: list[str]() for n in labs}
+    similar = [list[str]() for _ in reports]
     for first, second in combinations(labs, 2):
         is_classmate = reports[first].student != reports[second].student
         if is_classmate and originality.is_nearly_identical(labs[first], labs[second]):
             similar[first].append(reports[second].student)
             similar[second].append(reports[first].student)
-    for n, names in similar.items():
-        flags[n] += [f"raft.py is nearly identical to that of {', '.join(names)}"] if names else []
-    return [
-        replace(report, flags=(*report.flags, *added))
-        for report, added in zip(reports, flags, strict=True)
-    ]
+    flagged = []
+    for report, names in zip(reports, similar, strict=True):
+        flags = list(report.flags)
+        if (count := counts[report.student]) > 1:
+            flags.append(f"one of {count} submissions by {report.student}")
+        if names:
+            flags.append(f"raft.py is nearly identical to that of {', '.join(names)}")
+        flagged.append(replace(report, flags=tuple(flags)))
+    return flagged

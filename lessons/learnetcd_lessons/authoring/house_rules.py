@@ -18,13 +18,15 @@ from collections.abc import Iterator
 
 from learnetcd.transcript_format import parse_steps
 from learnetcd_lessons.authoring.cheats import accepted_cheats
-from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt, Predict, Right, Wrong
+from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt, Predict, Right
 from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.chapter.chapter import wrong_options
 from learnetcd_lessons.content.lesson import TerminalPart
 
 CLOSING_SECTIONS = ["Key terms", "Further reading"]
 ARTICLE = re.compile(r"\b(?:the|an|this) article\b", re.I)
 QUOTED = re.compile(r"""'[^']*'|"[^"$]*\"""")
+DOCUMENTED = ast.Module | ast.ClassDef | ast.FunctionDef
 SCRIPTING = {
     "a loop or a condition": r"(^|[;|] *)(until|while|for|if) ",
     "a function": r"\w\(\)",
@@ -80,9 +82,7 @@ def _check_explanations(chapter: Chapter) -> Iterator[str]:
                 yield f"{exercise.name}: question {number} needs a `why`"
     for quiz in chapter.quizzes:
         has_reason = any(option.why for option in quiz.options if isinstance(option, Right))
-        if not (
-            has_reason or all(option.why for option in quiz.options if isinstance(option, Wrong))
-        ):
+        if not (has_reason or all(option.why for option in wrong_options([quiz]))):
             yield f"{quiz.name}: the correct answer needs a `why`"
 
 
@@ -103,9 +103,8 @@ def _check_numbering(chapter: Chapter) -> Iterator[str]:
 def _check_copied_solutions(chapter: Chapter) -> Iterator[str]:
     names = ("solution.py", "second.py")
     for exercise in chapter.exercises:
-        if isinstance(exercise, Code) and all(
-            chapter.has_file(f"{exercise.name}/{n}") for n in names
-        ):
+        has_both = all(chapter.has_file(f"{exercise.name}/{name}") for name in names)
+        if isinstance(exercise, Code) and has_both:
             first, second = (_code_structure(chapter.attempt(exercise, name)) for name in names)
             if first and first == second:
                 yield f"{exercise.name}/second.py only renames solution.py; use another design"
@@ -118,8 +117,6 @@ def _code_structure(code: str) -> list[object]:
     except SyntaxError:  # running the file reports this
         return []
     for node in ast.walk(tree):
-        if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef) and ast.get_docstring(
-            node
-        ):
+        if isinstance(node, DOCUMENTED) and ast.get_docstring(node):
             del node.body[0]
     return [node.value if isinstance(node, ast.Constant) else type(node) for node in ast.walk(tree)]

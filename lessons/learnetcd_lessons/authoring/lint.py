@@ -51,6 +51,7 @@ from learnetcd_lessons.content.chapter import (
     is_scene_exercise,
     suffix,
 )
+from learnetcd_lessons.content.chapter.chapter import wrong_options
 from learnetcd_lessons.content.claims import CLAIMS
 from learnetcd_lessons.content.first_edition import is_builtin_chapter
 from learnetcd_lessons.content.glossary import GLOSSARY
@@ -74,12 +75,9 @@ def lint(chapter: Chapter) -> list[str]:
         *_check_scenes(chapter),
         *_check_statements(chapter),
         *(problem for quiz in chapter.quizzes for problem in _check_quiz(quiz)),
-        *(
-            problem
-            for exercise in chapter.exercises
-            for problem in _check_exercise(chapter, exercise)
-        ),
     ]
+    for exercise in chapter.exercises:
+        problems += _check_exercise(chapter, exercise)
     if is_builtin_chapter(chapter.package):
         problems += house_rules.violations(chapter)
     return [f"chapter {chapter.number}, {problem}" for problem in problems]
@@ -94,11 +92,8 @@ def rules_missing_from_chapters() -> list[str]:
         if isinstance(part, lesson.Source)
     }
     rules = (getattr(Rules(), field) for field in Rules.__slots__)
-    return [
-        rule.source
-        for rule in rules
-        if isinstance(rule, Rule) and rule.source not in included_symbols
-    ]
+    sources = (rule.source for rule in rules if isinstance(rule, Rule))
+    return [source for source in sources if source not in included_symbols]
 
 
 # --- the text -------------------------------------------------------------------------------------
@@ -119,14 +114,10 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
             yield f"lesson.md: there is no {part.symbol}"
     forms = {part.form for part in parts if isinstance(part, lesson.FormPart)}
     yield from (f"lesson.md: there is no form {name}" for name in sorted(forms - {*FORMS}))
-    for kind, names in (
-        (lesson.QuizPart, {quiz.name for quiz in chapter.quizzes if not chapter.is_retired(quiz)}),
-        (
-            lesson.ExercisePart,
-            {exercise.name for exercise in chapter.exercises if not chapter.is_retired(exercise)},
-        ),
-    ):
-        included = {_referenced_name(part) for part in parts if isinstance(part, kind)}
+    quizzes = {part.quiz for part in parts if isinstance(part, lesson.QuizPart)}
+    exercises = {part.exercise for part in parts if isinstance(part, lesson.ExercisePart)}
+    for included, items in ((quizzes, chapter.quizzes), (exercises, chapter.exercises)):
+        names = {item.name for item in items if not chapter.is_retired(item)}
         yield from (f"lesson.md: there is no {name}" for name in sorted(included - names))
         yield from (f"lesson.md does not show {name}" for name in sorted(names - included))
     for claim in lesson.find_markup_roles(chapter.text("lesson.md"), "claim"):
@@ -146,8 +137,9 @@ def check_exercise_order(chapter: Chapter) -> Iterator[str]:
         yield f"lesson.md shows its exercises as {labels}; reorder them, or set `is_lettered=True`"
 
 
-def _referenced_name(part: lesson.QuizPart | lesson.ExercisePart) -> str:
-    return part.quiz if isinstance(part, lesson.QuizPart) else part.exercise
+def _check_statements(chapter: Chapter) -> Iterator[str]:
+    if (count := len(chapter.statements)) != STATEMENT_COUNT:
+        yield f"exercises.py: expected {STATEMENT_COUNT} statements; found {count}"
 
 
 def _check_scenes(chapter: Chapter) -> Iterator[str]:
@@ -156,8 +148,8 @@ def _check_scenes(chapter: Chapter) -> Iterator[str]:
         if not chapter.referenced_scenes():
             yield "lesson.md needs a scene, because a chapter opens on its first one"
         # Retired quizzes are not shown, but their feedback still names scenes.
-        wrong = (o for quiz in chapter.quizzes for o in quiz.options if isinstance(o, Wrong))
-        for name in dict.fromkeys([*chapter.referenced_scenes(), *(o.refuted_by for o in wrong)]):
+        refuting = (option.refuted_by for option in wrong_options(chapter.quizzes))
+        for name in dict.fromkeys([*chapter.referenced_scenes(), *refuting]):
             with suppress(UserError):
                 chapter.scene(name)
                 continue
@@ -167,12 +159,6 @@ def _check_scenes(chapter: Chapter) -> Iterator[str]:
             yield f"scenes/{name}.txt: the library already has a scene with this name"
         result = scene_runner.play(chapter.scene(name))
         yield from (f"scenes/{name}.txt: {mismatch}" for mismatch in result.mismatches)
-
-
-def _check_statements(chapter: Chapter) -> Iterator[str]:
-    count = len(chapter.statements)
-    if count != STATEMENT_COUNT:
-        yield f"exercises.py: expected {STATEMENT_COUNT} statements; found {count}"
 
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -206,9 +192,8 @@ def _check_exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     if _grade_attempt(chapter, exercise, folder.stub(chapter, exercise)).passed:
         yield f"{exercise.name}: the stub passes, so there is nothing to do"
     if isinstance(exercise, Predict):
-        if not _grade_attempt(
-            chapter, exercise, _sheet_with_correct_answers(chapter, exercise)
-        ).passed:
+        sheet = _sheet_with_correct_answers(chapter, exercise)
+        if not _grade_attempt(chapter, exercise, sheet).passed:
             yield f"{exercise.name}: the correct answers do not pass"
         return
     yield from _check_solutions(chapter, exercise)
@@ -227,8 +212,7 @@ def _check_rounds(exercise: Predict) -> Iterator[str]:
     """Each question must have exactly one right answer."""
     for number, round_ in enumerate(exercise.rounds, 1):
         try:
-            run, _ = answer_sheet.play_round(round_)
-            answer_sheet.correct_option_index(round_, run.world)
+            answer_sheet.correct_index(round_)
         except UserError as error:
             yield f"question {number}: {error}"
 
@@ -236,10 +220,8 @@ def _check_rounds(exercise: Predict) -> Iterator[str]:
 def _sheet_with_correct_answers(chapter: Chapter, exercise: Predict) -> str:
     text = folder.stub(chapter, exercise)
     for number, round_ in enumerate(exercise.rounds, 1):
-        run, _ = answer_sheet.play_round(round_)
-        text = answer_sheet.with_answer(
-            text, number, "ABCDEFGH"[answer_sheet.correct_option_index(round_, run.world)]
-        )
+        letter = "ABCDEFGH"[answer_sheet.correct_index(round_)]
+        text = answer_sheet.with_answer(text, number, letter)
     return text
 
 
@@ -254,15 +236,10 @@ def _check_solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
         result = _grade_attempt(chapter, exercise, attempt.text)
         if "/wrong/" in attempt.path:
             wrong += 1
-            if not attempt.expected_feedback:
+            if not (expected := attempt.expected_feedback):
                 yield f"{attempt.path}: a line '# gets: ...' must quote the expected feedback"
-            elif result.passed or attempt.expected_feedback not in " ".join(
-                result.sentence.split()
-            ):
-                yield (
-                    f"{attempt.path}: expected {attempt.expected_feedback!r}; got "
-                    f"{result.sentence!r}"
-                )
+            elif result.passed or expected not in _collapse_whitespace(result.sentence):
+                yield f"{attempt.path}: expected {expected!r}; got {result.sentence!r}"
             continue
         if not result.passed:
             yield f"{attempt.path} does not pass: {result.sentence}"
@@ -317,14 +294,10 @@ def _find_solution_leaks(chapter: Chapter, exercise: Exercise, solution: str) ->
             if line in _collapse_whitespace(text):
                 yield f"{exercise.name}: {location} gives away {line!r}"
     if isinstance(exercise, Code):
-        stub_expressions = _expressions_by_structure(stub)
-        expressions = {
-            shape: expression
-            for shape, expression in _expressions_by_structure(solution).items()
-            if shape not in stub_expressions
-        }
+        expressions = _expressions_by_structure(solution)
+        added = expressions.keys() - _expressions_by_structure(stub).keys()
         for location, text in texts.items():
-            if common := expressions.keys() & _expressions_by_structure(text).keys():
+            if common := added & _expressions_by_structure(text).keys():
                 yield f"{exercise.name}: {location} gives away {expressions[min(common)]!r}"
 
 

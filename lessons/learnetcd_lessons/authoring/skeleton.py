@@ -30,24 +30,16 @@ def create_chapter(
     taken = {chapter.number: chapter.title for chapter in chapters()}
     if number in taken:
         raise UserError(f"Chapter {number} already exists: {taken[number]}.")
-    if (parent_dir / name).exists():
-        raise UserError(f"{parent_dir / name} already exists. Choose another name.")
-    shutil.copytree(
-        PACKAGE_DIR / "chapter_template",
-        parent_dir / name,
-        ignore=shutil.ignore_patterns("__pycache__"),
-    )
+    folder = parent_dir / name
+    if folder.exists():
+        raise UserError(f"{folder} already exists. Choose another name.")
+    template = PACKAGE_DIR / "chapter_template"
+    shutil.copytree(template, folder, ignore=shutil.ignore_patterns("__pycache__"))
     title = name.replace("_", " ").capitalize()
-    replace_in_file(parent_dir / name / "lesson.md", "# 99 TODO: a title", f"# {number} {title}")
-    replace_in_file(
-        parent_dir / name / "exercises.py",
-        "chapter N: its subject",
-        f"chapter {number}: its subject",
-    )
-    (parent_dir / name / "__init__.py").write_text(
-        f'"""Chapter {number}: {title}."""\n', encoding="utf-8"
-    )
-    return sorted(path for path in (parent_dir / name).rglob("*") if path.is_file())
+    replace_in_file(folder / "lesson.md", "# 99 TODO: a title", f"# {number} {title}")
+    replace_in_file(folder / "exercises.py", "chapter N:", f"chapter {number}:")
+    (folder / "__init__.py").write_text(f'"""Chapter {number}: {title}."""\n', encoding="utf-8")
+    return sorted(path for path in folder.rglob("*") if path.is_file())
 
 
 def replace_in_file(path: Path, old: str, new: str) -> None:

@@ -66,26 +66,19 @@ def take_test(answers: Answers, form: str, keys: TextIO, out: TextIO) -> bool:
 def next_unanswered(answers: Answers, form: str, after: int) -> int:
     """Return the next unanswered question, wrapping around, or 0 if there is none."""
     remaining = answers.unanswered(form)
-    return next(
-        (number for number in remaining if number > after), remaining[0] if remaining else 0
-    )
+    later = [number for number in remaining if number > after]
+    return min(later or remaining, default=0)
 
 
 def format_question(answers: Answers, form: str, number: int) -> str:
     """Format a question with its key help."""
     head = f"Question {number} of {len(QUESTIONS)}"
-    lines = [
-        f"{head}{f'{form} the course':>{WIDTH - len(head)}}",
-        "",
-        BeliefTestForm(form).text(number),
-        "",
-    ]
-    key_help = "?   I don't know      <   previous question      q   save and quit"
-    given = answers.get(form, number)
-    previous_answer = (
-        [] if given is None else [f"You answered: {answer_text(given)}. Press Enter to keep it."]
-    )
-    return "\n".join([*lines, f"  {key_help}", *previous_answer])
+    head += f"{form} the course".rjust(WIDTH - len(head))
+    keys = "?   I don't know      <   previous question      q   save and quit"
+    text = f"{head}\n\n{BeliefTestForm(form).text(number)}\n\n  {keys}"
+    if given := answers.get(form, number):
+        text += f"\nYou answered: {answer_text(given)}. Press Enter to keep it."
+    return text
 
 
 def show_prompt(text: str, prompt: str, out: TextIO) -> None:

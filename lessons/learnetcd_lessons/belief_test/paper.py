@@ -9,7 +9,6 @@ paper.correct_answer(4)     the option that holds after the run
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cache
 from string import ascii_uppercase
 from textwrap import wrap
 
@@ -41,39 +40,22 @@ class BeliefTestForm:
 
     def options(self, number: int) -> tuple[BeliefOption, ...]:
         """The possible answers, in the order in which they are shown."""
-        return shuffled_options(self, number)
+        name = f"{QUESTIONS[number - 1].name} {self.form}"
+        return answer_sheet.shuffle_by_name(self.round(number).options, name)
 
     def correct_answer(self, number: int) -> BeliefOption:
         """The answer that holds after the run."""
         round_ = self.round(number)
-        return round_.options[correct_index(round_)]
+        return round_.options[answer_sheet.correct_index(round_)]
 
     def prompt_text(self, number: int) -> str:
         """The cluster, and the question about it."""
         round_ = self.round(number)
-        return "\n".join(
-            [
-                *format_state(answer_sheet.run_to_question(round_).world),
-                "",
-                *wrap(round_.question, WIDTH),
-            ]
-        )
+        state = format_state(answer_sheet.run_to_question(round_).world)
+        return "\n".join([*state, "", *wrap(round_.question, WIDTH)])
 
     def text(self, number: int) -> str:
         """Return the cluster, the question and the options."""
         lettered = zip(ascii_uppercase, self.options(number), strict=False)
         options = (f"  {letter}   {option.text}" for letter, option in lettered)
         return "\n".join([self.prompt_text(number), "", *options])
-
-
-@cache
-def shuffled_options(paper: BeliefTestForm, number: int) -> tuple[BeliefOption, ...]:
-    """The options in a random order, the same for everyone."""
-    name = f"{QUESTIONS[number - 1].name} {paper.form}"
-    return answer_sheet.shuffle_by_name(paper.round(number).options, name)
-
-
-@cache
-def correct_index(round_: BeliefRound) -> int:
-    """Return the correct option's index. The run is played only once, even for a whole class."""
-    return answer_sheet.correct_option_index(round_, answer_sheet.run_to_end(round_)[0].world)

@@ -119,22 +119,19 @@ class V3Client(Connection):
 
     def v3_grant(self, ttl: int) -> int:
         """Create a lease with a TTL in seconds, and return its ID."""
-        return self._unwrap_response(
-            LeaseGrantResponse, self._send_lease_command(f"grant {ttl}")
-        ).ID
+        return self._lease(LeaseGrantResponse, f"grant {ttl}").ID
 
     def v3_keep_alive(self, lease: int) -> int:
         """Renew a lease and return its TTL, or 0 if it has expired."""
-        return self._unwrap_response(
-            LeaseKeepAliveResponse, self._send_lease_command(f"keep-alive {lease}")
-        ).TTL
+        return self._lease(LeaseKeepAliveResponse, f"keep-alive {lease}").TTL
 
     def v3_revoke(self, lease: int) -> None:
         """Revoke a lease, which deletes its keys."""
-        self._unwrap_response(LeaseRevokeResponse, self._send_lease_command(f"revoke {lease}"))
+        self._lease(LeaseRevokeResponse, f"revoke {lease}")
 
-    def _send_lease_command(self, arguments: str) -> MemberResponse:
-        return self._wait_for_response(self._send(f"v3 lease {self.member} {arguments}"))
+    def _lease(self, kind: type[Response], arguments: str) -> Response:
+        result = self._wait_for_response(self._send(f"v3 lease {self.member} {arguments}"))
+        return self._unwrap_response(kind, result)
 
     def _range(self, keys: str, serializable: bool, revision: int) -> list[V3Found]:
         options = (f" revision:{revision}" if revision else "") + " serializable" * serializable

@@ -115,10 +115,9 @@ def join_existing_hosts(hosts: Sequence[Host]) -> list[Host]:
 def fetch_member_list(host: Host, others: Iterable[Host]) -> Host:
     """Return a host as it would be after fetching the member list from another host."""
     assert host.cluster is not None, "it has settings"
+    urls = preflight.all_peer_urls(host.cluster.members)
     for other in others:
-        if other.cluster is None or preflight.all_peer_urls(
-            other.cluster.members
-        ) != preflight.all_peer_urls(host.cluster.members):
+        if other.cluster is None or preflight.all_peer_urls(other.cluster.members) != urls:
             continue
         own_id = {member.name: member.id for member in other.cluster.members}.get(host.name)
         if own_id is not None:
@@ -166,12 +165,7 @@ def can_reach(host: Host, other: Host, hosts: Iterable[Host]) -> bool:
     """Whether the second host listens where the first one looks for it."""
     assert host.settings is not None, "it starts"
     assert other.settings is not None, "it starts"
-    listening = [
-        url
-        for candidate in hosts
-        if candidate.settings
-        for url in candidate.settings.listen_peer_urls
-    ]
+    listening = [url for each in hosts if each.settings for url in each.settings.listen_peer_urls]
     on_one_machine = all(map(is_loopback, listening))
     routes = dict(host.settings.peer_routes)
     urls = [routes.get(url, url) for url in other.settings.initial_advertise_peer_urls]
@@ -203,6 +197,3 @@ def diagnose_host(host: Host, largest: Sequence[Host], hosts: Iterable[Host]) ->
             why = preflight.explain_cluster_mismatch(host.cluster, other.cluster.members)
             return replace(host, error=f"{other.name} is in another cluster: {why}")
     return replace(host, error="It cannot reach a majority of its members.")
-
-
-# --- words ----------------------------------------------------------------------------------------

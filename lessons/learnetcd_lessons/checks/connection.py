@@ -41,7 +41,6 @@ class Refused(Exception):
     """
 
     def __init__(self, code: int, message: str) -> None:
-        """Store the error code and the message."""
         super().__init__(message)
         self.code = code
 

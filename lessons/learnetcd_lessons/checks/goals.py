@@ -23,7 +23,7 @@ from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted, Vote
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Crash, Decision, Pause, StartMember
+from learnetcd.simulator.decisions import Crash, Pause, StartMember
 from learnetcd_lessons.checks.run import Run
 
 Goal = Callable[[Run], str]
@@ -86,10 +86,7 @@ def writes(run: Run, key: str = "") -> list[Operation]:
     operations = list[Operation]()
     for record in run.world.clients.values():
         if record.answer is not None and record.answer.outcome is Outcome.DONE:
-            response = (
-                record.answer.response if isinstance(record.answer, V3MemberResponse) else None
-            )
-            operations += _written_pairs(record, response)
+            operations += _written_pairs(record, _v3_response(record))
     return _filter_by_key(operations, key)
 
 
@@ -101,14 +98,13 @@ def reads(run: Run, key: str = "") -> list[Operation]:
         if isinstance(record.request, KeyRequest) and record.request.method is Method.GET
     ]
     for record in run.world.clients.values():
-        response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
+        response = _v3_response(record)
         in_txn = response.responses if isinstance(response, TxnResponse) else ()
         for candidate in (response, *(operation.response_range for operation in in_txn)):
             if isinstance(candidate, RangeResponse):
                 operations += [_v3_operation(record, kv.key, kv.value) for kv in candidate.kvs]
-    return _filter_by_key(
-        sorted(operations, key=lambda operation: operation.record.request_id), key
-    )
+    operations.sort(key=lambda operation: operation.record.request_id)
+    return _filter_by_key(operations, key)
 
 
 def value_at(run: Run, member: int, key: str) -> str | None:
@@ -131,6 +127,10 @@ def _written_pairs(record: ClientRecord, response: object = None) -> Iterator[Op
                 steps = success if response.succeeded else failure
             puts = (step.request_put for step in steps if step.request_put)
             yield from (_v3_operation(record, put.key, put.value) for put in puts)
+
+
+def _v3_response(record: ClientRecord) -> object:
+    return record.answer.response if isinstance(record.answer, V3MemberResponse) else None
 
 
 def _v3_operation(record: ClientRecord, key: bytes, value: bytes) -> Operation:
@@ -169,7 +169,7 @@ def forbid_wipe(*members: int) -> Goal:
 
     def guard(run: Run) -> str:
         protected = members or run.setup.members
-        for decision in _learner_decisions(run):
+        for decision in run.decisions[run.start_step :]:
             if isinstance(decision, StartMember) and decision.member in protected:
                 name = member_name(decision.member)
                 return f"`start {name}` erased {name}'s disk. To keep its data, use `restart`."
@@ -180,10 +180,6 @@ def forbid_wipe(*members: int) -> Goal:
 
 def forbid_crash(run: Run) -> str:
     """A guard that forbids crashing or pausing a member."""
-    if any(isinstance(decision, Crash | Pause) for decision in _learner_decisions(run)):
+    if any(isinstance(decision, Crash | Pause) for decision in run.decisions[run.start_step :]):
         return "Reach the goal without crashing or pausing a member."
     return ""
-
-
-def _learner_decisions(run: Run) -> tuple[Decision, ...]:
-    return run.decisions[run.start_step :]

@@ -108,13 +108,8 @@ def violation_failure(runner: SceneRunner) -> MemberFailure:
 
 def describe_violation(violation: Violation) -> str:
     """What a member did, and the invariant that it broke."""
-    statements = (
-        invariant.sentence for invariant in catalogue() if invariant.id == violation.invariant
-    )
-    lines = [
-        f"That breaks {violation.invariant}, {violation.title}: {invariant}"
-        for invariant in statements
-    ]
+    breaks = f"That breaks {violation.invariant}, {violation.title}"
+    lines = [f"{breaks}: {each.sentence}" for each in catalogue() if each.id == violation.invariant]
     return "\n".join([f"{violation}.", *lines])
 
 
@@ -198,15 +193,12 @@ def run_model_checker(code: StudentCode) -> MemberFailure | None:
     search = Search(depth=60)
     for _ in islice(search.rounds(own_starts, Bounds(), seed=1), ROUNDS):
         pass
-    if search.counterexample is None:
+    if (found := search.counterexample) is None:
         return None
-    counterexample = search.counterexample
     return MemberFailure(
-        f"The model checker found a run of {len(counterexample.decisions)} steps in which "
-        f"{describe_violation(counterexample.violation)}",
-        make_recording(
-            counterexample.setup, counterexample.decisions, counterexample.violation.title
-        ),
+        f"The model checker found a run of {len(found.decisions)} steps in which "
+        f"{describe_violation(found.violation)}",
+        make_recording(found.setup, found.decisions, found.violation.title),
     )
 
 

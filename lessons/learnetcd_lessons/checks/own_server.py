@@ -16,9 +16,8 @@ import shutil
 import subprocess
 import sys
 import time
-import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -31,7 +30,13 @@ from learnetcd.server.local.local_member import (
     local_members,
 )
 from learnetcd_lessons.checks.server_requests import DIRECT_OPENER
-from learnetcd_lessons.checks.servers import environment, request_json, start_process, stop_process
+from learnetcd_lessons.checks.servers import (
+    environment,
+    last_log_line,
+    request_json,
+    start_process,
+    stop_process,
+)
 from learnetcd_lessons.checks.verdict import ExerciseResult
 
 TIMEOUT_S = 60
@@ -87,27 +92,19 @@ class MixedCluster:
 
     def run_checks(self) -> None:
         """Exercise the cluster; raise `ServerCheckError` at the first failure."""
-        self.wait_until(
-            lambda: self.get_json(self.learner_member, "/version"), "your member did not start"
-        )
-        self.write(self.learner_member, "1")
-        self.wait_until(
-            lambda: self.read(self.other_member) == "1", "a write to m1 did not reach m2"
-        )
+        own, other, third = self.members
+        self.wait_until(lambda: self.get_json(own, "/version"), "your member did not start")
+        self.write(own, "1")
+        self.wait_until(lambda: self.read(other) == "1", "a write to m1 did not reach m2")
         self.make_learner_member_leader()
-        self.write(self.learner_member, "2")
-        killed = self.processes.pop(self.learner_member.name)
+        self.write(own, "2")
+        killed = self.processes.pop(own.name)
         killed.kill()
         killed.wait()
-        self.wait_until(
-            lambda: self.is_leader(self.other_member) or self.is_leader(self.members[2]),
-            "no new leader",
-        )
-        self.write(self.other_member, "3")
-        self.start(self.learner_member)
-        self.wait_until(
-            lambda: self.read(self.learner_member) == "3", "your member did not recover"
-        )
+        self.wait_until(lambda: self.is_leader(other) or self.is_leader(third), "no new leader")
+        self.write(other, "3")
+        self.start(own)
+        self.wait_until(lambda: self.read(own) == "3", "your member did not recover")
 
     # -- processes ----------------------------------------------------------------------------
 
@@ -130,13 +127,8 @@ class MixedCluster:
             # None while it is intentionally down.
             process = self.processes.get(self.learner_member.name)
             if process is not None and process.poll() is not None:
-                last_line = (
-                    self.server_log_path(self.learner_member)
-                    .read_text(encoding="utf-8")
-                    .rstrip()
-                    .split("\n")[-1]
-                )
-                raise ServerCheckError(f"your member exited. {last_line.split(' | ')[-1]}")
+                last_line = last_log_line(self.server_log_path(self.learner_member))
+                raise ServerCheckError(f"your member exited. {last_line}")
             if time.monotonic() > deadline:
                 raise ServerCheckError(f"{message} within {TIMEOUT_S} seconds. Is your code slow?")
             time.sleep(PAUSE_S)
@@ -181,9 +173,8 @@ class MixedCluster:
 
     def make_learner_member_leader(self) -> None:
         """Transfer leadership to the learner's member."""
-        own_id = str(
-            int(str(self.get_json(self.learner_member, "/v2/stats/self").get("id", "0")), 16)
-        )
+        stats = self.get_json(self.learner_member, "/v2/stats/self")
+        own_id = str(int(str(stats.get("id", "0")), 16))
 
         def try_transfer() -> bool:
             for member in self.members[1:]:
@@ -197,8 +188,5 @@ class MixedCluster:
 def transfer_leadership(leader: LocalMember, successor: str) -> None:
     """Send a `move-leader` request, ignoring errors because it may arrive too early or late."""
     url = f"{leader.client_url}/v3/maintenance/transfer-leadership"
-    body = json.dumps({"targetID": successor}).encode()
-    try:
-        DIRECT_OPENER.open(urllib.request.Request(url, data=body), timeout=5).close()
-    except OSError:
-        return
+    with suppress(OSError):
+        DIRECT_OPENER.open(url, json.dumps({"targetID": successor}).encode(), timeout=5).close()

@@ -144,28 +144,22 @@ class Run:
         Commits of the leader's clock are omitted, because at two per second they would drown out
         the rest.
         """
-        return self._format_events(
-            self._events_between(after, self.world.step), MAX_NARRATION_LINES
-        )
+        return self._format_events(self._events_after(after), MAX_NARRATION_LINES)
 
     def narrate_decisive_events(self, after: int, decided_at: int) -> list[str]:
         """Return the last few sentences leading up to the deciding step.
 
         If there are no events up to that step, describe the end of the run instead.
         """
-        events = self._events_between(after, decided_at) or self._events_between(
-            after, self.world.step
-        )
+        later = self._events_after(after)
+        events = [timed for timed in later if timed.step <= decided_at] or later
         by_landmark = any(timed.event.landmark for timed in events if timed.step == events[-1].step)
-        return self._format_events(
-            events, MAX_DECISIVE_LINES if by_landmark else MAX_NARRATION_LINES
-        )[-MAX_DECISIVE_LINES:]
+        limit = MAX_DECISIVE_LINES if by_landmark else MAX_NARRATION_LINES
+        return self._format_events(events, limit)[-MAX_DECISIVE_LINES:]
 
-    def _events_between(self, after: int, until: int) -> list[TimedEvent[TraceEvent]]:
-        """Return the events in a range of steps, without asides."""
-        return [
-            timed for timed in self._events if after < timed.step <= until and not timed.event.aside
-        ]
+    def _events_after(self, step: int) -> list[TimedEvent[TraceEvent]]:
+        """Return the events after a step, without asides."""
+        return [timed for timed in self._events if timed.step > step and not timed.event.aside]
 
     def _format_events(self, events: list[TimedEvent[TraceEvent]], limit: int) -> list[str]:
         """Format events with timestamps, keeping only landmarks if there are more than `limit`."""
@@ -227,11 +221,7 @@ class Run:
             scene = with_broken_rule(scene, hidden_rule)
         runner, remarks, stops, failure = SceneRunner(scene.setup), list[str](), set[int](), ""
         numbered = [(0, command) for command in scene.start]
-        numbered += [
-            (body_line.number, body_line.command)
-            for body_line in scene.body
-            if body_line.command is not None
-        ]
+        numbered += [(line.number, line.command) for line in scene.body if line.command is not None]
         for number, command in numbered:
             where = f"Line {number}, {command.text!r}"
             verb, _, member = command.text.partition(" ")
@@ -284,11 +274,9 @@ def explain_lost_election(runner: SceneRunner, member: str) -> str:
     except UserError:
         return ""  # it is dead or paused, as the error has said
     end = trial.world.now + ELECTION_MS
-    decisions = [*trial.decisions]
-    while (first := next(iter(trial.world.choices()), None)) is not None and first.at <= end:
-        decisions.append(first.decision)
-        trial.world.decide(first.decision)
-    rejections = Run(runner.world.setup, decisions).recent_rejections()
+    while (due := next(iter(trial.world.choices()), None)) and due.at <= end:
+        trial.extend([due.decision])
+    rejections = trial.recent_rejections()
     return "\n".join(["", REJECTIONS_HEADING, *rejections]) if rejections else ""
 
 

@@ -61,7 +61,6 @@ class PortMapping:
     """Maps the ports in the text to free ones, holding each until all have been assigned."""
 
     def __init__(self) -> None:
-        """Begin without any."""
         self._sockets: dict[str, socket.socket] = {}
         self._original_ports: dict[str, str] = {}
         """For each free port, the one in the text."""
@@ -191,3 +190,14 @@ def with_default_addresses(args: Sequence[str]) -> list[str]:
     if "listen-client-urls" in given:
         missing.pop("advertise-client-urls", None)  # as etcd does, the server asks for it
     return [*args, *(f"--{name}={url}" for name, url in missing.items())]
+
+
+def serve_command(number: int, flags: str = "") -> str:
+    """Return the command that starts m1, m2 or m3 of the cluster that an exercise provides."""
+    peers = ",".join(f"m{n}=http://127.0.0.1:{2378 + 2 * n}" for n in (1, 2, 3))
+    client, peer = (f"http://127.0.0.1:{port + 2 * number}" for port in (2377, 2378))
+    return (
+        f"learnetcd serve --name m{number} --initial-cluster {peers} --strict-reconfig-check=false "
+        f"--listen-client-urls {client} --advertise-client-urls {client} --listen-peer-urls {peer} "
+        f"--initial-advertise-peer-urls {peer} {flags}"
+    )

@@ -36,7 +36,6 @@ from dataclasses import dataclass
 from http.client import HTTPException
 from pathlib import Path
 from tempfile import NamedTemporaryFile, TemporaryDirectory
-from types import TracebackType
 from typing import Any
 
 from learnetcd.etcd.disk.directory import Directory
@@ -68,7 +67,7 @@ class Server:
 
     def last_line(self) -> str:
         """The last line that it wrote, without the time."""
-        return self.log_path.read_text("utf-8", "replace").strip().split("\n")[-1].split(" | ")[-1]
+        return last_log_line(self.log_path)
 
 
 class Servers:
@@ -126,12 +125,7 @@ class Servers:
             self._cleanup = stack.pop_all()
         return self
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        trace: TracebackType | None,
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         """Stop all servers, then remove the folder."""
         self._cleanup.close()
 
@@ -143,20 +137,19 @@ class Servers:
 
     def v3_put(self, number: int, key: str, value: str) -> None:
         """Write a v3 key through one server; raise `OSError` if that fails."""
-        url = self.running[number].url
-        response = post_v3(url, "kv/put", key=key.encode(), value=value.encode())
-        if "error" in response:
-            raise OSError(response["error"])
+        self._call_v3(number, "kv/put", key=key.encode(), value=value.encode())
 
     def v3_value(self, number: int, key: str, serializable: bool = True) -> str | None:
         """Read a v3 key, by default from one server's own store; raise `OSError` if that fails."""
-        response = post_v3(
-            self.running[number].url, "kv/range", key=key.encode(), serializable=serializable
-        )
-        if "error" in response:
-            raise OSError(response["error"])
+        response = self._call_v3(number, "kv/range", key=key.encode(), serializable=serializable)
         kvs = response.get("kvs", ())
         return b64decode(kvs[0].get("value", "")).decode(errors="replace") if kvs else None
+
+    def _call_v3(self, number: int, method: str, **fields: object) -> dict[str, Any]:
+        response = post_v3(self.running[number].url, method, **fields)
+        if "error" in response:
+            raise OSError(response["error"])
+        return response
 
     def members(self, number: int = 0) -> list[dict[str, Any]]:
         """The members, as a server lists them."""
@@ -244,14 +237,9 @@ class Servers:
 
     def _curl(self, url: str, pattern: str) -> str:
         url = url.replace("//localhost:", "//127.0.0.1:")
-        server_urls = [
-            server.url.replace("//localhost:", "//127.0.0.1:") for server in self.running
-        ]
-        if not any(url.startswith(f"{server_url}/") for server_url in server_urls):
-            return (
-                "expected a path on a running server "
-                f"({', '.join(server_urls) or 'there is none'})."
-            )
+        urls = [server.url.replace("//localhost:", "//127.0.0.1:") for server in self.running]
+        if not any(url.startswith(f"{server_url}/") for server_url in urls):
+            return f"expected a path on a running server ({', '.join(urls) or 'there is none'})."
         self._wait_for_health()
         try:
             self._output = curl(url, pattern)
@@ -352,6 +340,11 @@ def start_process(
             stdout=file,
             stderr=file,
         )
+
+
+def last_log_line(path: Path) -> str:
+    """The last line of a server log, without the time."""
+    return path.read_text("utf-8", "replace").strip().split("\n")[-1].split(" | ")[-1]
 
 
 def port_of(url: str) -> str:

@@ -8,10 +8,7 @@ from learnetcd.progress import with_progress
 from learnetcd.text import count
 from learnetcd_lessons.authoring.lint import lint, rules_missing_from_chapters
 from learnetcd_lessons.authoring.skeleton import create_chapter
-from learnetcd_lessons.content.chapter import (
-    chapter_by_number,
-    chapters,
-)
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 
 
 def run_new_chapter(args: argparse.Namespace) -> int:

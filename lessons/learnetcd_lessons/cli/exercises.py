@@ -122,9 +122,8 @@ def run_skip(args: argparse.Namespace) -> int:
     """Leave an exercise for later."""
     progress = Progress.read(folder.find(Path()))
     id_ = resolve_id(args.id, progress)
-    with progress.locked():
+    with progress.updating():
         progress.for_exercise(id_).skipped = True
-        progress.save()
     then = progress.next_id(after=id_)
     following = f"Next: {label_of(then)}." if then else "There are no more exercises."
     print(f"Skipped: {label_of(id_)}. {following}")
@@ -180,9 +179,8 @@ def run_reset(args: argparse.Namespace) -> int:
     ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
     for id_ in ids if args.all else [resolve_id(args.id, progress)]:
         print(reset_files(lessons_dir, id_))
-        with progress.locked():
+        with progress.updating():
             progress.by_id.pop(id_, None)
-            progress.save()
     return 0
 
 

@@ -53,9 +53,8 @@ def run(argv: Sequence[str]) -> int:
     if not argv:
         return reading.show_overview()
     if argv[0].isdigit():
-        return reading.show_chapter(
-            int(argv[0]), build_chapter_parser(argv[0]).parse_args(argv[1:])
-        )
+        args = build_chapter_parser(argv[0]).parse_args(argv[1:])
+        return reading.show_chapter(int(argv[0]), args)
     if argv[0] == "search":
         argv = ["search", *with_literal_words(argv[1:])]
     args = build_parser().parse_args(argv)

@@ -5,12 +5,8 @@ from __future__ import annotations
 import argparse
 import sys
 
-from learnetcd_lessons.assignments.student_check import (
-    describe_assignment,
-)
-from learnetcd_lessons.content.chapter import (
-    chapter_by_number,
-)
+from learnetcd_lessons.assignments.student_check import describe_assignment
+from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
@@ -53,9 +49,8 @@ def run_path(args: argparse.Namespace) -> int:
         return 0
     path = PATHS[args.path]
     if progress:
-        with progress.locked():
+        with progress.updating():
             progress.path = path.name
-            progress.save()
     print(messages.format_course_path(path, progress))
     print(f"\n{messages.next_step_text(progress, path.chapters()[0].number)}")
     return 0

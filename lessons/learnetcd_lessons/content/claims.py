@@ -11,7 +11,7 @@ import re
 from importlib.resources import files
 
 from learnetcd_lessons.content import lesson
-from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.chapter import chapters
 
 CLAIMS = frozenset(
     f"{group}{number}"
@@ -32,17 +32,10 @@ def parts(link: str = "chapter {0.number}") -> tuple[lesson.Part, ...]:
     """Return the appendix, with references to the chapters in the format of `link`."""
 
     def with_references(entry: re.Match[str]) -> str:
-        links = [
-            link.format(chapter)
-            for chapter in chapters_discussing(*lesson.find_markup_roles(entry[1], "claim"))
-        ]
+        ids = {*lesson.find_markup_roles(entry[1], "claim")}
+        links = [link.format(chapter) for chapter in chapters() if ids & {*chapter.targets}]
         if links and entry[0].endswith(":"):  # a transcript follows
             return f"{entry[0][:-1]} (see {' and '.join(links)}):"
         return f"{entry[0]} See {' and '.join(links)}." if links else entry[0]
 
     return lesson.parse(ENTRY.sub(with_references, text()))
-
-
-def chapters_discussing(*ids: str) -> list[Chapter]:
-    """Return the chapters that mark any of these claims."""
-    return [chapter for chapter in chapters() if {*ids} & {*chapter.targets}]

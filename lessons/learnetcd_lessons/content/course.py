@@ -186,17 +186,9 @@ def estimate_excerpt_minutes(excerpt: Excerpt) -> int:
 
 def estimate_minutes(chapter: Chapter, with_exercises: bool = True) -> int:
     """The time for a chapter."""
-    reading = len(chapter.text("lesson.md").split()) // WORDS_PER_MINUTE + len(
-        chapter.referenced_scenes()
-    )
+    words = len(chapter.text("lesson.md").split())
+    reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:
         return reading
-    return (
-        reading
-        + sum(
-            MINUTES.get(type(exercise), 10)
-            for exercise in chapter.exercises
-            if not exercise.optional
-        )
-        + len(chapter.quizzes)
-    )
+    required = (type(exercise) for exercise in chapter.exercises if not exercise.optional)
+    return reading + sum(MINUTES.get(kind, 10) for kind in required) + len(chapter.quizzes)

@@ -11,6 +11,7 @@ Left out: renaming. If two files define the same name differently, the learner m
 from __future__ import annotations
 
 import ast
+import re
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -57,8 +58,9 @@ def merge_parts(pieces: Sequence[PartSource]) -> str:
         for statement in tree.body:
             if isinstance(statement, Definition) and is_duplicate(statement, piece, defined):
                 dropped |= {*statement_line_numbers(statement)}
-        kept_lines = [line for number, line in enumerate(lines, 1) if number not in dropped]
-        sections.append(f"{heading(piece)}\n\n{collapse_blank_lines(kept_lines)}")
+        kept = "\n".join(line for number, line in enumerate(lines, 1) if number not in dropped)
+        body = re.sub(r"\n{4,}", "\n\n\n", kept.strip("\n"))  # close the gaps of dropped lines
+        sections.append(f"{heading(piece)}\n\n{body}")
     return "\n\n\n".join(["\n".join([MODULE_HEADER, *import_lines(imports)]), *sections]) + "\n"
 
 
@@ -83,12 +85,8 @@ def leading_statements(tree: ast.Module) -> list[ast.stmt]:
 
 def statement_line_numbers(statement: ast.stmt) -> range:
     """Return a statement's line numbers, including its decorators."""
-    first = min(
-        [
-            statement.lineno,
-            *(decorator.lineno for decorator in getattr(statement, "decorator_list", ())),
-        ]
-    )
+    decorators = getattr(statement, "decorator_list", None)
+    first = decorators[0].lineno if decorators else statement.lineno
     return range(first, (statement.end_lineno or statement.lineno) + 1)
 
 
@@ -128,14 +126,6 @@ def heading(piece: PartSource) -> str:
     return title.ljust(WIDTH, "-")
 
 
-def collapse_blank_lines(lines: Iterable[str]) -> str:
-    """Join lines, collapsing the gaps left by removed ones to at most two blank lines."""
-    text = "\n".join(lines).strip("\n")
-    while "\n\n\n\n" in text:
-        text = text.replace("\n\n\n\n", "\n\n\n")
-    return text
-
-
 def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str]:
     """Yield one import per module, with every name that the parts import from it."""
     modules = dict[str, set[str]]()
@@ -145,9 +135,8 @@ def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str
         if isinstance(statement, ast.Import):
             plain_imports |= names
         else:
-            modules.setdefault("." * statement.level + (statement.module or ""), set()).update(
-                names
-            )
+            module = "." * statement.level + (statement.module or "")
+            modules.setdefault(module, set()).update(names)
     if future := modules.pop("__future__", None):
         yield from ("from __future__ import " + ", ".join(sorted(future)), "")
     yield from (f"import {name}" for name in sorted(plain_imports))

@@ -22,6 +22,7 @@ from textwrap import fill
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.chapter.programs import LAB_FILE, tiny_edition_files
 from learnetcd_lessons.content.lesson import WorkedPart
+from learnetcd_lessons.content.merge_sources import statement_line_numbers
 
 BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
 WIDTH = 76
@@ -113,18 +114,13 @@ def method_spans(source: str) -> dict[str, dict[str, slice]]:
     """Return the lines of each method, with its decorators, by class and name."""
     return {
         node.name: {
-            method.name: slice(first_line(method) - 1, method.end_lineno)
+            method.name: slice(statement_line_numbers(method).start - 1, method.end_lineno)
             for method in node.body
             if isinstance(method, ast.FunctionDef)
         }
         for node in ast.parse(source).body
         if isinstance(node, ast.ClassDef)
     }
-
-
-def first_line(method: ast.FunctionDef) -> int:
-    """Return the line on which a method or its first decorator begins."""
-    return method.decorator_list[0].lineno if method.decorator_list else method.lineno
 
 
 def run_test(source: str, name: str) -> str:

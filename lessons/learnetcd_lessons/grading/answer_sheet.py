@@ -23,6 +23,7 @@ import re
 import textwrap
 import unicodedata
 from collections.abc import Collection, Sequence
+from functools import cache
 from string import ascii_uppercase
 from typing import TypeVar
 from zlib import crc32
@@ -88,11 +89,6 @@ def parse_answers(
 def is_first_edition(text: str) -> bool:
     """Whether a sheet was written by the first edition."""
     return any(line in text for line in FIRST_EDITION)
-
-
-def questions_added_since_release(text: str, released: int, count: int) -> range:
-    """Return the numbers of the questions that a sheet lacks if it is from the first edition."""
-    return range(released + 1, count + 1) if is_first_edition(text) else range(0)
 
 
 def missing_questions(text: str, count: int) -> list[int]:
@@ -170,14 +166,11 @@ def describe_cluster(world: World) -> list[str]:
     return [*format_state(world, in_full=True), latency]
 
 
-def question_to_scene(round_: Round, claim: str = "What happens?") -> Scene:
+def question_to_scene(round_: Round) -> Scene:
     """Convert a question to a scene."""
-    head = [f"claim: {claim}.", "cites: Raft §5", "topic: elections", f"picture: {round_.picture}"]
-    head += [
-        f"{key}: {value}"
-        for key, value in (("setup", round_.setup), ("start", round_.start))
-        if value
-    ]
+    head = ["claim: What happens?.", "cites: Raft §5", "topic: elections"]
+    fields = {"picture": round_.picture, "setup": round_.setup, "start": round_.start}
+    head += [f"{key}: {value}" for key, value in fields.items() if value]
     return parse("question", "\n".join([*head, "", *round_.then.split("; ")]))
 
 
@@ -204,6 +197,12 @@ def run_to_end(round_: Round) -> tuple[SceneRunner, int]:
     return runner, asked_at
 
 
+@cache
+def correct_index(round_: Round) -> int:
+    """Return the correct option's index. The run is played only once, even for a whole class."""
+    return correct_option_index(round_, run_to_end(round_)[0].world)
+
+
 def correct_option_index(round_: Round, world: World) -> int:
     """Return the index of the option that holds; raise `UserError` unless exactly one does."""
     holding = [index for index, option in enumerate(round_.options) if holds(option, world)]
@@ -211,6 +210,11 @@ def correct_option_index(round_: Round, world: World) -> int:
         texts = ", ".join(round_.options[index].text for index in holding) or "none"
         raise UserError(f"Exactly one option of {round_.question!r} must hold; these do: {texts}.")
     return holding[0]
+
+
+def holds(option: Option, world: World) -> bool:
+    """Whether an option is the right one."""
+    return conditions.parse(option.holds, world.member_ids).holds(world)
 
 
 def deciding_step(option: Option, run: Run, asked_at: int) -> int:
@@ -230,26 +234,23 @@ def deciding_step(option: Option, run: Run, asked_at: int) -> int:
     return step or world.step
 
 
-def holds(option: Option, world: World) -> bool:
-    """Whether an option is the right one."""
-    return conditions.parse(option.holds, world.member_ids).holds(world)
-
-
 # --- quizzes --------------------------------------------------------------------------------------
-
-
-def format_quiz_sheet(quizzes: Sequence[Quiz], retired: Collection[str] = ()) -> str:
-    """The sheet of all quizzes of a chapter."""
-    return "\n".join(
-        quiz_text(number, quiz)
-        for number, quiz in enumerate(quizzes, 1)
-        if quiz.name not in retired
-    )
 
 
 def quiz_text(number: int, quiz: Quiz) -> str:
     """One quiz, as it appears on a sheet."""
-    return question_text(number, quiz.question, [option.text for option in shuffled_options(quiz)])
+    return question_text(number, quiz.question, option_texts(quiz))
+
+
+def option_texts(quiz: Quiz) -> tuple[str, ...]:
+    """The texts of the options, in the order in which they are shown."""
+    return tuple(option.text for option in shuffled_options(quiz))
+
+
+def right_option(quiz: Quiz) -> tuple[int, Right]:
+    """The correct option, with its index among the shuffled ones."""
+    options = enumerate(shuffled_options(quiz))
+    return next((index, option) for index, option in options if isinstance(option, Right))
 
 
 def shuffled_options(quiz: Quiz) -> tuple[Right | Wrong, ...]:

@@ -11,7 +11,7 @@ from string import ascii_uppercase
 
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import Quiz, Right, Round, Wrong
-from learnetcd_lessons.grading.answer_sheet import shuffled_options
+from learnetcd_lessons.grading.answer_sheet import right_option
 
 
 def correct_answer_text(index: int, text: str, why: str) -> str:
@@ -29,11 +29,7 @@ def explain_prediction(round_: Round, selected: int, right: int) -> str:
 
 def explain_quiz(quiz: Quiz, selected: Wrong) -> str:
     """Explain the answer, the misconception behind a wrong one, and the run that refutes it."""
-    index, right = next(
-        (index, option)
-        for index, option in enumerate(shuffled_options(quiz))
-        if isinstance(option, Right)
-    )
+    index, right = right_option(quiz)
     answer = correct_answer_text(index, right.text, selected.why or right.why)
     return f"{answer}\nCommon misconception: {BELIEFS[selected.belief]}\n{selected.because}"
 

@@ -157,11 +157,7 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
         write(folder / PROGRESS_FILE, NO_PROGRESS)
     written = []
     for chapter in chapters() if only is None else only:
-        retired = {
-            chapter.file_of(exercise)
-            for exercise in chapter.exercises
-            if chapter.is_retired(exercise)
-        }
+        retired = {chapter.file_of(each) for each in chapter.exercises if chapter.is_retired(each)}
         names = {
             chapter.file_of(exercise): file_name(folder, chapter, exercise)
             for exercise in chapter.exercises
@@ -290,8 +286,11 @@ def quiz_file_text(chapter: Chapter) -> str:
     """All quizzes of a chapter."""
     top = f"# Chapter {chapter.number}: {chapter.title}\n"
     top += "# Write one letter after each `answer`, then run:\n"
-    retired = [quiz.name for quiz in chapter.quizzes if chapter.is_retired(quiz)]
-    sheet = answer_sheet.format_quiz_sheet(chapter.quizzes, retired)
+    sheet = "\n".join(
+        answer_sheet.quiz_text(number, quiz)
+        for number, quiz in enumerate(chapter.quizzes, 1)
+        if not chapter.is_retired(quiz)
+    )
     return f"{top}# learnetcd lesson check {chapter.number}\n\n{sheet}"
 
 

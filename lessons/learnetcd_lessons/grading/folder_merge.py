@@ -46,7 +46,7 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
                 copies.append(folder.back_up(target))
         folder.write(target, data)
         written += 1
-    with progress.locked():
+    with progress.updating():
         for id_, state in imported.by_id.items():
             progress.by_id[id_] = max(state, progress.for_exercise(id_), key=progress_sort_key)
         progress.path = imported.path or progress.path
@@ -56,7 +56,6 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
             progress.later.pop(folder.EDITION, None)
         imported.later.pop(folder.TITLED_FOLDERS, None)  # this folder keeps its names
         progress.later |= imported.later
-        progress.save()
     return written, copies
 
 

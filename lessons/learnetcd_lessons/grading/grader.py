@@ -48,33 +48,29 @@ def grade(
 ) -> ExerciseResult:
     """Judge an exercise or a quiz in a learner's folder; an unreadable file gets a result, too."""
     path = path_of(folder, id_)
-    if path == folder / MEMBER_FILE and not path.is_file():
-        return ExerciseResult(
-            False,
-            f"{MEMBER_FILE} does not exist yet. Run `learnetcd lesson assemble` to create it.",
-        )
-    if path.match(LAB_FILE) and not path.is_file():
-        return ExerciseResult(
-            False, f"{LAB_FILE} is missing. To add it, run `learnetcd lesson start {folder}`."
-        )
     if not path.is_file():
-        return ExerciseResult(
-            False,
-            f"{path.name} is missing. Run `learnetcd lesson reset {label_of(id_)}` to create it.",
-        )
+        return ExerciseResult(False, describe_missing_file(folder, id_))
     try:
         if id_.endswith(QUIZ):
             return grade_quizzes(chapter_by_id(id_), path)
         chapter, exercise = exercise_by_id(id_)
-        if isinstance(exercise, Code | Commands) and read_text(path, "answer") == stub(
-            chapter, exercise
-        ):
-            return ExerciseResult(
-                False, f"{path.name} is unchanged. Write your solution there, then check again."
-            )
+        is_written = isinstance(exercise, Code | Commands)
+        if is_written and read_text(path, "answer") == stub(chapter, exercise):
+            advice = "Write your solution there, then check again."
+            return ExerciseResult(False, f"{path.name} is unchanged. {advice}")
         return grade_exercise(chapter, exercise, path, grade_code)
     except UserError as error:
         return result_from_error(path, error)
+
+
+def describe_missing_file(folder: Path, id_: str) -> str:
+    """Say how to create an exercise's file."""
+    path = path_of(folder, id_)
+    if path == folder / MEMBER_FILE:
+        return f"{MEMBER_FILE} does not exist yet. Run `learnetcd lesson assemble` to create it."
+    if path.match(LAB_FILE):
+        return f"{LAB_FILE} is missing. To add it, run `learnetcd lesson start {folder}`."
+    return f"{path.name} is missing. Run `learnetcd lesson reset {label_of(id_)}` to create it."
 
 
 def grade_exercise(

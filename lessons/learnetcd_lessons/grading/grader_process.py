@@ -27,7 +27,7 @@ from types import ModuleType
 from learnetcd import student_code
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.student_code.divergence import Divergence, first_divergence
+from learnetcd.student_code.divergence import first_divergence
 from learnetcd.student_code.subprocess_run import (
     exit_immediately,
     run_isolated,
@@ -121,11 +121,10 @@ def grade_in_process(exercise: Code, path: Path) -> ExerciseResult:
         divergence = first_divergence(
             student_code.load(path), without=exercise.deferred_cases, extra_seeds=personal_seeds()
         )
-        return (
-            result_from_mistake("")
-            if divergence is None
-            else result_from_divergence(exercise, divergence, path)
-        )
+        if divergence is None:
+            return result_from_mistake("")
+        failure = MemberFailure(divergence.sentence, divergence.recording())
+        return replace(result_from_failure(exercise, failure, path), contrast=divergence.contrast)
     except UserError as error:
         return result_from_mistake(str(error))
     except MemoryError:
@@ -164,14 +163,6 @@ def grade_member(exercise: OwnMember, path: Path) -> ExerciseResult:
     if failure is None:
         return ExerciseResult(True, exercise.success_message)
     return result_from_failure(exercise, failure, path)
-
-
-def result_from_divergence(exercise: Code, divergence: Divergence, path: Path) -> ExerciseResult:
-    """Report the first result that differs from the reference implementation's."""
-    verdict = result_from_failure(
-        exercise, MemberFailure(divergence.sentence, divergence.recording()), path
-    )
-    return replace(verdict, contrast=divergence.contrast)
 
 
 def recording_path(exercise: Code, path: Path) -> Path:

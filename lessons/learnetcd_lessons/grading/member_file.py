@@ -12,7 +12,6 @@ has edited is never overwritten; the parts are written to `raft.new.py` for the 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -28,30 +27,16 @@ STUB_MARKER = "raise NotImplementedError"
 """The marker in every function that has not been written yet."""
 
 
-@dataclass(frozen=True, slots=True)
-class MemberPart:
-    """One part: the learner's, or ours."""
-
-    part: str
-    id: str
-    """The exercise from which it comes, or in which it is to be written."""
-    piece: PartSource | None
-    remark: str
-
-
-def collect_parts(lessons_dir: Path, progress: Progress) -> Iterator[MemberPart]:
-    """Each part of a member, from the last exercise that the learner has solved for it."""
-    for part, exercises in exercises_by_part().items():
-        ids = [chapter.id_of(exercise) for chapter, exercise in exercises]
-        solved = next((id_ for id_ in ids if is_solved(lessons_dir, progress, id_)), None)
-        if solved is None:
-            yield MemberPart(
-                part, ids[0], None, f"reference{explain_reference_fallback(lessons_dir, ids)}"
-            )
-            continue
-        text = strip_task_comment(read_text(path_of(lessons_dir, solved), "Python file"))
-        more = "" if solved == ids[0] else f"; {label_of(ids[0])} extends it"
-        yield MemberPart(part, solved, PartSource(label_of(solved), part, text), f"yours{more}")
+def find_part(
+    lessons_dir: Path, progress: Progress, part: str, ids: Sequence[str]
+) -> tuple[PartSource | None, str]:
+    """Return a part's source from the last of its exercises that is solved, and a remark."""
+    solved = next((id_ for id_ in ids if is_solved(lessons_dir, progress, id_)), None)
+    if solved is None:
+        return None, f"reference{explain_reference_fallback(lessons_dir, ids)}"
+    text = strip_task_comment(read_text(path_of(lessons_dir, solved), "Python file"))
+    more = "" if solved == ids[0] else f"; {label_of(ids[0])} extends it"
+    return PartSource(label_of(solved), part, text), f"yours{more}"
 
 
 def explain_reference_fallback(lessons_dir: Path, ids: Sequence[str]) -> str:
@@ -76,9 +61,11 @@ def is_solved(lessons_dir: Path, progress: Progress, id_: str) -> bool:
 def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
     """Write the module, yielding lines of output for the learner."""
     pieces = []
-    for member_part in collect_parts(lessons_dir, progress):
-        yield f"  {member_part.part:<15} {member_part.remark}"
-        pieces += [member_part.piece] if member_part.piece else []
+    for part, exercises in exercises_by_part().items():
+        ids = [chapter.id_of(exercise) for chapter, exercise in exercises]
+        piece, remark = find_part(lessons_dir, progress, part, ids)
+        yield f"  {part:<15} {remark}"
+        pieces += [piece] if piece else []
     if not pieces:
         raise UserError("You have not solved any part of a member yet. Start with exercise 3.3.")
     text = merge_parts(pieces)
@@ -88,9 +75,8 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
         yield write_to_new_file(lessons_dir / NEW_MEMBER_FILE, text)
         return
     write(path, text)
-    with progress.locked():
+    with progress.updating():
         progress.gathered = checksum(text)
-        progress.save()
     yield f"{MEMBER_FILE} contains {len(pieces)} of {len(exercises_by_part())} parts. To test it:"
     yield "  learnetcd lesson check 17"
 

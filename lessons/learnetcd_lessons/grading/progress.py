@@ -12,7 +12,7 @@ import json
 import os
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
 from types import NoneType
@@ -97,30 +97,26 @@ class Progress:
             ) from None
 
     @contextmanager
-    def locked(self) -> Iterator[None]:
-        """Lock the folder and read the file again, so that concurrent updates are not lost."""
-        if sys.platform == "emscripten":  # a browser has only one process, and no locks
-            self.refresh()
-            yield
-            return
-        import fcntl
+    def updating(self) -> Iterator[None]:
+        """Lock the folder, reread the file and save the changes, so that no update is lost."""
+        with ExitStack() as stack:
+            if sys.platform != "emscripten":  # a browser has only one process, and no locks
+                import fcntl
 
-        descriptor = os.open(self.folder, os.O_RDONLY)
-        try:
-            with suppress(OSError):  # some network file systems cannot lock a directory
-                fcntl.flock(descriptor, fcntl.LOCK_EX)
+                descriptor = os.open(self.folder, os.O_RDONLY)
+                stack.callback(os.close, descriptor)
+                with suppress(OSError):  # some network file systems cannot lock a directory
+                    fcntl.flock(descriptor, fcntl.LOCK_EX)
             self.refresh()
             yield
-        finally:
-            os.close(descriptor)
+            self.save()
 
     def save(self) -> None:
         """Write the file atomically, so that other processes never read a partial file."""
         plain = {id_: state.to_dict() for id_, state in sorted(self.by_id.items())}
-        selected_path = {"path": self.path} if self.path else {}
-        gathered = {"gathered": self.gathered} if self.gathered else {}
-        cells = {"cells": self.cells} if self.cells else {}
-        text = json.dumps(plain | selected_path | gathered | cells | self.later, indent=1)
+        optional = {"path": self.path, "gathered": self.gathered, "cells": self.cells}
+        given = {name: value for name, value in optional.items() if value}
+        text = json.dumps(plain | given | self.later, indent=1)
         write(self.folder / PROGRESS_FILE, f"{text}\n")
 
     def for_exercise(self, id_: str) -> ExerciseProgress:
@@ -144,17 +140,14 @@ class Progress:
 
     def record(self, id_: str, verdict: ExerciseResult) -> bool:
         """Add a result to the file; return whether it is the best so far."""
-        with self.locked():
-            is_best = self.add_result(id_, verdict)
-            self.save()
-        return is_best
+        with self.updating():
+            return self.add_result(id_, verdict)
 
     def next_hint(self, id_: str, levels: Sequence[str]) -> str:
         """The next hint; after the last one, the last one again."""
-        with self.locked():
+        with self.updating():
             state = self.for_exercise(id_)
             state.hints = min(state.hints + 1, len(levels))
-            self.save()
         return f"Hint {state.hints} of {len(levels)} for {label_of(id_)}: {levels[state.hints - 1]}"
 
     def ids(self) -> list[str]:
@@ -183,11 +176,7 @@ class Progress:
 
     def visible_ids(self, chapter: Chapter) -> list[str]:
         """Return the IDs to show, which include a retired exercise only if it was begun."""
-        retired = {
-            chapter.id_of(exercise)
-            for exercise in chapter.exercises
-            if chapter.is_retired(exercise)
-        }
+        retired = {chapter.id_of(each) for each in chapter.exercises if chapter.is_retired(each)}
         started = {id_ for id_, state in self.by_id.items() if state != ExerciseProgress()}
         return [id_ for id_ in ids_of(chapter) if id_ not in retired - started]
 

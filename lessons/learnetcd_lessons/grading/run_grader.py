@@ -90,10 +90,8 @@ def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Exercis
 
 def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> ExerciseResult:
     """Grade a run as it is at its end. `start_run` is the part that the exercise provided."""
-    run.start_step, command_count = (
-        start_run.world.step,
-        run.command_count - start_run.command_count,
-    )
+    run.start_step = start_run.world.step
+    command_count = run.command_count - start_run.command_count
     if isinstance(exercise, MakeIt):
         missing = check_disabled_rules(run, "") or exercise.goal(run)
     else:
@@ -167,20 +165,16 @@ def check_disabled_rules(run: Run, allowed: str) -> str:
 
 def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) -> str:
     """Return a message if the invariant still holds, or took too many commands to violate."""
-    if exercise.is_rule_hidden and not run.violated_invariants():
+    violated, name = run.violated_invariants(), name_of(exercise.invariant)
+    if exercise.is_rule_hidden and not violated:
         return f"All {len(catalogue())} invariants still hold. Try another fault."
-    if name_of(exercise.invariant) not in run.violated_invariants() and not exercise.is_rule_hidden:
-        others = ", ".join(map(title_of, run.violated_invariants()))
+    if name not in violated and not exercise.is_rule_hidden:
+        others = ", ".join(map(title_of, violated))
         also = f" Other invariants violated: {others}." if others else ""
-        description = next(
-            invariant.sentence
-            for invariant in catalogue()
-            if invariant.name == name_of(exercise.invariant)
-        )
-        name = title_of(exercise.invariant).capitalize()
+        (statement,) = (each.sentence for each in catalogue() if each.name == name)
         return (
-            f"{name} still holds after {count(command_count, 'command')}. The invariant says: "
-            f"{description}{also}"
+            f"{title_of(name).capitalize()} still holds after {count(command_count, 'command')}. "
+            f"The invariant says: {statement}{also}"
         )
     if command_count > exercise.max_commands:
         return (

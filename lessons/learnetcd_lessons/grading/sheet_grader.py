@@ -20,9 +20,8 @@ from learnetcd_lessons.grading.folder import (
 def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> ExerciseResult:
     """Play the run of each answered question."""
     text, count = read_text(path, "answer"), len(exercise.rounds)
-    released = chapter.released.rounds.get(exercise.name) or count
-    new, excused = new_questions(chapter.id_of(exercise), text, count)
-    omitted = {*answer_sheet.questions_added_since_release(text, released, count), *excused}
+    released = chapter.released.rounds.get(exercise.name, 0)
+    new, omitted = new_questions(chapter.id_of(exercise), text, released, count)
     sizes = [len(round_.options) for round_ in exercise.rounds]
     given = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
     right, unanswered, wrong = 0, list[str](), list[str]()
@@ -39,11 +38,9 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
         narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
         file = path.with_name(f"{path.stem}.question-{number}{RECORDING_SUFFIX}")
         run.save(file, f"{exercise.title} ({number})")
-        feedback = (
-            f"Question {number}: incorrect. "
-            f"{explanations.explain_prediction(round_, answer, correct)}"
-        )
-        wrong.append(f"{feedback}\n{narration}\n{open_in_tui_command(file)} --step {asked_at}")
+        explanation = explanations.explain_prediction(round_, answer, correct)
+        watch = f"{open_in_tui_command(file)} --step {asked_at}"
+        wrong.append(f"Question {number}: incorrect. {explanation}\n{narration}\n{watch}")
     blocks = {n: answer_sheet.format_prediction(n, exercise.rounds[n - 1]) for n in new}
     return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
 
@@ -51,14 +48,12 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
 def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
     """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
     text, quizzes = read_text(path, "answer"), chapter.quizzes
-    released = len(chapter.released.quizzes) or len(quizzes)
-    new, excused = new_questions(f"{chapter.number}.{QUIZ}", text, len(quizzes))
-    omitted = {*answer_sheet.questions_added_since_release(text, released, len(quizzes)), *excused}
+    released = len(chapter.released.quizzes)
+    new, omitted = new_questions(f"{chapter.number}.{QUIZ}", text, released, len(quizzes))
     if not answer_sheet.is_first_edition(text):  # where every question counted
         omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
-    given = answer_sheet.parse_answers(
-        text, [len(quiz.options) for quiz in quizzes], {*omitted, *new}
-    )
+    sizes = [len(quiz.options) for quiz in quizzes]
+    given = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
     right, unanswered, wrong = 0, list[str](), list[str]()
     for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):
         match None if answer is None else answer_sheet.shuffled_options(quiz)[answer]:
@@ -67,24 +62,25 @@ def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
             case Right():
                 right += 1
             case option:
-                wrong.append(
-                    f"Question {number}: incorrect. {explanations.explain_quiz(quiz, option)}\n"
-                    "Watch it: "
-                    f"{open_scene_command(chapter, option.refuted_by, path.parent.parent)}"
-                )
+                explanation = explanations.explain_quiz(quiz, option)
+                command = open_scene_command(chapter, option.refuted_by, path.parent.parent)
+                wrong.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
     blocks = {
         n: answer_sheet.quiz_text(n, quizzes[n - 1]) for n in new if not quizzes[n - 1].optional
     }
     return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
 
 
-def new_questions(id_: str, text: str, count: int) -> tuple[list[int], list[int]]:
-    """Return the questions added since a sheet was created, and those that it can pass without."""
+def new_questions(id_: str, text: str, first_count: int, count: int) -> tuple[list[int], set[int]]:
+    """Return the questions added since a sheet was created, and those that it can pass without.
+
+    `first_count` is the number of questions in the first edition, or 0 if it had no such sheet.
+    """
     if answer_sheet.is_first_edition(text):
-        return [], []
+        return [], set(range((first_count or count) + 1, count + 1))
     released = answer_sheet.SECOND_EDITION.get(id_, 0)
     new = [number for number in answer_sheet.missing_questions(text, count) if number > released]
-    return new, new if released else []
+    return new, set(new if released else ())
 
 
 def append_new_questions(result: ExerciseResult, blocks: dict[int, str]) -> ExerciseResult:

@@ -240,7 +240,7 @@ class Lesson:
         quiz = self.chapter.quiz(name)
         page = pages.quiz_page(self.chapter, quiz, self.saver)
         if not answer or page.check_answer is None:
-            texts = tuple(option.text for option in answer_sheet.shuffled_options(quiz))
+            texts = answer_sheet.option_texts(quiz)
             plain = CellOutput(f'{page.text}\n\nTo answer A, run: lesson.quiz("{name}", "A")')
             return show_question(plain, quiz.question, texts, partial(self.quiz, name))
         text, session = page.check_answer(answer)
@@ -269,13 +269,10 @@ class Lesson:
         if index is None:
             return CellOutput(pages.invalid_option_reply(len(options))[0])
         warning = self.saver.save_answer(id_, number, answer.strip().upper())
-        run, _ = answer_sheet.play_round(round_)
-        right = answer_sheet.correct_option_index(round_, run.world)
+        right = answer_sheet.correct_index(round_)
+        feedback = explanations.prediction_feedback(round_, index, right)
         session = pages.played(answer_sheet.question_to_scene(round_))
-        return CellOutput(
-            with_note(explanations.prediction_feedback(round_, index, right), warning),
-            picture_of(session),
-        )
+        return CellOutput(with_note(feedback, warning), picture_of(session))
 
     # -- checking ---------------------------------------------------------------------------------
 
@@ -306,29 +303,25 @@ class Lesson:
                 return self.check_lab_stage(exercise)
             case OwnMember() if self.lessons_dir is None:
                 return CellOutput(NO_FOLDER)
-            case Code() if callable(mine) or isinstance(exercise, OwnMember):
-                if callable(mine) and not isinstance(exercise, OwnMember):
-                    try:
-                        cell = cell_of(mine)
-                    except UserError as error:
-                        return CellOutput(str(error))
-                    text, remark = cell_source.make_standalone(cell, cell_source.namespace_of(mine))
-                    verdict, note = self.check_cell(exercise, cell, text)
-                    note = note if verdict.passed else with_note(note, remark).strip()
-                else:
-                    verdict = self.check_member(exercise)
-                if self.failing_run is not None:
-                    text = f"Not yet: {verdict.sentence}"
-                    explanation, *watch = text.partition("\nWatch it:")
-                    text = with_note(explanation, note) + "".join(watch)
-                    return FailureOutput(text, run=self.failing_run, contrast=verdict.contrast)
+            case OwnMember():
+                verdict = self.check_member(exercise)
+            case Code() if callable(mine):
+                try:
+                    cell = cell_of(mine)
+                except UserError as error:
+                    return CellOutput(str(error))
+                text, remark = cell_source.make_standalone(cell, cell_source.namespace_of(mine))
+                verdict, note = self.check_cell(exercise, cell, text)
+                note = note if verdict.passed else with_note(note, remark).strip()
             case _:
                 return CellOutput(f"Pass your function: lesson.check({name!r}, {name})")
+        if isinstance(exercise, Code) and self.failing_run is not None:
+            explanation, *watch = f"Not yet: {verdict.sentence}".partition("\nWatch it:")
+            text = with_note(explanation, note) + "".join(watch)
+            return FailureOutput(text, run=self.failing_run, contrast=verdict.contrast)
         if verdict.passed:
             self.solved.add(name)
-        output = f"\n\nOutput:\n{verdict.printed.rstrip()}" if verdict.printed.strip() else ""
-        result = f"{'Done' if verdict.passed else 'Not yet'}: {verdict.sentence}"
-        return CellOutput(with_note(result, note) + output)
+        return CellOutput(result_text(verdict, with_note(verdict.sentence, note)))
 
     def check_code(self, exercise: Code | Commands, text: str) -> ExerciseResult:
         """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""
@@ -371,9 +364,7 @@ class Lesson:
         Progress.read(self.lessons_dir).record(id_, verdict)
         path = folder.path_of(self.lessons_dir, id_)
         explanation, has_film, _ = verdict.sentence.partition("\nWatch it:")
-        text = f"{'Done' if verdict.passed else 'Not yet'}: {path}\n{explanation}"
-        if verdict.printed.strip():
-            text += f"\n\nOutput:\n{verdict.printed.rstrip()}"
+        text = result_text(verdict, f"{path}\n{explanation}")
         if verdict.passed:
             self.solved.add(exercise.name)
         elif has_film and (page := path.with_name(FILM_PAGE)).is_file():
@@ -414,6 +405,12 @@ class Lesson:
         return CellOutput(
             Progress.read(self.lessons_dir).next_hint(self.chapter.id_of(exercise), levels)
         )
+
+
+def result_text(verdict: ExerciseResult, feedback: str) -> str:
+    """Return the outcome of a check, the feedback, and what the learner's code printed."""
+    output = f"\n\nOutput:\n{verdict.printed.rstrip()}" if verdict.printed.strip() else ""
+    return f"{'Done' if verdict.passed else 'Not yet'}: {feedback}{output}"
 
 
 def show_question(

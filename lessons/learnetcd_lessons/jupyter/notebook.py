@@ -45,6 +45,9 @@ from learnetcd_lessons.jupyter import cells
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
 
+Bundle = dict[str, str]
+"""An output of a cell, by media type."""
+
 CALL = re.compile(r"lesson\.(\w+)\(.*\)")
 """A cell that only displays part of the lesson. Its code is collapsed."""
 CAPTIONS = {
@@ -136,24 +139,24 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.Cell(text):
             yield code_cell(text, *cell_outputs(outputs(chapter)[part]))
         case lesson.TerminalPart(_, text) if part in transcripts(chapter):
-            printed = {"text/markdown": split_lines(f"```console\n{text}\n```")}
+            printed = {"text/markdown": f"```console\n{text}\n```"}
             yield code_cell(f"lesson.transcript({transcript_number(chapter, part)})", printed)
         case lesson.TerminalPart(_, text):
             label = f"*{part.label}*\n\n" if part.label else ""
             yield markdown_cell(f"{label}```console\n{text}\n```")
         case lesson.EditorPart():
-            yield code_cell("lesson.editor()", {"text/markdown": split_lines(editor.edits_list())})
+            yield code_cell("lesson.editor()", {"text/markdown": editor.edits_list()})
         case lesson.FormPart(name):
-            yield code_cell(
-                f'lesson.form("{name}")', table_output(configurations.examples_table(name))
-            )
+            table = configurations.examples_table(name)
+            output = {"text/markdown": table, "text/plain": lesson.format_for_terminal(table, 100)}
+            yield code_cell(f'lesson.form("{name}")', output)
         case lesson.Source(symbol) if later := chapter.exercise_solved_by(symbol):
-            placeholder = {"text/plain": [messages.hidden_code_placeholder(chapter, later, symbol)]}
+            placeholder = {"text/plain": messages.hidden_code_placeholder(chapter, later, symbol)}
             yield code_cell(f'lesson.source("{symbol}")', placeholder)
         case lesson.Source(symbol):
             yield markdown_cell(cells.Listing(symbol).markdown)
         case lesson.ScenePart(name) if (scene := chapter.scene(name)).incident:
-            yield code_cell(f'lesson.scene("{name}")', {"text/plain": [scene.summary]})
+            yield code_cell(f'lesson.scene("{name}")', {"text/plain": scene.summary})
         case lesson.ScenePart(name):
             scene = chapter.scene(name)
             figure = (
@@ -161,10 +164,7 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
                 if part.in_strip
                 else static_scene_frames(scene)
             )
-            output = {
-                "image/svg+xml": split_lines(figure.svg),
-                "text/plain": split_lines(figure.text),
-            }
+            output = {"image/svg+xml": figure.svg, "text/plain": figure.text}
             yield markdown_cell(f"*{scene.claim}*")
             yield code_cell(f'lesson.scene("{name}")', output)
         case lesson.StatementPart(text, name):
@@ -175,17 +175,16 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield code_cell(f'lesson.quiz("{name}")', question_output(f"**Quiz.** {page.text}"))
         case lesson.WalkPart():
             outline = walk.markdown(runs=False)
-            yield code_cell("lesson.walk()", {"text/markdown": split_lines(outline)})
+            yield code_cell("lesson.walk()", {"text/markdown": outline})
         case lesson.WorkedPart(name):  # not a code cell, which "Run All" would open
             how = f'To read it anyway, run `lesson.worked("{name}")` in a new cell.'
             yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")
         case lesson.ExercisePart(name):
             exercise = chapter.exercise(name)
-            title = (
-                f"### Exercise {chapter.label_of(exercise)}: {messages.title_with_note(exercise)}"
-            )
+            label, title = chapter.label_of(exercise), messages.title_with_note(exercise)
             hint = f'For a hint, run `lesson.hint("{name}")` in a new cell.'
-            yield markdown_cell(f"{title}\n\n{exercise.task.strip()}\n\n*{hint}*")
+            task = exercise.task.strip()
+            yield markdown_cell(f"### Exercise {label}: {title}\n\n{task}\n\n*{hint}*")
             yield from exercise_cells(chapter, exercise)
 
 
@@ -219,66 +218,45 @@ def static_scene_frames(scene: Scene) -> Figure:
     return Figure(svg=stage_still.film_strip(stage), text="\n".join(captions))
 
 
-def static_questions(exercise: Predict) -> Iterator[dict[str, list[str]]]:
+def static_questions(exercise: Predict) -> Iterator[Bundle]:
     """For a notebook that is only viewed: each question below its picture."""
     for number, round_ in enumerate(exercise.rounds, 1):
         world = answer_sheet.run_to_question(round_).world
         state = "\n".join(answer_sheet.describe_cluster(world))
         scene = answer_sheet.question_to_scene(round_)
-        beat, commands = (
-            Stage(pages.open_scene_session(scene)).view().beat,
-            summarize_commands(scene),
-        )
+        beat = Stage(pages.open_scene_session(scene)).view().beat
+        commands = summarize_commands(scene)
         if beat.board:
             svg = stage_still.board_strip([replace(beat, caption=commands)])
         else:
             svg = stage_still.still_image(frame_from_world(world), commands)
-        yield {"image/svg+xml": split_lines(svg), "text/plain": split_lines(state)}
+        yield {"image/svg+xml": svg, "text/plain": state}
         options = pages.options_text(tuple(option.text for option in round_.options))
         yield question_output(f"{number}. {round_.question}\n\n{options}")
 
 
-def cell_outputs(output: Output) -> Iterator[dict[str, list[str]]]:
+def cell_outputs(output: Output) -> Iterator[Bundle]:
     """Yield a code cell's printed output, followed by its displayed value.
 
     Graphs are stored as text, because their rendering depends on the installed Graphviz.
     """
     if output.printed:
-        yield {"text/plain": split_lines(output.printed)}
+        yield {"text/plain": output.printed}
     match output.value:
         case None:
             return
         case Figure(svg=svg, text=text, dot=""):
-            yield {"image/svg+xml": split_lines(svg), "text/plain": split_lines(text)}
+            yield {"image/svg+xml": svg, "text/plain": text}
         case Figure(text=text):
-            yield {"text/plain": split_lines(text)}
+            yield {"text/plain": text}
         case value:
-            yield {"text/plain": split_lines(repr(value))}
+            yield {"text/plain": repr(value)}
 
 
-def question_output(text: str) -> dict[str, list[str]]:
+def question_output(text: str) -> Bundle:
     """Return a question cell's static output, which is shown until the reader runs the cell."""
-    return {
-        "text/markdown": split_lines(options_as_markdown(text)),
-        "text/plain": split_lines(text),
-    }
-
-
-def table_output(text: str) -> dict[str, list[str]]:
-    """A table in Markdown, and as a list."""
-    return {
-        "text/markdown": split_lines(text),
-        "text/plain": split_lines(lesson.format_for_terminal(text, 100)),
-    }
-
-
-def options_as_markdown(text: str) -> str:
-    """Options as Markdown: an empty line before each, its letter in bold."""
-    rows = []
-    for row in text.split("\n"):
-        is_option = row.startswith("  ") and row[2:3].isupper() and row[3:5] == "  "
-        rows.append(f"\n**{row[2]}** {row[5:]}" if is_option else row)
-    return "\n".join(rows)
+    options_as_paragraphs = re.sub(r"^  ([A-Z])  ", r"\n**\1** ", text, flags=re.M)
+    return {"text/markdown": options_as_paragraphs, "text/plain": text}
 
 
 def markdown_cell(text: str) -> dict[str, Any]:
@@ -286,15 +264,15 @@ def markdown_cell(text: str) -> dict[str, Any]:
     return {"cell_type": "markdown", "metadata": {}, "source": split_lines(text)}
 
 
-def code_cell(text: str, *results: dict[str, list[str]]) -> dict[str, Any]:
+def code_cell(text: str, *results: Bundle) -> dict[str, Any]:
     """Return a code cell with its outputs."""
+    bundles = [{kind: split_lines(data) for kind, data in result.items()} for result in results]
+    shown = [{"data": data, "metadata": {}, "output_type": "display_data"} for data in bundles]
     return {
         "cell_type": "code",
         "execution_count": None,
         "metadata": {},
-        "outputs": [
-            {"data": result, "metadata": {}, "output_type": "display_data"} for result in results
-        ],
+        "outputs": shown,
         "source": split_lines(text),
     }
 

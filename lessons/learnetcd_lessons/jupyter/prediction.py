@@ -25,7 +25,7 @@ def question_data(exercise: Predict, number: int) -> dict[str, Any]:
     session = pages.played(answer_sheet.question_to_scene(round_))
     view = session.view()
     script = build_recorded_script(Stage(session), MAX_BEATS, view.step, view.length)
-    right = answer_sheet.correct_option_index(round_, answer_sheet.run_to_end(round_)[0].world)
+    right = answer_sheet.correct_index(round_)
     return {
         "number": number,
         "count": len(exercise.rounds),

@@ -33,11 +33,8 @@ def find_folder(name: str | Path | None = None) -> Path | None:
     try:
         return folder.find(Path(notebook))
     except UserError:
-        candidates = (
-            [lessons_dir]
-            if (lessons_dir := folder.find_current())
-            else folder.find_children(Path())
-        )
+        current = folder.find_current()
+    candidates = [current] if current else folder.find_children(Path())
     return candidates[0] if len(candidates) == 1 else None
 
 
@@ -82,9 +79,8 @@ def save_and_grade(
         folder.write(path, text)
     is_cell = path.read_bytes() == text.encode()
     verdict = grade(path)
-    with progress.locked():
+    with progress.updating():
         progress.add_result(id_, verdict)
         if is_cell:
             progress.cells[id_] = (checksum, verdict.passed)
-        progress.save()
     return verdict, note

@@ -92,8 +92,7 @@ def plain(markdown: str) -> str:
         text = re.sub(r"!?\[([^]]*)\]\([^)]*\)", r"\1", pieces[number])
         text = re.sub(r"(?<=\S)\n(?!\n|- |\d+\. |\|)(?:> )?", " ", text)
         text = re.sub(r"^(?:[->|:] |\|[-|: ]+$)| \|$|<!--.*?-->", "", text, flags=re.M)
-        pieces[number] = lesson.EMPHASIS.sub(lambda match: match[1] or match[3], text).replace(
-            "`", ""
-        )
+        text = lesson.EMPHASIS.sub(lambda match: match[1] or match[3], text)
+        pieces[number] = text.replace("`", "")
     lines = (" ".join(line.split()) for line in "\n".join(pieces).split("\n"))
     return "\n".join(filter(None, lines))

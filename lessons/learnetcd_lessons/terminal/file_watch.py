@@ -16,7 +16,6 @@ from __future__ import annotations
 import os
 import select
 import sys
-from collections.abc import Callable
 from pathlib import Path
 
 POLL_INTERVAL_S = 0.2
@@ -34,14 +33,13 @@ def file_signature(path: Path) -> tuple[int, int]:
     return newest, size
 
 
-def wait(path: Path, keep_waiting: Callable[[], bool] = lambda: True) -> str:
+def wait(path: Path) -> str:
     """Wait, and return "saved", or the line that was typed ("q" at the end of the input)."""
     before = file_signature(path)
-    while keep_waiting():
+    while True:
         ready, _, _ = select.select([sys.stdin], [], [], POLL_INTERVAL_S)
         if ready:
             line = os.read(sys.stdin.fileno(), 1024).decode(errors="replace")
             return line.strip().lower() if line else "q"
         if file_signature(path) != before:
             return "saved"
-    return "q"

@@ -85,13 +85,14 @@ OUTPUT_UNAVAILABLE = (
 def format_overview(progress: Progress | None) -> str:
     """All chapters, with the learner's progress in each exercise."""
     lines, here = [], progress.folder if progress else None
+    progress = progress or Progress(Path())
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
-        for id_ in (progress or Progress(Path())).visible_ids(chapter):
-            state = progress.for_exercise(id_) if progress else ExerciseProgress()
-            lines.append(f"    {progress_symbol(state)} {label_of(id_):<7} "
-                         f"{exercise_kind(id_):<15} {title_of(id_)}"
-                         f"{optional_note(id_, here)}{progress_note(state)}")  # fmt: skip
+        for id_ in progress.visible_ids(chapter):
+            state = progress.for_exercise(id_)
+            columns = f"{progress_symbol(state)} {label_of(id_):<7} {exercise_kind(id_):<15}"
+            notes = optional_note(id_, here) + progress_note(state)
+            lines.append(f"    {columns} {title_of(id_)}{notes}")
     return "\n".join(lines)
 
 
@@ -234,10 +235,7 @@ def format_definition(example: str, meaning: str) -> list[str]:
     """Format an example with its meaning in a second column."""
     first, margin = f"  {example}  ".ljust(COLUMN), " " * COLUMN
     if len(first) > COLUMN:
-        return [
-            first.rstrip(),
-            *wrap(meaning, WIDTH, initial_indent=margin, subsequent_indent=margin),
-        ]
+        return [first.rstrip(), *format_definition("", meaning)]
     return wrap(meaning, WIDTH, initial_indent=first, subsequent_indent=margin)
 
 
@@ -253,9 +251,8 @@ def solution_text(folder: Path, id_: str) -> str:
         return "Each part has its own reference solution, such as `learnetcd lesson solution 3.3`."
     if isinstance(exercise, LabStage) and not exercise.starts_servers:
         return "All stages share one reference solution, which the lab's last exercise shows."
-    reference = strip_header(
-        chapter, exercise, chapter.attempt(exercise, f"solution{suffix(exercise)}")
-    )
+    solution = chapter.attempt(exercise, f"solution{suffix(exercise)}")
+    reference = strip_header(chapter, exercise, solution)
     path = path_of(folder, id_)
     submitted = strip_header(chapter, exercise, read_text(path, "answer"))
     lines = ["Reference solution:", "", reference.rstrip()]
@@ -296,17 +293,15 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
     here = progress.folder if progress else None
     match part:
         case lesson.Prose(text):
-            return wrap_prose(lesson.format_for_terminal(text, WIDTH))
+            return format_markdown(text)
         case lesson.Cell(code):
             return f"{indent(code)}\n\n{format_cell_output(outputs(chapter).get(part))}".rstrip()
         case lesson.TerminalPart(_, text):
             return indent(f"[{part.label}]\n{text}" if part.label else text)
         case lesson.EditorPart():
-            return wrap_prose(lesson.format_for_terminal(editor.edits_list(), WIDTH))
+            return format_markdown(editor.edits_list())
         case lesson.FormPart(name):
-            return wrap_prose(
-                lesson.format_for_terminal(configurations.examples_table(name), WIDTH)
-            )
+            return format_markdown(configurations.examples_table(name))
         case lesson.Source(symbol):
             exercise = chapter.exercise_solved_by(symbol)
             if exercise is not None and not is_done(chapter, exercise, progress):
@@ -331,28 +326,34 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             warning = wrap_prose(f"{worked.warning(chapter, name)} To read it anyway, run:")
             return f"{warning}\n\n    {worked.command(chapter, name)}"
         case lesson.ExercisePart(name):
-            task_exercise = chapter.exercise(name)
-            label, task = (
-                chapter.label_of(task_exercise),
-                lesson.format_for_terminal(task_exercise.task.strip(), WIDTH - 4),
-            )
-            file = file_name(here, chapter, task_exercise)
-            if not isinstance(task_exercise, OwnMember):
-                file = f"{subfolder_name(here, chapter)}/{file}"
-            how = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
-            title = task_exercise.title + optional_note(chapter.id_of(task_exercise), here)
-            return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{how}")
+            return exercise_text(chapter, chapter.exercise(name), here)
+
+
+def exercise_text(chapter: Chapter, exercise: Exercise, lessons_dir: Path | None) -> str:
+    """Render an exercise's task, and how to check it."""
+    label, file = chapter.label_of(exercise), relative_path(lessons_dir, chapter, exercise)
+    title = exercise.title + optional_note(chapter.id_of(exercise), lessons_dir)
+    task = lesson.format_for_terminal(exercise.task.strip(), WIDTH - 4)
+    how = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
+    return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{how}")
+
+
+def relative_path(lessons_dir: Path | None, chapter: Chapter, exercise: Exercise) -> str:
+    """Return the path of an exercise's file within a lessons folder."""
+    name = file_name(lessons_dir, chapter, exercise)
+    subfolder = subfolder_name(lessons_dir, chapter)
+    return name if isinstance(exercise, OwnMember) else f"{subfolder}/{name}"
 
 
 def walk_text() -> str:
     """Render the guided walk, without headings that would end the chapter's section."""
-    return wrap_prose(lesson.format_for_terminal(walk.markdown().replace("### ", ""), WIDTH))
+    return format_markdown(walk.markdown().replace("### ", ""))
 
 
 def worked_text(chapter: Chapter, stage: str) -> str:
     """Render the worked version of a lab stage."""
     text = f"{worked.warning(chapter, stage)}\n\n{worked.markdown(chapter, stage)}"
-    return wrap_prose(lesson.format_for_terminal(text, WIDTH))
+    return format_markdown(text)
 
 
 def title_with_note(exercise: Exercise) -> str:
@@ -398,6 +399,11 @@ def hidden_code_placeholder(chapter: Chapter, exercise: Exercise, symbol: str) -
     """Return the placeholder for code that would give away an exercise."""
     label = chapter.label_of(exercise)
     return f"(Solve exercise {label} to see the reference implementation, {symbol}.)"
+
+
+def format_markdown(text: str) -> str:
+    """Render Markdown as wrapped plain text."""
+    return wrap_prose(lesson.format_for_terminal(text, WIDTH))
 
 
 def format_aside(text: str) -> str:

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import cache
 from io import StringIO
 
-from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
+from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Cell
 
 
@@ -34,16 +34,12 @@ class Output:
         return "\n".join(filter(None, (self.printed.rstrip(), value.rstrip())))
 
 
+@cache
 def outputs(chapter: Chapter) -> dict[Cell, Output]:
     """The output of each cell that can run here."""
-    return _run_chapter_cells(chapter.number)
-
-
-@cache
-def _run_chapter_cells(number: int) -> dict[Cell, Output]:
     namespace: dict[str, object] = {}
     by_cell = {}
-    for part in chapter_by_number(number).parts():
+    for part in chapter.parts():
         if isinstance(part, Cell):
             try:
                 by_cell[part] = run(part.code, namespace)

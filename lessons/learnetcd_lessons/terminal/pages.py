@@ -29,7 +29,6 @@ from learnetcd_lessons.checks.exercise import (
     Commands,
     Exercise,
     MakeIt,
-    Option,
     OwnMember,
     Predict,
     Quiz,
@@ -44,7 +43,7 @@ from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.grading.exercise_goal import ExerciseGoal
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.messages import optional_note, part_text
+from learnetcd_lessons.terminal.messages import optional_note, part_text, relative_path
 from learnetcd_tui.guide import AnswerResult, Guide, Page
 
 STEP_HINT = " Press → to step through it."
@@ -90,13 +89,12 @@ class WorkSaver:
             return True
         progress = Progress.read(self.lessons_dir)
         path = folder.path_of(self.lessons_dir, id_).with_suffix(RECORDING_SUFFIX)
-        with progress.locked():
+        with progress.updating():
             is_best = progress.add_result(id_, verdict)
             if is_best and path.is_file():
                 folder.back_up(path)
             if is_best or not path.is_file():
                 folder.write(path, session.recording().text())
-            progress.save()
         return is_best
 
     def save_run(self, id_: str, verdict: ExerciseResult, session: Session) -> str:
@@ -111,14 +109,11 @@ class WorkSaver:
 def correct_letter(id_: str, number: int) -> str:
     """Return the correct answer to a question of a sheet."""
     if id_.endswith(QUIZ):
-        options = answer_sheet.shuffled_options(chapter_by_id(id_).quizzes[number - 1])
-        return ascii_uppercase[[isinstance(option, Right) for option in options].index(True)]
+        quiz = chapter_by_id(id_).quizzes[number - 1]
+        return ascii_uppercase[answer_sheet.right_option(quiz)[0]]
     exercise = exercise_by_id(id_)[1]
     assert isinstance(exercise, Predict), f"{id_} has no sheet"
-    round_ = exercise.rounds[number - 1]
-    return ascii_uppercase[
-        answer_sheet.correct_option_index(round_, answer_sheet.run_to_end(round_)[0].world)
-    ]
+    return ascii_uppercase[answer_sheet.correct_index(exercise.rounds[number - 1])]
 
 
 def save_failure_warning(error: OSError | UserError) -> str:
@@ -170,12 +165,9 @@ def pages(chapter: Chapter, notebook: WorkSaver) -> Iterator[Page]:
                 yield from exercise_pages(chapter, chapter.exercise(name), notebook)
                 texts = []
             case lesson.StatementPart(text, name):
-                message = f"{text} Press → to step through the run."
-                yield Page(
-                    title,
-                    "\n\n".join([*texts, message]),
-                    open_session=partial(played, chapter.scene(name)),
-                )
+                texts.append(f"{text} Press → to step through the run.")
+                opener = partial(played, chapter.scene(name))
+                yield Page(title, "\n\n".join(texts), open_session=opener)
                 texts = []
             case _:
                 texts.append(part_text(chapter, part, progress))
@@ -262,11 +254,10 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> Page:
         message = explanations.quiz_feedback(quiz, selected)
         if isinstance(selected, Right):
             return with_note(message, warning), None
-        return with_note(f"{message}{STEP_HINT}", warning), played(
-            chapter.scene(selected.refuted_by)
-        )
+        refutation = played(chapter.scene(selected.refuted_by))
+        return with_note(message + STEP_HINT, warning), refutation
 
-    texts = tuple(option.text for option in options)
+    texts = answer_sheet.option_texts(quiz)
     return Page("Quiz", f"{quiz.question}\n\n{options_text(texts)}", check_answer=on_answer)
 
 
@@ -276,10 +267,8 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> Page:
 def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) -> Iterator[Page]:
     """A page for each question of a `Predict`, one for any other exercise."""
     id_, label = chapter.id_of(exercise), chapter.label_of(exercise)
-    title, task = (
-        f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}",
-        lesson.format_for_terminal(exercise.task.strip()),
-    )
+    title = f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}"
+    task = lesson.format_for_terminal(exercise.task.strip())
     match exercise:
         case Predict():
             yield Page(title, task)
@@ -294,10 +283,7 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) ->
             how = f"Run `learnetcd lesson check {label}` to check {chapter.file_of(exercise)}."
             yield Page(title, f"{task}\n\n{how}")
         case Code() | Commands():
-            file = (
-                f"{folder.subfolder_name(notebook.lessons_dir, chapter)}/"
-                f"{folder.file_name(notebook.lessons_dir, chapter, exercise)}"
-            )
+            file = relative_path(notebook.lessons_dir, chapter, exercise)
             how = f"Edit {file}, then run `learnetcd lesson check {label}`."
             yield Page(title, f"{task}\n\n{how}")
 
@@ -319,7 +305,7 @@ def make_run_grader(
 
 def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> Page:
     """Return a page with a question about a run, which can be stepped through once answered."""
-    options: tuple[Option, ...] = one.options
+    options, scene = one.options, answer_sheet.question_to_scene(one)
     given: list[int] = []
 
     def on_answer(typed: str) -> AnswerResult:
@@ -329,22 +315,20 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSave
         given[:] = [index]
         warning = notebook.save_answer(id_, number, ascii_uppercase[index])
         message = f"You chose: {options[index].text}. Press → to step through the run."
-        return with_note(message, warning), played(answer_sheet.question_to_scene(one))
+        return with_note(message, warning), played(scene)
 
     def explain_at_end(session: Session) -> str:
         view = session.view()
         if not given or view.scene != "question" or view.step < view.length:
             return ""
-        right = answer_sheet.correct_option_index(one, answer_sheet.play_round(one)[0].world)
-        return explanations.prediction_feedback(one, given[0], right)
+        return explanations.prediction_feedback(one, given[0], answer_sheet.correct_index(one))
 
     texts = tuple(option.text for option in options)
-    commands = summarize_commands(answer_sheet.question_to_scene(one))
-    text = f"{one.question}\n\n{commands}\n\n{options_text(texts)}"
+    text = f"{one.question}\n\n{summarize_commands(scene)}\n\n{options_text(texts)}"
     return Page(
         title,
         text,
-        open_session=partial(open_scene_session, answer_sheet.question_to_scene(one)),
+        open_session=partial(open_scene_session, scene),
         check_run=explain_at_end,
         check_answer=on_answer,
     )

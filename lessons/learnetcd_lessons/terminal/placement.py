@@ -24,12 +24,7 @@ FIRST_EDITION_QUESTIONS = 17
 
 def questions() -> list[tuple[Chapter, Quiz]]:
     """One question of each chapter."""
-    return [(chapter, current[-1]) for chapter in chapters() if (current := quizzes_of(chapter))]
-
-
-def quizzes_of(chapter: Chapter) -> list[Quiz]:
-    """Return a chapter's quizzes, except retired ones."""
-    return [quiz for quiz in chapter.quizzes if not chapter.is_retired(quiz)]
+    return [(chapter, quiz) for chapter in chapters() for quiz in chapter.current_quizzes()[-1:]]
 
 
 def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
@@ -42,7 +37,7 @@ def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
     start_chapter: Chapter | None = None
     for number, (chapter, quiz) in enumerate(all_questions, 1):
         if letters is None:
-            options = [option.text for option in answer_sheet.shuffled_options(quiz)]
+            options = answer_sheet.option_texts(quiz)
             text = answer_sheet.question_text(number, quiz.question, options).rsplit("answer", 1)[0]
             print(f"{text}\nYour answer: ", end="", file=out, flush=True)
         letter = answers.readline() if letters is None else letters[number - 1 : number]

@@ -31,7 +31,6 @@ class InformerHandler:
     """Receives an informer's notifications, and checks each against the earlier ones."""
 
     def __init__(self) -> None:
-        """Begin without any Pods."""
         self.pods: dict[str, ApiObject] = {}
         self.versions: set[tuple[str, int]] = set()
         self.deleted: set[str] = set()

@@ -196,11 +196,7 @@ leader commits earlier entries only along with a new write (chapter 8 explains w
 
 def check_accepted_write_lost(run: Run) -> str:
     """A leader appended a client's write, and later removed that entry from its log."""
-    appended = [
-        appended_event
-        for appended_event in run.events(LeaderAppended)
-        if not appended_event.event.empty
-    ]
+    appended = [write for write in run.events(LeaderAppended) if not write.event.empty]
     removed = run.events(EntriesRemoved)
     if not removed:
         return "No member has removed an entry from its log yet."

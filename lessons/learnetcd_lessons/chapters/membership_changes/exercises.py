@@ -18,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.server_commands import serve_command
 from learnetcd_lessons.checks.servers import Servers, read_data_dir
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -165,21 +166,11 @@ invalid.
 
 # --- real servers ---------------------------------------------------------------------------------
 
-PEERS = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2384"
-
-
-def serve_command(number: int) -> str:
-    """The command that starts one of the original members."""
-    client, peer = (f"http://127.0.0.1:{port + 2 * number}" for port in (2377, 2378))
-    return (
-        f"learnetcd serve --name m{number} --strict-reconfig-check=false "
-        f"--listen-client-urls {client} --advertise-client-urls {client} --listen-peer-urls {peer} "
-        f"--initial-advertise-peer-urls {peer} --initial-cluster {PEERS}\n"
-    )
-
 
 ONE_FAILED = f"""
-{serve_command(1)}{serve_command(2)}{serve_command(3)}
+{serve_command(1)}
+{serve_command(2)}
+{serve_command(3)}
 etcdctl put lesson kept
 stop m3
 rm -r m3.etcd

@@ -11,20 +11,15 @@ from secrets import token_hex
 from typing import Any
 from urllib.parse import urlsplit
 
+from learnetcd_lessons.checks.server_commands import serve_command
 from learnetcd_lessons.checks.server_requests import post_v3
 from learnetcd_lessons.checks.servers import TIMEOUT_S, Servers
 
 
 def cluster_commands(*flags: str) -> str:
     """Return the commands that start m1, m2 and m3, each with its own flags. m1 will lead."""
-    peers = ",".join(f"m{n}=http://127.0.0.1:{2378 + 2 * n}" for n in (1, 2, 3))
     return "\n".join(
-        f"learnetcd serve --name m{n} --initial-cluster {peers} --strict-reconfig-check=false "
-        f"--listen-client-urls http://127.0.0.1:{2377 + 2 * n} "
-        f"--advertise-client-urls http://127.0.0.1:{2377 + 2 * n} "
-        f"--listen-peer-urls http://127.0.0.1:{2378 + 2 * n} "
-        f"--initial-advertise-peer-urls http://127.0.0.1:{2378 + 2 * n} "
-        f"--election-timeout {1000 if n == 1 else 10_000} {member_flags}"
+        serve_command(n, f"--election-timeout {1000 if n == 1 else 10_000} {member_flags}")
         for n, member_flags in enumerate(flags, 1)
     )
 
@@ -260,9 +255,8 @@ def check_orders_restored(servers: Servers) -> str:
                 f"The orders are back, but the store is at revision {now}, and watchers have "
                 f"already seen revision {watched_revision}. They will miss the next changes."
             )
-        if "compacted" not in call_v3(
-            servers, "kv/range", key=b"x", revision=watched_revision + 1
-        ).get("error", ""):
+        response = call_v3(servers, "kv/range", key=b"x", revision=watched_revision + 1)
+        if "compacted" not in response.get("error", ""):
             return (
                 f"A watcher can resume after revision {watched_revision} without an error, so it "
                 "will never learn that the orders are back."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
+from learnetcd.text import join_with_and
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
@@ -33,8 +34,7 @@ def check_cluster_unavailable(run: Run) -> str:
         for member in world_queries.running_members(world)
     ]
     largest = max(groups, key=len)
-    *others, last = map(member_name, largest)
-    names = f"{', '.join(others)} and {last}" if others else last
+    names = join_with_and(map(member_name, largest))
     size = len(world_queries.raft_of(world, largest[0]).configuration.voters)
     return f"{names} are still connected, and {len(largest)} of {size} is a majority."
 

@@ -64,10 +64,8 @@ def starts_an_election(poller: Raft, peer: Raft) -> bool:
 def find_pre_vote_mistake(raft_class: type[Raft]) -> str:
     """Describe the first poll that has the wrong outcome, or return ""."""
     for poller_log, peer_log, would_win in POLLS:
-        poller, peer = (
-            restart_member(raft_class, "m1", poller_log),
-            restart_member(raft_class, "m2", peer_log),
-        )
+        poller = restart_member(raft_class, "m1", poller_log)
+        peer = restart_member(raft_class, "m2", peer_log)
         if starts_an_election(poller, peer) != would_win:
             outcome = (
                 "m1 never started an election, although m2 would vote for it in the next term"

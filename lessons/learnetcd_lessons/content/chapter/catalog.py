@@ -1,7 +1,4 @@
-"""The built-in chapters, which are found by listing the folder `chapters`.
-
-Left out: any chapter order other than numerical.
-"""
+"""The built-in chapters, which are found by listing the folder `chapters`."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, fields
 from functools import cache
 from importlib.resources import files
@@ -162,11 +162,8 @@ class Chapter:
                 "## Summary\n\nEach of these statements comes with a run that demonstrates it. "
                 "Open the run, change it, and try to disprove the statement."
             )
-            statement_parts = (
-                lesson.StatementPart(statement.text, statement.scene)
-                for statement in self.statements
-            )
-            parts = (*parts, lesson.Prose(opening), *statement_parts)
+            statements = (lesson.StatementPart(each.text, each.scene) for each in self.statements)
+            parts = (*parts, lesson.Prose(opening), *statements)
         return (*parts, *lesson.parse(heading + closing)) if heading else parts
 
     @property
@@ -184,11 +181,9 @@ class Chapter:
     @property
     def targets(self) -> tuple[str, ...]:
         """The claims and beliefs that it discusses, by their ids."""
-        wrong = (o for quiz in self.quizzes for o in quiz.options if isinstance(o, Wrong))
+        beliefs = (option.belief for option in wrong_options(self.quizzes))
         claims = lesson.find_markup_roles(self.text("lesson.md"), "claim")
-        return tuple(
-            sorted({*self.declared_targets, *claims, *(option.belief for option in wrong)})
-        )
+        return tuple(sorted({*self.declared_targets, *claims, *beliefs}))
 
     # -- exercises and quizzes --------------------------------------------------------------------
 
@@ -226,6 +221,10 @@ class Chapter:
     def is_retired(self, item: Exercise | Quiz) -> bool:
         """Whether an exercise or a quiz is kept only for learners who have already begun it."""
         return item.optional and item.name not in exercise_names_in_text(self.package)
+
+    def current_quizzes(self) -> list[Quiz]:
+        """Its quizzes, except retired ones."""
+        return [quiz for quiz in self.quizzes if not self.is_retired(quiz)]
 
     def names(self) -> tuple[str, ...]:
         """The names of its exercises."""
@@ -290,11 +289,7 @@ class Chapter:
         near = WITHHELD_COMMAND.sub("", self.text(f"{exercise.name}/near.txt")).strip()
         commands = self.for_reader(exercise, near).split("\n")
         lines = "\n".join(f"    {command}" for command in commands)
-        return (
-            question,
-            rule,
-            f"{near_solution}\nOne command is missing after these:\n\n{lines}",
-        )
+        return question, rule, f"{near_solution}\nOne command is missing after these:\n\n{lines}"
 
     # -- scenes -----------------------------------------------------------------------------------
 
@@ -314,12 +309,9 @@ class Chapter:
         """The scenes that its text, its current quizzes and its statements name, in order."""
         parts = lesson.parse(self.text("lesson.md"))
         named = [part.scene for part in parts if isinstance(part, lesson.ScenePart)]
-        current = (quiz for quiz in self.quizzes if not self.is_retired(quiz))
-        wrong = [o for quiz in current for o in quiz.options if isinstance(o, Wrong)]
-        refuting = [option.refuted_by for option in wrong]
-        return tuple(
-            dict.fromkeys([*named, *refuting, *(statement.scene for statement in self.statements)])
-        )
+        named += [option.refuted_by for option in wrong_options(self.current_quizzes())]
+        named += [statement.scene for statement in self.statements]
+        return tuple(dict.fromkeys(named))
 
     def scene_text(self, name: str) -> str:
         """The text of such a scene."""
@@ -333,9 +325,13 @@ class Chapter:
 @cache
 def exercise_names_in_text(package: str) -> tuple[str, ...]:
     """Return the names of the exercises and quizzes in a chapter's text, in reading order."""
-    return tuple(
-        EXERCISE_DIRECTIVE.findall(files(package).joinpath("lesson.md").read_text(encoding="utf-8"))
-    )
+    text = files(package).joinpath("lesson.md").read_text(encoding="utf-8")
+    return tuple(EXERCISE_DIRECTIVE.findall(text))
+
+
+def wrong_options(quizzes: Iterable[Quiz]) -> list[Wrong]:
+    """Return the wrong answers of some quizzes."""
+    return [option for quiz in quizzes for option in quiz.options if isinstance(option, Wrong)]
 
 
 def position_in_text(package: str, item: Exercise | Quiz) -> int:

@@ -42,12 +42,8 @@ def read_chapter(
         return number, position_in_text(package, exercise)
 
     def quiz_order(quiz: Quiz) -> float:
-        if first_edition.quizzes:  # new quizzes follow the released ones, in the order given
-            return (
-                first_edition.quizzes.index(quiz.name)
-                if quiz.name in first_edition.quizzes
-                else inf
-            )
+        if released := first_edition.quizzes:  # new quizzes follow these, in the order given
+            return released.index(quiz.name) if quiz.name in released else inf
         return position_in_text(package, quiz)
 
     if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning

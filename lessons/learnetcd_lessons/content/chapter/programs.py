@@ -38,14 +38,11 @@ def exercises_by_part() -> dict[str, list[tuple[Chapter, Code]]]:
 def assemble_member(file_name: str = SOLUTION) -> str:
     """Assemble a complete member from the reference solutions, or from the alternative ones."""
     latest = [exercises[0] for exercises in exercises_by_part().values()]
-    return merge_parts(
-        [
-            PartSource(
-                chapter.label_of(exercise), exercise.part, chapter.attempt(exercise, file_name)
-            )
-            for chapter, exercise in latest
-        ]
-    )
+    sources = [
+        PartSource(chapter.label_of(exercise), exercise.part, chapter.attempt(exercise, file_name))
+        for chapter, exercise in latest
+    ]
+    return merge_parts(sources)
 
 
 @cache
