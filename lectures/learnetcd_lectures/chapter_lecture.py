@@ -89,8 +89,6 @@ def extract_blocks(chapter: Chapter) -> Iterator[Block]:
                 yield Block(seconds, lines, conclusion=(f"card: {heading}", f"- {scene.claim}"))
             case lesson.QuizPart(name):
                 yield Block(QUIZ_S, [f"quiz: {chapter.number} {name}"], is_quiz=True)
-            case _:
-                pass
 
 
 def adapt_for_speech(text: str) -> str:

@@ -85,14 +85,10 @@ class ClassRecord:
         try:
             data = json.loads(path.read_text("utf-8"))
             votes = {line: ClassVote.from_dict(vote) for line, vote in data["votes"].items()}
-            data = {**data, "votes": votes}
-            record = ClassRecord(
-                **{
-                    record_field.name: data[record_field.name]
-                    for record_field in fields(ClassRecord)
-                    if record_field.name in data
-                }
-            )
+            names = {each.name for each in fields(ClassRecord)}
+            given = {name: value for name, value in data.items() if name in names}
+            given["votes"] = votes
+            record = ClassRecord(**given)
             record.check()
             return record
         except OSError as error:

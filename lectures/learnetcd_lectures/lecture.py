@@ -55,7 +55,7 @@ from learnetcd_lectures.room import Question
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import Right, Wrong
 from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.grading.answer_sheet import shuffled_options
+from learnetcd_lessons.grading.answer_sheet import right_option, shuffled_options
 from learnetcd_tui.narrate import parse_keys
 
 HEADER_KEYWORDS = ("title", "minutes", "api")
@@ -71,7 +71,6 @@ class InvalidLectureError(UserError):
     """An invalid lecture. The message says what was found and expected on each bad line."""
 
     def __init__(self, name: str, errors: list[tuple[int, str]]) -> None:
-        """Report each invalid line."""
         super().__init__(
             "\n".join(f"Lecture {name}, line {at}: {message}" for at, message in errors)
         )
@@ -209,6 +208,11 @@ class Lecture:
     """The file's contents."""
 
 
+def latest_question(parts: Sequence[Part], position: int) -> QuestionPart | None:
+    """Return the last question at or before a position."""
+    return next((part for part in parts[position::-1] if isinstance(part, QuestionPart)), None)
+
+
 def parse(name: str, text: str) -> Lecture:
     """Read a lecture; a `InvalidLectureError` names each wrong line."""
     lines = [
@@ -223,15 +227,13 @@ def parse(name: str, text: str) -> Lecture:
         try:
             if not line:
                 continue
-            keyword_match = KEYWORD_LINE.fullmatch(line)
-            if keyword_match and keyword_match[1] in HEADER_KEYWORDS:
-                head[keyword_match[1]] = read_header(
-                    keyword_match[1], keyword_match[2] or "", begun=bool(parts)
-                )
-            elif keyword_match and keyword_match[1] == "why":
-                add_option_explanation(parts, keyword_match[2] or "")
-            elif keyword_match and keyword_match[1] in SCENE_KEYWORDS:
-                add_scene_setting(parts, keyword_match[1], keyword_match[2] or "")
+            keyword, value = split_keyword(line)
+            if keyword in HEADER_KEYWORDS:
+                head[keyword] = read_header(keyword, value, begun=bool(parts))
+            elif keyword == "why":
+                add_option_explanation(parts, value)
+            elif keyword in SCENE_KEYWORDS:
+                add_scene_setting(parts, keyword, value)
             elif line[0] == scene_file.CAPTION:
                 group_actions_into_part(parts, beat_start, number, line, notes)
                 beat_start = len(parts)
@@ -292,12 +294,15 @@ def normalize_line(line: str) -> str:
     if found is None or key_of_label(found[1]):
         return line
     keyword = found[1].lower()
-    value = (
-        without_comment(found[2])
-        if keyword in ("minutes", "api", "scene", "picture", "quiz")
-        else found[2]
-    )
+    may_have_comment = keyword in ("minutes", "api", "scene", "picture", "quiz")
+    value = without_comment(found[2]) if may_have_comment else found[2]
     return f"{keyword}: {value}".rstrip()
+
+
+def split_keyword(line: str) -> tuple[str, str]:
+    """Return a line's keyword and its value. Both are empty if it has no keyword."""
+    match = KEYWORD_LINE.fullmatch(line)
+    return (match[1], match[2] or "") if match else ("", "")
 
 
 def has_client_prefix(line: str) -> bool:
@@ -332,10 +337,8 @@ def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
     match parts[-1:]:
         case [Card() as card]:
             parts[-1] = replace(card, points=(*card.points, text))
-        case [QuestionPart() as question_part] if len(question_part.options) < 8:
-            parts[-1] = replace(
-                question_part, options=(*question_part.options, read_option(number, text))
-            )
+        case [QuestionPart(options=options) as part] if len(options) < 8:
+            parts[-1] = replace(part, options=(*options, read_option(number, text)))
         case [QuestionPart()]:
             raise UserError("a question can have at most eight options.")
         case _:
@@ -360,15 +363,11 @@ def looks_like_condition(text: str) -> bool:
     return True
 
 
-def add_option_explanation(parts: list[Part], explanation: str) -> None:
+def add_option_explanation(parts: list[Part], reason: str) -> None:
     """Add an explanation to the preceding option."""
     match parts[-1:]:
-        case [QuestionPart(options=[*others, last]) as question_part] if (
-            explanation and not last.explanation
-        ):
-            parts[-1] = replace(
-                question_part, options=(*others, replace(last, explanation=explanation))
-            )
+        case [QuestionPart(options=[*others, last]) as part] if reason and not last.explanation:
+            parts[-1] = replace(part, options=(*others, replace(last, explanation=reason)))
         case _:
             raise UserError("`why:` must follow an option, once, and contain a sentence.")
 
@@ -430,28 +429,27 @@ def group_actions_into_part(
 
 def read_parts(number: int, speaker_note: str, line: str) -> Iterator[Part]:
     """Yield the parts for a line: two for a quiz, and otherwise one."""
-    keyword_match = KEYWORD_LINE.fullmatch(line)
-    if keyword_match is None or has_client_prefix(line):
+    keyword, value = split_keyword(line)
+    if not keyword or has_client_prefix(line):
         check_action(line)
         yield ActionPart(number, speaker_note, line=line)
         return
-    if keyword_match[1] not in PART_KEYWORDS:
-        hint = did_you_mean(keyword_match[1], (*PART_KEYWORDS, *HEADER_KEYWORDS))
-        known = ", ".join(f"`{keyword}:`" for keyword in (*HEADER_KEYWORDS, *PART_KEYWORDS))
-        raise UserError(
-            f"unknown keyword `{keyword_match[1]}:`. {hint} Keywords: {known}.".replace("  ", " ")
-        )
-    if not keyword_match[2]:
-        raise UserError(f"`{keyword_match[1]}:` has no value.")
-    match keyword_match[1]:
+    if keyword not in PART_KEYWORDS:
+        hint = did_you_mean(keyword, (*PART_KEYWORDS, *HEADER_KEYWORDS))
+        known = ", ".join(f"`{name}:`" for name in (*HEADER_KEYWORDS, *PART_KEYWORDS))
+        message = f"unknown keyword `{keyword}:`. {hint} Keywords: {known}."
+        raise UserError(message.replace("  ", " "))
+    if not value:
+        raise UserError(f"`{keyword}:` has no value.")
+    match keyword:
         case "card":
-            yield Card(number, speaker_note, title=keyword_match[2])
+            yield Card(number, speaker_note, title=value)
         case "scene":
-            yield ScenePart(number, speaker_note, scene=keyword_match[2])
+            yield ScenePart(number, speaker_note, scene=value)
         case "ask":
-            yield QuestionPart(number, speaker_note, text=keyword_match[2])
+            yield QuestionPart(number, speaker_note, text=value)
         case _:
-            yield from read_quiz(number, speaker_note, keyword_match[2])
+            yield from read_quiz(number, speaker_note, value)
 
 
 def check_action(line: str) -> None:
@@ -486,15 +484,13 @@ def read_quiz(number: int, speaker_note: str, args: str) -> Iterator[Part]:
     if name not in names:
         raise unknown_name_error(f"quiz in chapter {chapter_number}", name, names)
     quiz = chapter.quiz(name)
-    options = shuffled_options(quiz)
-    texts = tuple(
-        Option(number, without_backticks(option.text), "", reason(option)) for option in options
+    options = tuple(
+        Option(number, without_backticks(option.text), "", reason(option))
+        for option in shuffled_options(quiz)
     )
-    question_part = QuestionPart(number, speaker_note, without_backticks(quiz.question), texts)
+    question_part = QuestionPart(number, speaker_note, without_backticks(quiz.question), options)
     yield question_part
-    for index, option in enumerate(options):
-        if isinstance(option, Right):
-            yield question_part.answer_part(number, index)
+    yield question_part.answer_part(number, right_option(quiz)[0])
 
 
 def reason(option: Right | Wrong) -> str:

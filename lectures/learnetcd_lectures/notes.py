@@ -28,6 +28,7 @@ from learnetcd_lectures.lecture import (
     Part,
     QuestionPart,
     ScenePart,
+    latest_question,
     parse,
 )
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
@@ -126,10 +127,7 @@ def note_lines(
         lines += format_labelled("page", f"the presenter page: {record.page}", "dim", width)
         projector = record.page.replace("/notes/", "/stage#")
         lines += format_labelled("stage", f"for the projector: {projector}", "dim", width)
-    question_part = next(
-        (part for part in parts[position::-1] if isinstance(part, QuestionPart)), None
-    )
-    if question_part is not None:
+    if question_part := latest_question(parts, position):
         lines += [*vote_lines(question_part, parts, record, width), Line()]
     return [*lines, *(Line(row, "dim") for row in wrap(KEYS, width))]
 

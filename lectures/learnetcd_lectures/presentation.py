@@ -19,7 +19,14 @@ from learnetcd.controller.keys import Key
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import revealed_votes
-from learnetcd_lectures.lecture import ActionPart, AnswerPart, Part, QuestionPart, ScenePart
+from learnetcd_lectures.lecture import (
+    ActionPart,
+    AnswerPart,
+    Part,
+    QuestionPart,
+    ScenePart,
+    latest_question,
+)
 from learnetcd_lectures.rehearsal import (
     RehearsedLecture,
     ignore_display_effects,
@@ -115,14 +122,9 @@ class Presentation:
         scenes = [at for at in range(position + 1) if isinstance(self.parts[at], ScenePart)]
         for at in range(scenes[-1] if scenes else position, position):
             self.play(at, ignore_display_effects)
-        question_parts = [
-            part for part in self.parts[:position] if isinstance(part, QuestionPart | AnswerPart)
-        ]
-        self.open_question = (
-            question_parts[-1]
-            if question_parts and isinstance(question_parts[-1], QuestionPart)
-            else None
-        )
+        earlier = reversed(self.parts[:position])
+        latest = next((p for p in earlier if isinstance(p, QuestionPart | AnswerPart)), None)
+        self.open_question = latest if isinstance(latest, QuestionPart) else None
         if self.open_question is not None and self.room.question != self.open_question.question:
             self.room.ask(self.open_question.question, self.open_question.number)
         self.show_part(position)
@@ -139,12 +141,8 @@ class Presentation:
             self.open_question = part
         elif isinstance(part, AnswerPart):
             self.reveal(part)
-        scene = max(
-            scene_parts.start
-            for scene_parts in self.rehearsed.scenes
-            if scene_parts.start <= position
-        )
-        votes = revealed_votes(self.parts[scene : position + 1], self.record)
+        start = self.rehearsed.scenes[self.rehearsed.scene_at(position)].start
+        votes = revealed_votes(self.parts[start : position + 1], self.record)
         self.controller.session.full().set_class_votes(votes)
 
     def play(self, position: int, show: Callable[[Key], None]) -> None:
@@ -230,10 +228,8 @@ class Presentation:
         """Record the open question's counts, and return whether they changed."""
         if self.open_question is None:
             return False
-        before, number = (
-            self.record.votes.get(str(self.open_question.number)),
-            str(self.open_question.number),
-        )
+        number = str(self.open_question.number)
+        before = self.record.votes.get(number)
         counts = list(self.room.counts())
         if before is not None and (before.counts == counts or not any(counts)):
             return False  # if a question is repeated, its old counts hold until the first new vote
@@ -248,9 +244,6 @@ class Presentation:
 
     def vote_counts(self, part: AnswerPart) -> list[int]:
         """What the class answered to a question that was revealed."""
-        question_part = next(
-            earlier
-            for earlier in self.parts[self.position :: -1]
-            if isinstance(earlier, QuestionPart)
-        )
+        question_part = latest_question(self.parts, self.position)
+        assert question_part is not None, "a question comes before its answer"
         return self.record.votes[str(question_part.number)].counts

@@ -70,7 +70,6 @@ class LecturePlayer(Player):
     """The terminal's stage, without the spoilers."""
 
     def __init__(self, presentation: Presentation, *, animates: bool) -> None:
-        """Follow a presentation."""
         super().__init__(presentation.controller, animates=animates)
         self.presentation = presentation
 

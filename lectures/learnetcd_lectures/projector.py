@@ -58,11 +58,8 @@ def build_screen(presentation: Presentation, address: str, cover_key: str = "") 
 
 def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any]:
     """For the lecturer: the position, the time, what to say, and the question with its answer."""
-    parts, position, lecture = (
-        presentation.parts,
-        presentation.position,
-        presentation.rehearsed.lecture,
-    )
+    parts, position = presentation.parts, presentation.position
+    lecture = presentation.rehearsed.lecture
     note, later = notes_at(parts, position)
     notes: dict[str, Any] = {
         "title": lecture.title,
@@ -91,12 +88,8 @@ def preview_next_screen(presentation: Presentation) -> dict[str, Any]:
     match presentation.parts[presentation.position + 1 :]:
         case [Card(title=title, points=points), *_]:
             return {"kind": "card", "title": title, "points": points}
-        case [QuestionPart() as question_part, *_]:
-            return {
-                "kind": "question",
-                "title": question_part.text,
-                "points": question_part.question.options,
-            }
+        case [QuestionPart(question=question), *_]:
+            return {"kind": "question", "title": question.text, "points": question.options}
         case [AnswerPart(explanation=why), *_]:
             return {"kind": "answer", "title": "The votes and the answer", "points": [why]}
         case [_, *_]:
@@ -109,7 +102,7 @@ def preview_next_stage(presentation: Presentation) -> dict[str, Any] | None:
     rehearsed = presentation.rehearsed
     for position in range(presentation.position + 1, len(rehearsed.parts)):
         if isinstance(rehearsed.parts[position], ClusterPart):
-            scene = sum(scene_parts.start <= position for scene_parts in rehearsed.scenes) - 1
+            scene = rehearsed.scene_at(position)
             step, run = rehearsed.steps[position], rehearsed.runs[scene]
             if rehearsed.storyboards[position] is not run.history.storyboard:
                 # The lecture rewinds, so its final run has no such picture.

@@ -81,10 +81,14 @@ class RehearsedLecture:
         starts = [at for at, part in enumerate(self.parts) if isinstance(part, ScenePart)]
         return tuple(map(slice, [0, *starts[1:]], [*starts[1:], len(self.parts)]))
 
+    def scene_at(self, position: int) -> int:
+        """The index of the scene that a part belongs to."""
+        return sum(scene.start <= position for scene in self.scenes) - 1
+
     def spoilers(self, position: int) -> Spoilers:
         """What would give away the answer to a question at this place, or later in its scene."""
-        number = sum(scene.start <= position for scene in self.scenes)
-        ahead = range(position, self.scenes[number - 1].stop)
+        scene = self.scene_at(position)
+        ahead = range(position, self.scenes[scene].stop)
         questions = [at for at in ahead if isinstance(self.parts[at], QuestionPart)]
         answers = [at for at in ahead if isinstance(self.parts[at], AnswerPart)]
         meters: frozenset[str] = frozenset()
@@ -92,7 +96,7 @@ class RehearsedLecture:
             answer = next((at for at in answers if at > question), question)
             meters |= self.majorities[answer] - self.majorities[question]
         is_voting = position in questions
-        title = f"{self.lecture.title}, scene {number}"
+        title = f"{self.lecture.title}, scene {scene + 1}"
         is_answering = bool(answers and questions) and answers[0] < questions[0]
         return Spoilers(
             title,
@@ -238,8 +242,6 @@ class Rehearsal:
                 self.check_conditions(part)
             case ActionPart(caption=caption):
                 self.resolve_question(caption)
-            case _:
-                pass
 
     def play_actions(self, part: ActionPart) -> ActionPart:
         """Play a part's lines and check what each expects. Return the part with its steps."""
@@ -302,13 +304,10 @@ class Rehearsal:
         controller, view = self.cluster, self.cluster.session.view()
         match line.symbol:
             case ">":
-                return find_state_mismatch(
-                    controller.session.full().history.timeline.world, line.text
-                )
+                world = controller.session.full().history.timeline.world
+                return find_state_mismatch(world, line.text)
             case "|":
-                return find_mismatch(
-                    line.text, [narration.text for narration in self.last_narration()]
-                )
+                return find_mismatch(line.text, [each.text for each in self.last_narration()])
             case "!":
                 verdicts = [f"violated: {name}" for name in view.violated]
                 return find_verdict_mismatch(line.text, verdicts or ["safe"])
