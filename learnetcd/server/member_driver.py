@@ -194,7 +194,7 @@ class MemberDriver:
         """Perform one effect, and return the gate that follows it, if any."""
         match effect:
             case Reply():
-                self._tell_client(effect)
+                self._deliver_to_client(effect)
                 return self.gates.answered
             case WriteWal():
                 self.storage.write(effect.entries, effect.hard_state)
@@ -206,7 +206,7 @@ class MemberDriver:
                     partial(self._applier.apply, effect.through), effect
                 )
             case NotifyWatcher() | NotifyV3Watcher():
-                self._tell_client(effect)
+                self._deliver_to_client(effect)
                 return self.gates.answered
             case LearnToken():
                 self.tokens.add(effect.token, effect.user, self.now_ms)
@@ -235,7 +235,7 @@ class MemberDriver:
             self._group_commit.request_snapshot_sync(effect.snapshot.index)
         self._snapshot_saved.release()
 
-    def _tell_client(self, effect: Reply | NotifyWatcher | NotifyV3Watcher) -> None:
+    def _deliver_to_client(self, effect: Reply | NotifyWatcher | NotifyV3Watcher) -> None:
         """Pass a response or an event to its client, if that is still waiting."""
         request_id = effect.request_id
         is_last = (
