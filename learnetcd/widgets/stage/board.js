@@ -4,8 +4,9 @@
 //     rows make room -> requests travel -> tiles appear -> responses and events travel -> cards change
 
 import { RING } from "./board_grid.js";
+import { between, clamp, degrees, distance, mix, sum, toward } from "./geometry.js";
 import { CHANGE_MS, progress } from "./schedule.js";
-import { between, cross, distance, mix, place, rectangle, shape, text, toward } from "./shapes.js";
+import { arc, cross, group, place, rectangle, shape, text } from "./shapes.js";
 import { LINE } from "./typesetting.js";
 
 const MOVE_MS = 350;
@@ -67,7 +68,7 @@ export function boardShapes(before, after, { stored, effect }, time) {
     if (isGone) return blockShape(item, 1 - moved);
     const rider = riders.get(item.id);
     if (rider) {
-      const x = Math.max(item.width / 2, Math.min(rider.tip.x, after.width - item.width / 2));
+      const x = clamp(rider.tip.x, item.width / 2, after.width - item.width / 2);
       const at = between({ x, y: rider.tip.y }, item, progress(time, rider.end, CHANGE_MS));
       return blockShape({ ...item, ...at }, progress(time, rider.start, 150));
     }
@@ -82,23 +83,18 @@ export function boardShapes(before, after, { stored, effect }, time) {
       width: isText ? shown.width : mix(old.width, item.width, across),
       height: isText ? shown.height : mix(old.height, item.height, moved),
     };
-    const drained = progress(time, 0, stored);
-    const ring =
-      old.ring && item.ring
-        ? {
-            ...(drained < 1 ? old.ring : item.ring),
-            fraction: mix(old.ring.fraction, item.ring.fraction, drained),
-          }
-        : shown.ring;
+    let { ring } = shown;
+    if (old.ring && item.ring) {
+      const drained = progress(time, 0, stored);
+      const fraction = mix(old.ring.fraction, item.ring.fraction, drained);
+      ring = { ...(drained < 1 ? old.ring : item.ring), fraction };
+    }
     const isNews = old.look !== item.look && item.look.includes("bad");
     return blockShape({ ...shown, ...box, ring }, 1, isNews ? 1 + 0.06 * Math.sin(Math.PI * changed) : 1);
   };
-  const layers = [
-    pairs(before.areas, after.areas).map(blend),
-    strokes,
-    pairs(before.blocks, after.blocks).map(blend),
-  ];
-  return layers.map((shapes) => shape("g", {}, shapes.filter(isVisible)));
+  const areas = pairs(before.areas, after.areas).map(blend);
+  const blocks = pairs(before.blocks, after.blocks).map(blend);
+  return [areas, strokes, blocks].map((shapes) => shape("g", {}, shapes.filter(isVisible)));
 }
 
 /** @type {(item: Shape) => boolean} */
@@ -145,10 +141,9 @@ function blockShape(item, opacity, scale = 1) {
 /** @type {(ring: BoardRing, x: number) => Shape} */
 function ringShape({ fraction, text: label }, x) {
   const r = RING / 2 - 4;
-  const dashes = { pathLength: 1, "stroke-dasharray": `${fraction} 1`, transform: "rotate(-90)" };
-  return shape("g", { class: `ring ${fraction > 0 ? "active" : "bad"}`, transform: place({ x, y: 0 }) }, [
+  return group({ x, y: 0 }, `ring ${fraction > 0 ? "active" : "bad"}`, [
     shape("circle", { r, class: "spent" }),
-    shape("circle", { r, ...dashes }),
+    shape("circle", { r, ...arc(fraction) }),
     text(0, 0, label, "bold"),
   ]);
 }
@@ -165,7 +160,7 @@ function strokeShape({ id, look, isArrow }, corners, opacity) {
     return `L${at(toward(corner, from, radius))}Q${at(corner)} ${at(toward(corner, to, radius))}`;
   });
   const end = isArrow ? toward(tip, previous, Math.min(6, distance(tip, previous))) : tip;
-  const angle = (Math.atan2(tip.y - previous.y, tip.x - previous.x) * 180) / Math.PI;
+  const angle = degrees(previous, tip);
   return shape("g", { key: id, class: `stroke ${look}`, opacity }, [
     shape("path", { d: `M${at(points[0])}${bends.join("")}L${at(end)}` }),
     isArrow &&
@@ -176,7 +171,7 @@ function strokeShape({ id, look, isArrow }, corners, opacity) {
 /** The first part of a line, from 0 to 1. @type {(points: Point[], part: number) => Point[]} */
 function beginning(points, part) {
   const lengths = points.slice(1).map((point, index) => distance(points[index], point));
-  let left = part * lengths.reduce((total, length) => total + length, 0);
+  let left = part * sum(lengths);
   for (const [index, length] of lengths.entries()) {
     if (left < length) return [...points.slice(0, index + 1), toward(points[index], points[index + 1], left)];
     left -= length;

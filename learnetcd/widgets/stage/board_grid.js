@@ -5,6 +5,7 @@
 //            | card |-------+                    [ a ]--[ b ]
 //                                                | card |-+
 
+import { clamp, sum } from "./geometry.js";
 import { NARROW } from "./layout.js";
 import { block, LINE, widest, widthOf, wrap, wrapAll } from "./typesetting.js";
 
@@ -38,22 +39,17 @@ export function gridOf(board, width, isNarrow) {
   const right = width - margin;
 
   const starts = isNarrow ? [beside, margin] : [beside];
+  const leftmost = isNarrow ? margin : beside;
+  const wrapLimits = [130, 100, 80, 64, 56, 48, 40, 32];
+  const splitLimits = isNarrow ? [56, 48, 40, 32] : [130, 100, 72];
   const attempts = [
     ...starts.map((left) => ({ left, limit: 200, splitsWords: false })),
-    ...[130, 100, 80, 64, 56, 48, 40, 32].map((limit) => ({
-      left: starts.at(-1),
-      limit,
-      splitsWords: false,
-    })),
-    ...(isNarrow ? [56, 48, 40, 32] : [130, 100, 72]).map((limit) => ({
-      left: starts.at(-1),
-      limit,
-      splitsWords: true,
-    })),
+    ...wrapLimits.map((limit) => ({ left: leftmost, limit, splitsWords: false })),
+    ...splitLimits.map((limit) => ({ left: leftmost, limit, splitsWords: true })),
   ];
   let [left, needs] = [beside, [0]];
   for (const attempt of attempts) {
-    [left, needs] = [attempt.left ?? beside, columnNeeds(board, attempt.limit, attempt.splitsWords)];
+    [left, needs] = [attempt.left, columnNeeds(board, attempt.limit, attempt.splitsWords)];
     if (left + sum(needs) <= right) break;
   }
   // Notes follow the tiles of their row, so the columns leave room for them if they can.
@@ -62,14 +58,12 @@ export function gridOf(board, width, isNarrow) {
     .filter(({ id, card }) => !(card && isNarrow) && late.some(({ row }) => row === id))
     .flatMap(({ notes }) => wrapAll(notes, width));
   const room = right - left;
-  const widths = widen(
-    needs,
-    Math.max(room - (noted.length ? widest(noted) + 16 : 0), Math.min(room, 64 * needs.length)),
-  );
+  const noteWidth = noted.length ? widest(noted) + 16 : 0;
+  const widths = widen(needs, Math.max(room - noteWidth, Math.min(room, 64 * needs.length)));
   const edges = [left];
   for (const column of widths) edges.push(edges[edges.length - 1] + column);
   /** The left edge of a column. @param {number} column */
-  const edge = (column) => edges[Math.max(0, Math.min(column, widths.length))];
+  const edge = (column) => edges[clamp(column, 0, widths.length)];
   return {
     margin,
     left,
@@ -92,7 +86,7 @@ export function gridOf(board, width, isNarrow) {
     /** @param {BoardTile} tile */
     tile({ id, first, last, text, tone, style }) {
       const span = edge(last + 1) - edge(first);
-      const gap = Math.max(4, Math.min(18, (widths[first] ?? 0) - (needs[first] ?? 0) + 4));
+      const gap = clamp((widths[first] ?? 0) - (needs[first] ?? 0) + 4, 4, 18);
       const spans = wrap(text, TILE_TEXT, span - gap - 6);
       const x = edge(first) + span / 2;
       return { ...block(`tile ${id}`, `value ${tone} ${style}`, spans), x, width: span - gap };
@@ -110,12 +104,8 @@ function cardsOf(board, limit) {
     const spans = [...wrap(label, "title", limit - padding), ...wrapAll(card.lines, limit - padding)];
     const height = Math.max(spans.length * LINE + 12, card.ring ? RING + 6 : 44);
     width = Math.max(width, widest(spans) + padding);
-    cards.set(id, {
-      ...block(`head ${id}`, `card ${card.tone}`, spans),
-      height,
-      indent: 10,
-      ring: card.ring,
-    });
+    const head = block(`head ${id}`, `card ${card.tone}`, spans);
+    cards.set(id, { ...head, height, indent: 10, ring: card.ring });
   }
   for (const card of cards.values()) card.width = width;
   return cards;
@@ -137,12 +127,9 @@ function columnNeeds(board, limit, splitsWords) {
 /** Share the spare room, so that the columns are as equal as they can be.
  * @type {(needs: number[], room: number) => number[]} */
 function widen(needs, room) {
-  const padding = Math.max(0, Math.min(14, (room - sum(needs)) / needs.length));
+  const padding = clamp((room - sum(needs)) / needs.length, 0, 14);
   for (let least = ROOMY_COLUMN; ; least -= 1) {
     const widths = needs.map((need) => Math.max(need + padding, least));
     if (sum(widths) <= room || least <= 0) return widths;
   }
 }
-
-/** @type {(numbers: number[]) => number} */
-export const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);

@@ -5,6 +5,7 @@
 
 import { gridOf } from "./board_grid.js";
 import { crossing, routesOf, strokeOf } from "./board_routes.js";
+import { clamp, sum } from "./geometry.js";
 import { NARROW } from "./layout.js";
 import { block, freeSpot, LINE, spread, widest, wrap, wrapAll } from "./typesetting.js";
 
@@ -19,7 +20,7 @@ export function layOutBoard(board, width, height) {
   const grid = gridOf(board, width, width < PHONE || (width < NARROW && height > 0.8 * width));
   const tight = arrange(board, grid, 0, 0);
   // Spare height goes to the tiles and the gaps first, and then above and below the board.
-  let air = Math.max(0, Math.min(26, Math.floor((height - tight.height) / (board.rows.length + 1.5))));
+  let air = clamp(Math.floor((height - tight.height) / (board.rows.length + 1.5)), 0, 26);
   while (air > LEAST_AIR && arrange(board, grid, air, 0).height > height) air -= 2;
   const spare = Math.max(0, height - arrange(board, grid, air, 0).height);
   const isRoomy = grid.isRoomy && air >= 8;
@@ -77,15 +78,14 @@ function arrange(board, grid, air, top) {
 }
 
 /** @type {(id: string, look: string, left: number, right: number, top: number, bottom: number) => Block} */
-const area = (id, look, left, right, top, bottom) => ({
-  id,
-  look,
-  spans: [],
-  x: (left + right) / 2,
-  y: (top + bottom) / 2,
-  width: right - left,
-  height: bottom - top,
-});
+function area(id, look, left, right, top, bottom) {
+  const center = { x: (left + right) / 2, y: (top + bottom) / 2 };
+  return { id, look, spans: [], ...center, width: right - left, height: bottom - top };
+}
+
+/** A line that runs vertically from `start` to `y`, and then horizontally to `end`.
+ * @type {(start: Point, y: number, end: number) => Point[]} */
+const elbow = (start, y, end) => [start, { x: start.x, y }, { x: end, y }];
 
 /** Add the labels of the bands, the axis and the columns. Returns the top of the axis.
  * @type {(sheet: Sheet, top: number) => number} */
@@ -95,10 +95,8 @@ function addHeader({ board, grid, blocks, air }, top) {
     .map(({ id, first, last, style, label }) => {
       const tone = { tinted: "good", hatched: "muted", framed: "active" }[style];
       const spans = wrap(label, `${tone} bold`, grid.right - grid.margin - 6);
-      return {
-        ...block(`band label ${id}`, "label", spans),
-        x: (grid.edge(first) + grid.edge(last + 1)) / 2,
-      };
+      const x = (grid.edge(first) + grid.edge(last + 1)) / 2;
+      return { ...block(`band label ${id}`, "label", spans), x };
     });
   const isBelowBadge = grid.isNarrow && labels.length > 0;
   let y = top + (isBelowBadge ? BADGE.height : BADGE.height - LINE - 2);
@@ -171,7 +169,7 @@ function addRow(sheet, row, number, top) {
   const last = lanes.put(isTrackAbove ? middle : trackEnd, false);
   const level = beside.height ? middle + track.thickness / 2 : y + height / 2;
   if (notes) {
-    const inline = Math.max(y + notes.height / 2, Math.min(level, y + height - notes.height / 2));
+    const inline = clamp(level, y + notes.height / 2, y + height - notes.height / 2);
     blocks.push({ ...notes, y: notes.isBelow ? last + 2 + notes.height / 2 : inline });
   }
   if (row.card) Object.assign(head, { y: y + height / 2, height });
@@ -217,12 +215,8 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
     ),
     /** Join the tiles to the card below them. @type {(y: number, cardTop: number) => void} */
     tie(y, cardTop) {
-      const [x, end] = [grid.margin + 8, Math.max(0, ...values.map((value) => value.x))];
-      const points = [
-        { x, y: cardTop },
-        { x, y },
-        { x: end, y },
-      ];
+      const end = Math.max(0, ...values.map((value) => value.x));
+      const points = elbow({ x: grid.margin + 8, y: cardTop }, y, end);
       if (end) strokes.unshift({ id: `tie ${row}`, look: "tie muted", points });
     },
     /** Give it its position, and return its bottom. @type {(top: number, isAboveCard: boolean) => number} */
@@ -236,11 +230,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
         const x = first < 0 ? head : grid.center(first);
         const end = Math.max(x, endOf(line));
         const drop = first < 0 && isAboveCard ? this.height - thickness / 2 + 4 : 0;
-        const points = [
-          { x, y: y + drop },
-          { x, y },
-          { x: end, y },
-        ];
+        const points = elbow({ x, y: y + drop }, y, end);
         strokes.push({ id: `line ${id}`, look: `${is_cursor ? "cursor" : "life"} ${tone}`, points });
         if (is_cursor) blocks.push(area(`bar ${id}`, `bar ${tone}`, end - 2, end + 2, y - 10, y + 10));
       }
@@ -279,7 +269,7 @@ function lanesOf({ routes, air }, row, isWanted) {
   // In this order, the arrows of one row do not cross.
   lanes.sort((a, b) => (a.route.turn - b.route.turn) * (a.isUp && b.isUp ? 1 : -1));
   return {
-    height: lanes.reduce((total, { height }) => total + height, 0),
+    height: sum(lanes.map(({ height }) => height)),
     end: Math.max(0, ...lanes.map(({ end }) => end)),
     /** Position the lanes of the arrows that lead up, or down. @type {(top: number, isUp: boolean) => number} */
     put(top, isUp) {

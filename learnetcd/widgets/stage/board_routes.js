@@ -7,12 +7,7 @@ import { block, freeSpot, wrap } from "./typesetting.js";
 
 const APART = 12;
 
-/**
- * @param {Board} board
- * @param {Grid} grid
- * @param {Map<string, Block>} tiles By the ID of the tile.
- * @returns {Route[]}
- */
+/** `tiles` has each tile by its ID. @type {(board: Board, grid: Grid, tiles: Map<string, Block>) => Route[]} */
 export function routesOf(board, grid, tiles) {
   const rowNumbers = new Map(board.rows.map(({ id }, number) => [id, number]));
   const tileRows = new Map(board.tiles.map(({ id, row }) => [id, row]));
@@ -128,12 +123,6 @@ export function strokeOf(route) {
   ];
   const points = isReversed ? corners.toReversed() : corners;
   const look = `route ${arrow.tone}`;
-  return {
-    id: arrowId(arrow),
-    look,
-    points,
-    isArrow: true,
-    isReply: isReversed && !near.tile,
-    label: label?.id,
-  };
+  const isReply = isReversed && !near.tile;
+  return { id: arrowId(arrow), look, points, isArrow: true, isReply, label: label?.id };
 }

@@ -1,7 +1,8 @@
 // The graph of what clients see (`playground/graph.py`): a dot for each write, and a line for each mark.
 // Its scale is fixed and logarithmic, so a slower cluster visibly lifts the dots.
 
-import { CHARACTER, cross, fitted, line, mix, patch, shape, text } from "./shapes.js";
+import { clamp, mix } from "./geometry.js";
+import { CHARACTER, cross, fitted, line, patch, shape, text } from "./shapes.js";
 
 const LONGEST_MS = 5000;
 /** A write that takes this long is drawn as slow. */
@@ -42,7 +43,7 @@ export function drawClientGraph(element, { span_ms, now_ms, writes, marks }) {
   const events = marks.toReversed().flatMap((mark) => {
     const [at, words] = [x(mark.at_ms), fitted(mark.text, width)];
     const half = (words.length * (CHARACTER - 1)) / 2;
-    const middle = Math.max(half, Math.min(at, width - half));
+    const middle = clamp(at, half, width - half);
     const level = free.findIndex((edge) => middle + half <= edge);
     const stroke = line({ x: at, y: level ? 32 : 16 }, { x: at, y: bottom }, "event");
     if (level < 0) return [stroke];

@@ -1,6 +1,6 @@
 // The code pane: the function that mattered in a beat, the lines that ran, and the values that decided it.
 
-import { button, html, withCode } from "./shapes.js";
+import { button, div, html, span, withCode } from "./shapes.js";
 
 /** A comment, a string (in which nothing is a keyword) or a keyword. */
 const TOKEN =
@@ -16,7 +16,7 @@ export class CodePane {
   /** @param {() => void} close */
   constructor(close) {
     this.#closer = Object.assign(button("✕", close, "plain"), { ariaLabel: "Close the code" });
-    this.element.append(html("div", { className: "code-top" }, this.#title, this.#closer), this.#lines);
+    this.element.append(div("code-top", this.#title, this.#closer), this.#lines);
     new ResizeObserver(() => this.#scrollToDecision()).observe(this.#lines);
   }
 
@@ -57,7 +57,7 @@ export class CodePane {
  * @param {HTMLDetailsElement} fold @param {Model} model */
 export function followInspect(fold, model) {
   const pane = new CodePane(() => {});
-  const box = html("div", { className: "le-stage code-only" }, pane.element);
+  const box = div("le-stage code-only", pane.element);
   fold.ontoggle = () => model.send({ code: fold.open });
   const show = () => {
     const { code } = model.get("shown");
@@ -89,21 +89,11 @@ function row({ number, text, ran, value, is_decisive, clauses }) {
   const code = html(
     "div",
     {},
-    html("span", { className: "code-text" }, ...words),
-    ...(value ? [" ", html("span", { className: "code-value" }, value)] : []),
+    span("code-text", ...words),
+    ...(value ? [" ", span("code-value", value)] : []),
     ...clauses.map(([holds, reason]) => html("p", { className: holds ? "holds" : "fails" }, reason)),
   );
   code.style.setProperty("--indent", String(text.length - text.trimStart().length));
-  const label = html(
-    "span",
-    { className: "code-number" },
-    html("span", { className: "spoken" }, state),
-    `${number}`,
-  );
-  return html(
-    "div",
-    { className: `code-line${ran ? " ran" : ""}${is_decisive ? " decisive" : ""}` },
-    label,
-    code,
-  );
+  const label = span("code-number", span("spoken", state), `${number}`);
+  return div(`code-line${ran ? " ran" : ""}${is_decisive ? " decisive" : ""}`, label, code);
 }

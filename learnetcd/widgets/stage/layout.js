@@ -5,6 +5,8 @@
 //            |         | meters |                 | logs    |
 //                                                 | meters  |
 
+import { anglesOf, clamp, touches } from "./geometry.js";
+
 export const CLIENT = 0;
 
 /** Below this width, the logs and the meters go under the cluster. */
@@ -40,7 +42,7 @@ export function layOut(width, height, ids, layers, longestEntry) {
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
   // Long entries get fewer and wider columns. A tall tile can also break its text into two lines.
   const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, 116) : longestEntry * 8 + 28);
-  const columns = Math.max(2, Math.min(5, Math.floor((panel.width - 32) / wanted)));
+  const columns = clamp(Math.floor((panel.width - 32) / wanted), 2, 5);
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
   const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;
@@ -77,15 +79,13 @@ export function layOut(width, height, ids, layers, longestEntry) {
  * @type {(count: number, width: number, height: number, margin: number) => Point[]}
  */
 function ring(count, width, height, margin) {
-  const across = Math.min(
-    width - 2 * margin,
-    (height - 2 * margin) * (count > 3 || height < 300 ? 2.1 : 1.5),
-  );
+  const stretch = count > 3 || height < 300 ? 2.1 : 1.5;
+  const across = Math.min(width - 2 * margin, (height - 2 * margin) * stretch);
   if (count <= 2) {
     const offsets = count === 1 ? [0] : [-0.5, 0.5];
     return offsets.map((offset) => ({ x: width / 2 + offset * across, y: height * 0.56 }));
   }
-  const angles = Array.from({ length: count }, (_, index) => (2 * Math.PI * index) / count);
+  const angles = anglesOf(count);
   const down = Math.min(height - 2 * margin - 8, across * 1.05);
   const right = Math.max(...angles.map(Math.sin));
   const bottom = Math.max(...angles.map((angle) => 1 - Math.cos(angle)));
@@ -94,15 +94,3 @@ function ring(count, width, height, margin) {
     y: (height - down) / 2 + down * ((1 - Math.cos(angle)) / bottom),
   }));
 }
-
-/** @type {(one: Box, other: Box) => boolean} */
-export const overlap = (one, other) =>
-  Math.abs(one.x - other.x) < (one.width + other.width) / 2 &&
-  Math.abs(one.y - other.y) < (one.height + other.height) / 2;
-
-/** @type {(box: Box, center: Point, radius: number) => boolean} */
-export const touches = (box, center, radius) =>
-  Math.hypot(
-    Math.max(0, Math.abs(box.x - center.x) - box.width / 2),
-    Math.max(0, Math.abs(box.y - center.y) - box.height / 2),
-  ) < radius;

@@ -1,20 +1,9 @@
 // The logs: one row of tiles for each member. An outlined tile is in memory, a filled one is on disk,
 // and one with a check mark is committed. A new tile flies in from its member.
 
+import { between, mix } from "./geometry.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
-import {
-  abridged,
-  between,
-  CHARACTER,
-  cross,
-  fitted,
-  line,
-  mix,
-  place,
-  rectangle,
-  shape,
-  text,
-} from "./shapes.js";
+import { abridged, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
@@ -30,7 +19,7 @@ export function logs(moment) {
     const member = find(frameOf(moment, id), id);
     const look = !member?.up ? "row down" : member.role === "leader" ? "row leads" : "row";
     return shape("g", { key: id, class: look }, [
-      shape("g", { class: "owner", transform: place({ x: left + 14, y }) }, [
+      group({ x: left + 14, y }, "owner", [
         rectangle(30, 22, 11),
         text(0, 0, fitted(member?.name ?? "", 30), "strong"),
       ]),
@@ -46,16 +35,13 @@ export function logs(moment) {
     ),
   );
   const height = row * layout.ids.length + 22;
+  const tints = counted.map((index) =>
+    shape("g", { transform: place({ x: x(index), y: top - 21 + height / 2 }) }, [
+      rectangle(column, height, 8, "counted"),
+    ]),
+  );
   return [
-    shape(
-      "g",
-      {},
-      counted.map((index) =>
-        shape("g", { transform: place({ x: x(index), y: top - 21 + height / 2 }) }, [
-          rectangle(column, height, 8, "counted"),
-        ]),
-      ),
-    ),
+    shape("g", {}, tints),
     text(left + 14, top - 11, "log", "dim"),
     ...indexes.map((index) => text(x(index), top - 11, String(index), "dim")),
     ...indexes
@@ -138,12 +124,12 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
     ...(broken
       ? [text(8, -7, fitted(broken[1], room), "code"), text(8, 9, fitted(broken[2], room), "code")]
       : [text(hasTwoLines ? 0 : 8, hasTwoLines ? -8 : 0, abridged(entry.text, room), "code")]),
-    shape("g", { class: `band band-${entry.term % 4}`, transform: place(band) }, [
+    group(band, `band band-${entry.term % 4}`, [
       rectangle(band.width, band.height, 4),
       text(0, 0, hasTwoLines ? `term ${entry.term}` : String(entry.term)),
     ]),
     (entry.state === "committed" || entry.conflicts) &&
-      shape("g", { class: "badge", transform: place(corner) }, [
+      group(corner, "badge", [
         shape("circle", { r: 8 }),
         entry.conflicts ? cross({ x: 0, y: 0 }, 3) : shape("path", { class: "check", d: "M-4,0L-1,3L4,-3" }),
       ]),

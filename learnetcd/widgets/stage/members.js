@@ -1,21 +1,10 @@
 // Members, the links between them, and the client. Each color has a second sign: a leader wears a
 // crown, a crashed member is hollow and crossed, a cut link has a gap.
 
+import { between, clamp, degrees, mix, toward } from "./geometry.js";
 import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
-import {
-  between,
-  CHARACTER,
-  cross,
-  fitted,
-  line,
-  mix,
-  place,
-  rectangle,
-  shape,
-  text,
-  toward,
-} from "./shapes.js";
+import { arc, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
 
@@ -56,6 +45,7 @@ function disc(moment, member) {
     ...moment.button(`member ${member.id}`, label),
   };
   const spacing = radius * 0.4;
+  const top = { x: 0, y: 3 - radius };
   return shape("g", attributes, [
     shape("circle", { class: "halo", r: radius + 13 }),
     timer(moment, member),
@@ -67,28 +57,23 @@ function disc(moment, member) {
       : hasStarted && text(0, spacing + 3, `term ${member.term}`, "term"),
     member.up &&
       member.role === "leader" &&
-      shape("path", {
-        class: "crown",
-        d: CROWN,
-        transform: place({ x: 0, y: 3 - radius }, isNew ? change : 1),
-      }),
+      shape("path", { class: "crown", d: CROWN, transform: place(top, isNew ? change : 1) }),
     !member.up &&
       hasStarted &&
-      shape("g", { class: "badge", transform: place({ x: radius * 0.72, y: -radius * 0.72 }) }, [
+      group({ x: radius * 0.72, y: -radius * 0.72 }, "badge", [
         shape("circle", { r: 13 }),
         cross({ x: 0, y: 0 }, 5),
       ]),
-    voted && isElecting && !member.notes.length
+    showsVote && !member.notes.length
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
-      : member.timer_ms != null &&
-        tag(`${member.timer_ms.toLocaleString("en-US")} ms`, radius + 8, "milliseconds"),
+      : milliseconds !== false && tag(milliseconds, radius + 8, "milliseconds"),
   ]);
 }
 
 /** @type {(layout: Layout, member: Member) => Box} */
 export function notesBox({ at, cluster, radius }, { id, notes }) {
   const [width, height] = [Math.max(0, ...notes.map((one) => one.length)) * 6.8 + 12, notes.length * 15 + 6];
-  const x = Math.max(width / 2 + 2, Math.min(at(id).x, cluster.width - width / 2 - 2));
+  const x = clamp(at(id).x, width / 2 + 2, cluster.width - width / 2 - 2);
   const y = Math.min(at(id).y + radius - 6 + height / 2, cluster.height - height / 2 - 1);
   return { x, y, width, height };
 }
@@ -126,22 +111,15 @@ function timer({ beat, layout, schedule, time, longestTimeout }, member) {
   const r = layout.radius + 7;
   return shape("g", { key: "timer", class: left < 0.2 ? "timer low" : "timer" }, [
     shape("circle", { class: "track", r }),
-    left > 0.002 &&
-      shape("circle", {
-        class: "arc",
-        r,
-        pathLength: 1,
-        "stroke-dasharray": `${left.toFixed(4)} 1`,
-        transform: "rotate(-90)",
-      }),
+    left > 0.002 && shape("circle", { class: "arc", r, ...arc(left.toFixed(4)) }),
   ]);
 }
 
 /** The sides of a network partition, each on a tint of its own. @type {(moment: Moment) => Shape[]} */
 export function sides({ beat, layout, schedule, time }) {
   const { groups } = time >= schedule.ready ? beat.after : beat.ready;
-  return groups.map((group, index) => {
-    const corners = layout.ids.filter((id) => group.includes(id)).map(layout.at);
+  return groups.map((ids, index) => {
+    const corners = layout.ids.filter((id) => ids.includes(id)).map(layout.at);
     const d = `M${corners.map(({ x, y }) => `${x},${y}`).join("L")}Z`;
     return shape("path", { class: `side side-${index % 3}`, d, "stroke-width": 2 * layout.reach + 14 });
   });
@@ -177,12 +155,8 @@ export function links(moment) {
 
 /** An arrowhead that points at `goal`. @type {(at: Point, goal: Point) => Shape} */
 export function arrow(at, goal) {
-  const degrees = (Math.atan2(goal.y - at.y, goal.x - at.x) * 180) / Math.PI;
-  return shape("path", {
-    class: "arrow",
-    d: "M0,-6L10,0L0,6Z",
-    transform: `${place(at)} rotate(${degrees})`,
-  });
+  const transform = `${place(at)} rotate(${degrees(at, goal)})`;
+  return shape("path", { class: "arrow", d: "M0,-6L10,0L0,6Z", transform });
 }
 
 /** The client's text, in rows, and a box that grows to fit them. @param {Layout} layout

@@ -1,20 +1,10 @@
 // Messages: they travel along their links during a beat, and rest on them between beats.
 
-import { CLIENT, overlap, touches } from "./layout.js";
+import { between, distance, overlap, touches, toward } from "./geometry.js";
+import { CLIENT } from "./layout.js";
 import { arrow, clientBox, notesBox } from "./members.js";
 import { nameOf, progress } from "./schedule.js";
-import {
-  abridged,
-  between,
-  CHARACTER,
-  cross,
-  distance,
-  place,
-  rectangle,
-  shape,
-  text,
-  toward,
-} from "./shapes.js";
+import { abridged, CHARACTER, cross, place, rectangle, shape, text } from "./shapes.js";
 
 const DOT = 12;
 /** The room that an arrowhead needs, in any direction. */
@@ -143,9 +133,8 @@ function restingPlaces(frame, layout) {
     );
   /** @type {Map<string, Box>} */
   const dots = new Map();
-  for (const message of frame.messages.toSorted(
-    (one, other) => sizeOf(other, layout).height - sizeOf(one, layout).height,
-  )) {
+  const tallestFirst = frame.messages.toSorted((a, b) => sizeOf(b, layout).height - sizeOf(a, layout).height);
+  for (const message of tallestFirst) {
     const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>

@@ -1,8 +1,9 @@
 // Meters: one slot for each member, and a mark at the majority. Votes and acknowledgements fill the
 // same meter, because an election and a commit need the same majority.
 
+import { between } from "./geometry.js";
 import { find, frameOf, LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
-import { between, fitted, line, place, rectangle, shape, text } from "./shapes.js";
+import { fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 const FULL = 78;
 const COMPACT = 52;
@@ -36,20 +37,8 @@ function unused(moment, top) {
   const slots = frameOf(moment, 0).members.filter((member) => member.role !== "learner").length;
   const needed = Math.floor(slots / 2) + 1;
   const words = `A leader needs ${needed} of ${slots} votes`;
-  /** @type {Meter} */
-  const meter = {
-    kind: "votes",
-    owner: 0,
-    slots,
-    needed,
-    yes: [],
-    no: [],
-    reached: false,
-    text: words,
-    index: 0,
-    group: "",
-  };
-  return draw(moment, meter, top, FULL);
+  const empty = { owner: 0, yes: [], no: [], reached: false, index: 0, group: "" };
+  return draw(moment, { kind: "votes", slots, needed, text: words, ...empty }, top, FULL);
 }
 
 /** @type {(moment: Moment, meter: Meter, top: number, room: number) => Shape} */
@@ -72,18 +61,15 @@ function draw(moment, meter, top, room) {
     before && [...before.yes, ...before.no].includes(id)
       ? 1
       : progress(time, schedule.receives(meter.owner), LAND_MS);
+  const origin = layout.at(meter.owner);
   /** @type {(id: number, slot: number, look: string) => Shape | false} */
   const chip = (id, slot, look) =>
     landed(id) > 0 &&
-    shape(
-      "g",
-      { key: id, class: look, transform: place(between(layout.at(meter.owner), at(slot), landed(id))) },
-      [
-        rectangle(pitch - 5, size, 7),
-        text(0, 0, fitted(nameOf(beat.after, id), pitch - 5), "strong"),
-        look === "no" && line({ x: 6 - pitch / 2, y: size / 2 - 4 }, { x: pitch / 2 - 6, y: 4 - size / 2 }),
-      ],
-    );
+    shape("g", { key: id, class: look, transform: place(between(origin, at(slot), landed(id))) }, [
+      rectangle(pitch - 5, size, 7),
+      text(0, 0, fitted(nameOf(beat.after, id), pitch - 5), "strong"),
+      look === "no" && line({ x: 6 - pitch / 2, y: size / 2 - 4 }, { x: pitch / 2 - 6, y: 4 - size / 2 }),
+    ]);
   const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
   const owner = meter.owner && meter.kind === "votes" ? `${nameOf(beat.after, meter.owner)} has ` : "";
   const whole = owner + counted.text;
@@ -101,7 +87,7 @@ function draw(moment, meter, top, room) {
       ? text(left + beside / 2, y, fitted(subject, beside * 1.1), "count small")
       : text(left + width / 2, y - size / 2 - 15, fitted(words, width * 1.1), "count"),
     ...Array.from({ length: meter.slots }, (_, slot) =>
-      shape("g", { class: "empty", transform: place(at(slot)) }, [rectangle(pitch - 7, size - 2, 7)]),
+      group(at(slot), "empty", [rectangle(pitch - 7, size - 2, 7)]),
     ),
     line({ x: mark, y: y - size / 2 - 3 }, { x: mark, y: y + size / 2 + 4 }, "mark"),
     isFull && text(mark, y + size / 2 + 13, "majority", "dim"),

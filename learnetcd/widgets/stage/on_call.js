@@ -4,7 +4,7 @@
 import { drawClientGraph } from "./client_graph.js";
 import { Goals } from "./goals.js";
 import { Prompt } from "./prompt.js";
-import { button, html, withCode } from "./shapes.js";
+import { button, div, html, span, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
 
 const REVEAL = "Show what is really happening";
@@ -29,9 +29,9 @@ export class OnCall {
   #observer = new ResizeObserver(() => this.#drawGraph());
 
   #heading = html("strong", { className: "heading" });
-  #clock = html("span", { className: "hint" });
+  #clock = span("hint");
   #alert = html("div", { className: "alarm", role: "status" });
-  #graph = html("div", { className: "client-graph" });
+  #graph = div("client-graph");
   #goals = new Goals();
   #notes = html("div", { className: "notes", role: "log", ariaLabel: "Hints and findings", tabIndex: 0 });
   #notice = html("p", { className: "banner", role: "alert" });
@@ -45,18 +45,17 @@ export class OnCall {
   element = html(
     "div",
     { className: "le-on-call", role: "group" },
-    html(
-      "div",
-      { className: "le-stage desk" },
-      html("div", { className: "top" }, this.#heading, this.#clock, this.#undo, this.#startOver),
+    div(
+      "le-stage desk",
+      div("top", this.#heading, this.#clock, this.#undo, this.#startOver),
       this.#alert,
-      html("div", { className: "clients" }, html("strong", {}, "What clients see"), this.#graph),
+      div("clients", html("strong", {}, "What clients see"), this.#graph),
       this.#goals.element,
       this.#notes,
-      html("div", { className: "actions" }, this.#hint, this.#reveal, this.#following),
+      div("actions", this.#hint, this.#reveal, this.#following),
     ),
     this.#stage.element,
-    html("div", { className: "le-stage console" }, this.#notice, this.#prompt.element),
+    div("le-stage console", this.#notice, this.#prompt.element),
   );
 
   /** @param {{send: (command: Command) => void, scenes?: string}} host
@@ -75,10 +74,8 @@ export class OnCall {
     this.#heading.textContent = this.element.ariaLabel = incident.heading;
     this.#clock.textContent = incident.clock;
     fill(this.#alert, [html("strong", {}, incident.title), html("p", {}, ...withCode(incident.text))]);
-    fill(
-      this.#notes,
-      incident.notes.map(([kind, label, words]) => note(label, words, kind)),
-    );
+    const notes = incident.notes.map(([kind, label, words]) => note(label, words, kind));
+    fill(this.#notes, notes);
     this.#drawGraph = () => drawClientGraph(this.#graph, incident.graph);
     this.#drawGraph();
     this.#goals.show(incident.goals, "Goals");

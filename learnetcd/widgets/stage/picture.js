@@ -8,7 +8,7 @@ import { client, links, members, notes, sides } from "./members.js";
 import { messages } from "./messages.js";
 import { meters } from "./meters.js";
 import { schedule } from "./schedule.js";
-import { html, patch, shape } from "./shapes.js";
+import { clickable, div, html, patch, shape } from "./shapes.js";
 import { useFonts } from "./typesetting.js";
 
 /** The font size at which one unit of the picture is one pixel. A larger font enlarges the picture. */
@@ -24,7 +24,7 @@ export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduc
 const plan = (beat) => ({ ...schedule(beat), ...(beat.board && boardSchedule(beat)) });
 
 export class Picture {
-  element = html("div", { className: "picture" });
+  element = div("picture");
   #canvas = this.element.appendChild(html("div"));
   /** @type {string[]} */
   layers = [];
@@ -35,8 +35,7 @@ export class Picture {
   longestTimeout = 1;
   /** The length of the longest entry that has been seen in this run. */
   longestEntry = 0;
-  /** The known boards of this run.
-   * @type {Board[]} */
+  /** The known boards of this run. @type {Board[]} */
   boards = [];
   title = "";
   /** @type {{key: string, height: number, boards: Board[], zoom: number, needed: number} | undefined} */
@@ -128,7 +127,7 @@ export class Picture {
       layout,
       button: (target, label) =>
         this.isInteractive || this.choices.includes(target)
-          ? { role: "button", tabindex: 0, "aria-label": label, "data-target": target }
+          ? clickable(target, label)
           : { role: "img", "aria-label": label },
     };
     const parts = [
@@ -178,10 +177,8 @@ export class Picture {
       (zoom) => width / zoom >= MIN_ZOOMED_WIDTH && zoom <= (old?.zoom ?? zoom),
     );
     const zoom = zooms.find((tried) => boards.every((board) => this.#layOut(board, tried).isRoomy)) ?? 1;
-    const needed = Math.max(
-      old?.needed ?? 0,
-      ...boards.map((board) => this.#layOut(board, zoom).leastHeight),
-    );
+    const heights = boards.map((board) => this.#layOut(board, zoom).leastHeight);
+    const needed = Math.max(old?.needed ?? 0, ...heights);
     // In the next frame, because this changes the size that is being observed.
     requestAnimationFrame(() => this.onHeight(Math.ceil(needed)));
     this.#fitted = { key, height, boards, zoom, needed };

@@ -1,8 +1,9 @@
 // Popups: menus, explanations and questions. They lie over the picture, so they never move anything.
 
+import { clamp } from "./geometry.js";
 import { consume, isShortcut } from "./keys.js";
 import { find, nameOf } from "./schedule.js";
-import { button, html } from "./shapes.js";
+import { button, div, html } from "./shapes.js";
 
 /**
  * The menu of a member, a link or a message; nothing for a thing that can only be asked about.
@@ -26,7 +27,7 @@ export function menu(target, frame, send) {
     return [
       item(`Crash ${member.name}`, "crash"),
       ...(member.timer == null ? [] : [item("Time out now", "time_out")]),
-      html("div", { className: "write" }, button("Write", write), field),
+      div("write", button("Write", write), field),
       why,
     ];
   }
@@ -63,18 +64,10 @@ export const prediction = ({ text, options, verdict }, choose) => [
     : options.map((option, index) => button(option, () => choose(index)))),
 ];
 
-/** @type {(again: () => void, breakIt?: false | (() => void), proceed?: false | (() => void)) => HTMLElement[]} */
-export const ending = (again, breakIt, proceed) => [
-  button("Again", again),
-  ...(breakIt ? [button("Break it", breakIt)] : []),
-  ...(proceed ? [button("Next scene", proceed, "next")] : []),
-];
-
 /** A learner's decision beside the reference's. @type {(difference: Contrast) => HTMLElement} */
 export const contrast = ({ moment, yours, reference }) =>
-  html(
-    "div",
-    { className: "contrast" },
+  div(
+    "contrast",
     html("p", {}, moment),
     html("p", { className: "yours" }, html("strong", {}, "✕ Yours "), yours),
     html("p", { className: "ours" }, html("strong", {}, "✓ Ours "), reference),
@@ -109,23 +102,17 @@ export class Popup {
   open(label, content, beside, look = beside ? "menu" : "note") {
     const { element } = this;
     if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
-    const closer = Object.assign(
-      button("✕", () => this.close(), "close"),
-      { ariaLabel: "Close" },
-    );
+    const closer = button("✕", () => this.close(), "close");
+    closer.ariaLabel = "Close";
     element.replaceChildren(...content, ...(beside ? [] : [closer]));
-    Object.assign(element, {
-      hidden: false,
-      ariaLabel: label,
-      className: `popup ${look}`,
-    });
+    Object.assign(element, { hidden: false, ariaLabel: label, className: `popup ${look}` });
     element.removeAttribute("style");
     if (beside && element.parentElement) {
       const [area, thing] = [element.parentElement, beside].map((one) => one.getBoundingClientRect());
       const left = thing.left + thing.width / 2 + Math.min(thing.width, thing.height, 120) / 2 - area.left;
       const top = thing.top + thing.height / 2 - element.offsetHeight / 2 - area.top;
-      element.style.left = `${Math.max(4, Math.min(left, area.width - element.offsetWidth - 4))}px`;
-      element.style.top = `${Math.max(4, Math.min(top, area.height - element.offsetHeight - 4))}px`;
+      element.style.left = `${clamp(left, 4, area.width - element.offsetWidth - 4)}px`;
+      element.style.top = `${clamp(top, 4, area.height - element.offsetHeight - 4)}px`;
     }
     if (!element.closest(".le-stage")?.contains(document.activeElement)) return;
     ((beside && element.querySelector("button")) || element).focus({ preventScroll: true });

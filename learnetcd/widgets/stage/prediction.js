@@ -9,7 +9,7 @@
 
 import { bypassLoadTimeout } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
-import { button, html, withCode } from "./shapes.js";
+import { button, div, html, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
 
 export class Predictions {
@@ -26,7 +26,7 @@ export class Predictions {
   #options = html("div", { className: "options", role: "group", ariaLabel: "Answers" });
   #verdict = html("p", { role: "alert" });
   #more = button("", () => this.#proceed());
-  #feedback = html("div", { className: "feedback" }, this.#verdict, this.#more);
+  #feedback = div("feedback", this.#verdict, this.#more);
   #warning = html("p", { className: "unsaved", role: "alert", hidden: true });
   element = this.#stage.element;
 

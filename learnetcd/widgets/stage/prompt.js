@@ -8,8 +8,9 @@
 //
 // A line is shown as soon as it is sent, so nothing is lost while Python is starting or busy.
 
+import { clamp } from "./geometry.js";
 import { consume, isShortcut } from "./keys.js";
-import { button, html } from "./shapes.js";
+import { button, div, html, span } from "./shapes.js";
 
 /** Completions are requested once the user has stopped typing for this long. */
 const TYPING_PAUSE_MS = 60;
@@ -29,7 +30,7 @@ const COLUMNS = /^[+|]|\S {2}/;
 /** A line of the log, with the name of its terminal highlighted.
  * @param {PromptState["lines"][number]} line */
 function drawLine({ text, label = "" }) {
-  const name = label ? [html("span", { className: "terminal" }, label)] : [];
+  const name = label ? [span("terminal", label)] : [];
   const row = html("div", {}, ...name, text.slice(label.length));
   row.toggleAttribute("data-columns", COLUMNS.test(text));
   return row;
@@ -50,8 +51,8 @@ export class Prompt {
 
   #log = html("div", { role: "log", ariaLabel: "Output of etcdctl" });
   #ps1 = html("span", { className: "ps1", ariaHidden: "true" });
-  #typed = html("span", { className: "typed" });
-  #ghost = html("span", { className: "ghost" });
+  #typed = span("typed");
+  #ghost = span("ghost");
   #input = html("textarea", {
     ariaLabel: "etcdctl command",
     autocapitalize: "off",
@@ -63,24 +64,9 @@ export class Prompt {
   #run = button("Run", () => this.#submit(), "run");
   #options = html("div", { className: "completions", role: "group", ariaLabel: "Completions" });
   #output = html("div", { className: "printed", tabIndex: 0 }, this.#log);
-  element = html(
-    "div",
-    { className: "prompt", hidden: true },
-    this.#output,
-    this.#options,
-    html(
-      "div",
-      { className: "command-line" },
-      this.#ps1,
-      html(
-        "div",
-        { className: "field" },
-        html("div", { ariaHidden: "true" }, this.#typed, this.#ghost, "\u200b"),
-        this.#input,
-      ),
-      this.#run,
-    ),
-  );
+  #overlay = html("div", { ariaHidden: "true" }, this.#typed, this.#ghost, "\u200b");
+  #line = div("command-line", this.#ps1, div("field", this.#overlay, this.#input), this.#run);
+  element = html("div", { className: "prompt", hidden: true }, this.#output, this.#options, this.#line);
 
   /** @param {{send: (command: Command) => void, leave: () => void}} stage */
   constructor({ send, leave }) {
@@ -203,9 +189,8 @@ export class Prompt {
     const start = this.#input.value.lastIndexOf(" ") + 1;
     const lines = isListed ? this.#completions.slice(0, MAX_OPTIONS) : [];
     const hadOptions = this.#options.hasChildNodes();
-    this.#options.replaceChildren(
-      ...lines.map((line) => button(line.slice(start), () => this.#accept(line))),
-    );
+    const choices = lines.map((line) => button(line.slice(start), () => this.#accept(line)));
+    this.#options.replaceChildren(...choices);
     if (lines.length && !hadOptions) this.#scrollToEnd();
   }
 
@@ -259,7 +244,7 @@ export class Prompt {
   /** @param {number} steps How far to go back; negative to go forward. */
   #browseHistory(steps) {
     const lines = [...this.#state.history, ...this.#pending].filter(Boolean);
-    const depth = Math.max(0, Math.min(lines.length, this.#recall.depth + steps));
+    const depth = clamp(this.#recall.depth + steps, 0, lines.length);
     const draft = this.#recall.depth ? this.#recall.draft : this.#input.value;
     this.#recall = { depth, draft };
     this.#setText(depth ? lines[lines.length - depth] : draft);

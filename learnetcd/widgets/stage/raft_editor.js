@@ -2,7 +2,7 @@
 // `learnetcd_lessons/grading/edited_raft.py` answers its requests, in the site's worker or a notebook's kernel.
 
 import { bypassLoadTimeout } from "./kernel.js";
-import { button, html } from "./shapes.js";
+import { button, div, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 
@@ -15,7 +15,7 @@ export async function openRaftEditor(parent, { ask, makeEditor, onUnsaved }) {
   const status = html("p", { className: "outcome", role: "status" }, "Loading the code…");
   const warning = html("p", { role: "alert" });
   const film = html("div", {});
-  const element = html("div", { className: "le-raft-editor" }, status, film);
+  const element = div("le-raft-editor", status, film);
   parent.append(element);
   /** @type {(message: string, outcome?: string) => void} */
   const say = (message, outcome = "") => {

@@ -3,12 +3,13 @@
 // Python runs the cluster in slices (`playground_bridge.py`), one slice ahead of the picture's clock.
 
 import { duration, SLOW_MS } from "./client_graph.js";
+import { distance } from "./geometry.js";
 import { consume } from "./keys.js";
 import { prefersStillness } from "./picture.js";
 import { Popup } from "./popups.js";
 import { Prompt } from "./prompt.js";
 import { HOP_MS, layOutSandbox, sandboxShapes } from "./sandbox_picture.js";
-import { button, distance, html, patch, shape } from "./shapes.js";
+import { button, div, html, patch, shape, span } from "./shapes.js";
 
 /** The cluster's time passes more slowly than the reader's, so that the eye can follow a write. */
 const SPEED = 0.4;
@@ -46,22 +47,22 @@ export class Sandbox {
     html("span", {}, "write"),
     html("span", {}, "OK"),
   );
-  #hint = html("span", { className: "hint" });
+  #hint = span("hint");
   #play = button("", () => this.#setPlaying(!this.#isPlaying), "play");
   #undo = button("Undo", () => this.send({ do: "undo" }), "plain");
   #notice = html("p", { className: "banner", role: "alert" });
-  #canvas = html("div", { className: "picture" });
+  #canvas = div("picture");
   #popup = new Popup();
   #summary = html("strong");
   #majority = html("span");
-  #bar = html("div", { className: "shares" });
+  #bar = div("shares");
   #prompt = new Prompt({ send: (command) => this.send(command), leave: () => this.#play.focus() });
   element = html(
     "div",
     { className: "le-stage running", role: "group", ariaLabel: "The cluster" },
-    html("div", { className: "top" }, this.#title, this.#legend, this.#hint, this.#undo, this.#play),
-    html("div", { className: "scene" }, this.#notice, this.#canvas, this.#popup.element),
-    html("div", { className: "timing" }, this.#summary, this.#majority, this.#bar),
+    div("top", this.#title, this.#legend, this.#hint, this.#undo, this.#play),
+    div("scene", this.#notice, this.#canvas, this.#popup.element),
+    div("timing", this.#summary, this.#majority, this.#bar),
     this.#prompt.element,
   );
   #observer = new ResizeObserver(() => this.#layOut());
@@ -184,9 +185,8 @@ export class Sandbox {
     const layout = this.#layout;
     if (!layout) return;
     const attributes = { viewBox: `0 0 ${layout.width} ${layout.height}`, role: "group" };
-    patch(this.#canvas, [
-      shape("svg", attributes, sandboxShapes(this.#preview, layout, this.#flights, this.#clock)),
-    ]);
+    const shapes = sandboxShapes(this.#preview, layout, this.#flights, this.#clock);
+    patch(this.#canvas, [shape("svg", attributes, shapes)]);
   }
 
   /** A member follows the pointer along its track, and takes the nearest distance. @param {PointerEvent} event */

@@ -2,9 +2,10 @@
 // A write is a blue tile. Tiles pile up wherever writes wait, and the route of the last one is highlighted.
 
 import { duration, SLOW_MS } from "./client_graph.js";
+import { anglesOf, between, clamp, mix, toward } from "./geometry.js";
 import { CLIENT, layOut, NARROW } from "./layout.js";
 import { links, members, sides } from "./members.js";
-import { between, line, mix, place, rectangle, shape, text, toward } from "./shapes.js";
+import { clickable, group, line, place, rectangle, shape, text } from "./shapes.js";
 
 /** Each hop is drawn this much longer than it takes, or else a nearby member's messages would be invisible. */
 export const HOP_MS = 55;
@@ -23,7 +24,7 @@ export function layOutSandbox(width, height, { machines, values }) {
   const radius = isNarrow ? (isCrowded ? 28 : 37) : isCrowded ? 37 : 45;
   const margin = radius + (isNarrow ? 22 : 132);
   const [top, bottom] = isNarrow ? [160, height - radius - 90] : [radius + 30, height - radius - 20];
-  const angles = ids.map((_, index) => (2 * Math.PI * index) / ids.length);
+  const angles = anglesOf(ids.length);
   const widest = Math.max(0.1, ...angles.map(Math.sin));
   const lowest = Math.max(0.1, ...angles.map((angle) => 1 - Math.cos(angle)));
   const tracks = angles.map((angle, index) => {
@@ -59,7 +60,7 @@ export function sandboxShapes(state, layout, flights, now) {
       time: Infinity,
       longestTimeout: 2 * state.sliders.election,
       layout,
-      button,
+      button: clickable,
     })
   );
   const leader = frame.members.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.id;
@@ -76,16 +77,11 @@ export function sandboxShapes(state, layout, flights, now) {
     timing?.parts.some((part) => part.ms >= SLOW_MS && (part.disk === id || part.text === "network"))
       ? "slow"
       : "fast";
-  /** @type {SandboxFlight[]} */
   const calls = graph.writes.flatMap(({ sent_ms, latency_ms, outcome }) => {
     if (!leader) return [];
-    const request = { sender: CLIENT, receiver: leader, sent_ms, arrives_ms: sent_ms, is_lost: false };
-    const end = sent_ms + latency_ms;
-    const response = { sender: leader, receiver: CLIENT, sent_ms: end, arrives_ms: end, is_lost: false };
-    return [
-      { kind: "request", ...request },
-      ...(outcome === "done" ? [{ kind: "response", ...response }] : []),
-    ];
+    const request = instant("request", CLIENT, leader, sent_ms);
+    const response = instant("response", leader, CLIENT, sent_ms + latency_ms);
+    return outcome === "done" ? [request, response] : [request];
   });
   const parts = [
     sides(moment),
@@ -106,13 +102,11 @@ export function sandboxShapes(state, layout, flights, now) {
   return parts.map((shapes) => shape("g", {}, shapes));
 }
 
-/** @type {Moment["button"]} */
-const button = (target, label) => ({
-  role: "button",
-  tabindex: 0,
-  "aria-label": label,
-  "data-target": target,
-});
+/** A client's messages take no time.
+ * @type {(kind: string, sender: number, receiver: number, ms: number) => SandboxFlight} */
+function instant(kind, sender, receiver, ms) {
+  return { kind, sender, receiver, sent_ms: ms, arrives_ms: ms, is_lost: false };
+}
 
 /** The latency of the leader's long links. @type {(state: SandboxState, layout: SandboxLayout, leader?: number) => Shape[]} */
 function latencies({ machines }, layout, leader) {
@@ -158,11 +152,9 @@ function clients({ graph }, { client }, waiting, tone) {
   const isStuck = waiting > 0 && (last?.latency_ms ?? 0) < SLOW_MS;
   const took =
     last?.outcome === "failed" ? "✕ failed" : isStuck || !last ? "waiting…" : duration(last.latency_ms);
-  const attributes = {
-    class: `clients ${last?.outcome === "failed" ? "slow" : tone}`,
-    transform: place(client),
-  };
-  return shape("g", { ...attributes, role: "img", "aria-label": `Clients: ${took}, ${waiting} waiting` }, [
+  const look = `clients ${last?.outcome === "failed" ? "slow" : tone}`;
+  const label = `Clients: ${took}, ${waiting} waiting`;
+  return shape("g", { class: look, transform: place(client), role: "img", "aria-label": label }, [
     rectangle(client.width, client.height, 10, "box"),
     text(0, -15, "clients", "strong"),
     text(0, 10, took, "took"),
@@ -184,12 +176,13 @@ function disk({ id, disk_ms, queue, busy_until_ms }, layout, now, isBlocking) {
     ? { x: member.x, y: member.y + vertical * gap }
     : { x: member.x + side * gap, y: member.y };
   const isSlow = disk_ms >= SLOW_MS;
-  const filled = isSlow && busy_until_ms ? Math.min(1, Math.max(0, 1 - (busy_until_ms - now) / disk_ms)) : 0;
+  const filled = isSlow && busy_until_ms ? clamp(1 - (busy_until_ms - now) / disk_ms, 0, 1) : 0;
+  const level = `clip-path: inset(${(100 - 100 * filled).toFixed(0)}% 0 0)`;
   const attributes = {
     key: id,
     class: `disk ${isSlow ? (isBlocking ? "slow" : "spare") : ""}`,
     transform: place(at),
-    ...button(`disk ${id}`, `S${id}'s disk, ${duration(disk_ms)} per fsync. Change its speed`),
+    ...clickable(`disk ${id}`, `S${id}'s disk, ${duration(disk_ms)} per fsync. Change its speed`),
   };
   const first = vertical
     ? { x: -side * 34, y: -10 }
@@ -200,11 +193,7 @@ function disk({ id, disk_ms, queue, busy_until_ms }, layout, now, isBlocking) {
     line(toward({ x: member.x - at.x, y: member.y - at.y }, { x: 0, y: 0 }, layout.radius), { x: 0, y: 0 }),
     shape("rect", { class: "grip", x: -28, y: vertical < 0 ? -43 : -27, width: 56, height: 70, rx: 10 }),
     shape("path", { class: "body", d: CYLINDER }),
-    shape("path", {
-      class: "level",
-      d: CYLINDER,
-      style: `clip-path: inset(${(100 - 100 * filled).toFixed(0)}% 0 0)`,
-    }),
+    shape("path", { class: "level", d: CYLINDER, style: level }),
     shape("path", { class: "lid", d: "M-22,-15a22,7 0 0 0 44,0" }),
     text(0, vertical < 0 ? -32 : 33, duration(disk_ms), "speed"),
     ...tiles(isSlow || queue > 1 ? queue : 0, first, vertical ? -side : side, vertical ? 1 : -1),
@@ -214,8 +203,5 @@ function disk({ id, disk_ms, queue, busy_until_ms }, layout, now, isBlocking) {
 /** The sign of a member that does nothing until its fsync ends. @type {(id: number, layout: SandboxLayout) => Shape} */
 function hourglass(id, { at, radius }) {
   const corner = { x: at(id).x - radius * 0.75, y: at(id).y - radius * 0.75 };
-  return shape("g", { class: "hourglass", transform: place(corner) }, [
-    shape("circle", { r: 13 }),
-    shape("path", { d: HOURGLASS }),
-  ]);
+  return group(corner, "hourglass", [shape("circle", { r: 13 }), shape("path", { d: HOURGLASS })]);
 }

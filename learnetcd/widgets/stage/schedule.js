@@ -4,6 +4,8 @@
 //
 // The picture is a function of the beat and the time, so playing backward needs no code of its own.
 
+import { clamp } from "./geometry.js";
+
 const DRAIN_MS = 1800;
 const FLIGHT_MS = 900;
 /** From a member to its log or its meter. */
@@ -58,7 +60,7 @@ export function schedule(beat) {
 /** How much of a movement is done, from 0 to 1, with a soft start and stop.
  * @type {(time: number, from: number, length: number) => number} */
 export function progress(time, from, length) {
-  const part = Math.max(0, Math.min(1, (time - from) / length));
+  const part = clamp((time - from) / length, 0, 1);
   return part * part * (3 - 2 * part);
 }
 

@@ -1,12 +1,12 @@
 // The scrubber: a slider over the beats, with words at the important ones.
 
-import { html } from "./shapes.js";
+import { div, html, span } from "./shapes.js";
 
 export class Scrubber {
   #slider = html("input", { type: "range", min: "0", ariaLabel: "Position in the run" });
   #labels = html("div", { className: "labels", ariaHidden: "true" });
-  #count = html("span", { className: "position" });
-  element = html("div", { className: "scrubber" }, html("div", {}, this.#labels, this.#slider), this.#count);
+  #count = span("position");
+  element = div("scrubber", html("div", {}, this.#labels, this.#slider), this.#count);
   #observer = new ResizeObserver(() => this.#thin());
 
   /** @param {(number: number) => void} seek */

@@ -54,6 +54,18 @@ export const cross = ({ x, y }, size) =>
 /** @type {(at: Point, scale?: number) => string} */
 export const place = ({ x, y }, scale = 1) => `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${scale})`;
 
+/** Shapes whose coordinates are relative to a point.
+ * @type {(at: Point, look: string, children: (Shape | false | undefined)[]) => Shape} */
+export const group = (at, look, children) => shape("g", { class: look, transform: place(at) }, children);
+
+/** The attributes that draw only a part of a circle, clockwise from the top. @param {number | string} part */
+export const arc = (part) => ({ pathLength: 1, "stroke-dasharray": `${part} 1`, transform: "rotate(-90)" });
+
+/** The attributes that make a shape a button. @type {Moment["button"]} */
+export function clickable(target, label) {
+  return { role: "button", tabindex: 0, "aria-label": label, "data-target": target };
+}
+
 /** The width of one character at 13 px, with room for wide fonts. */
 export const CHARACTER = 8;
 
@@ -70,18 +82,6 @@ export function abridged(request, width) {
   const fits = request.length * CHARACTER <= width;
   return fitted(fits ? request : request.replace(/^(\S+) \S+ (\S+)$/, "$1 $2"), width);
 }
-
-/** @type {(from: number, to: number, part: number) => number} */
-export const mix = (from, to, part) => from + (to - from) * part;
-
-/** @type {(from: Point, to: Point, part: number) => Point} */
-export const between = (from, to, part) => ({ x: mix(from.x, to.x, part), y: mix(from.y, to.y, part) });
-
-/** @type {(from: Point, to: Point) => number} */
-export const distance = (from, to) => Math.hypot(to.x - from.x, to.y - from.y);
-
-/** The point at a distance from `from`, toward `to`. @type {(from: Point, to: Point, length: number) => Point} */
-export const toward = (from, to, length) => between(from, to, length / (distance(from, to) || 1));
 
 /**
  * Update the children of an element. An element that keeps its key keeps its focus and its hover.
@@ -147,6 +147,12 @@ export function html(tag, properties = {}, ...children) {
   element.append(...children);
   return element;
 }
+
+/** @type {(className: string, ...children: (Node | string)[]) => HTMLDivElement} */
+export const div = (className, ...children) => html("div", { className }, ...children);
+
+/** @type {(className: string, ...children: (Node | string)[]) => HTMLSpanElement} */
+export const span = (className, ...children) => html("span", { className }, ...children);
 
 /** @type {(label: string, onclick: () => void, className?: string) => HTMLButtonElement} */
 export const button = (label, onclick, className = "") =>

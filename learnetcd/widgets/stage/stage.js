@@ -12,10 +12,10 @@ import { Goals } from "./goals.js";
 import { consume, isShortcut } from "./keys.js";
 import { NARROW } from "./layout.js";
 import { Picture, prefersStillness } from "./picture.js";
-import { ending, explanation, menu, Popup, prediction } from "./popups.js";
+import { explanation, menu, Popup, prediction } from "./popups.js";
 import { Prompt } from "./prompt.js";
 import { Scrubber } from "./scrubber.js";
-import { button, html } from "./shapes.js";
+import { button, div, html, span } from "./shapes.js";
 
 /** While playing, the time to read a caption. */
 const READING_MS = 700;
@@ -70,7 +70,7 @@ export class Stage {
   #promptOffer = button("Type etcdctl", () => this.#openPrompt(), "plain");
   #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
   #title = html("strong", { className: "heading" });
-  #hint = html("span", { className: "hint" });
+  #hint = span("hint");
   #caption = html("p", { ariaHidden: "true" });
   #reason = html("p", { className: "reason", ariaHidden: "true" });
   #spoken = html("p", { className: "spoken", role: "status" });
@@ -105,30 +105,21 @@ export class Stage {
     },
     "plain",
   );
-  #header = html(
-    "div",
-    { className: "top" },
-    this.#title,
-    this.#hint,
-    this.#promptOffer,
-    this.#undo,
-    this.#startOver,
-  );
+  #header = div("top", this.#title, this.#hint, this.#promptOffer, this.#undo, this.#startOver);
   element = html(
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header,
-    html(
-      "div",
-      { className: "scene" },
+    div(
+      "scene",
       this.#goals.element,
       this.#notice,
       this.#picture.element,
       this.#invitation,
       this.#popup.element,
     ),
-    html("div", { className: "sentence" }, this.#caption, this.#reason, this.#why, this.#spoken),
-    html("div", { className: "controls" }, this.#back, this.#next, this.#play, this.#scrubber.element),
+    div("sentence", this.#caption, this.#reason, this.#why, this.#spoken),
+    div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
     this.#code.element,
   );
@@ -167,15 +158,16 @@ export class Stage {
     else if (this.#poster) script = { ...script, number: this.#poster.number };
     const beat = this.#poster?.beat ?? script.beats[script.number - script.first];
     const isSame = JSON.stringify(beat) === JSON.stringify(this.#beatAt(this.number + this.#behind));
+    const isSameRun = old !== undefined && old.title === script.title;
     this.script = script;
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
     this.#title.classList.toggle("long", script.title.length > 45);
     this.#hint.textContent = script.interactive && !beat.board ? "Click a member, a link or a message" : "";
-    if (old?.title !== script.title) this.#goals.show(script.goals ?? []);
+    if (!isSameRun) this.#goals.show(script.goals ?? []);
     if (script.prompt?.is_open) this.#prompt.element.hidden = false;
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
-    if (old?.title !== script.title) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
+    if (!isSameRun) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
     this.element.classList.toggle("guided", Boolean(script.is_guided));
     this.element.classList.toggle("has-board", Boolean(beat.board));
     this.#picture.title = script.title;
@@ -183,14 +175,14 @@ export class Stage {
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
     this.#picture.choices = script.choices ?? [];
-    if (isSame && old?.title === script.title) {
+    if (isSame && isSameRun) {
       this.number = script.number - this.#behind;
       this.#picture.draw();
       this.#update();
       if (!this.#picture.isMoving && !this.#behind) this.#settle();
     } else {
       // If Python has gone a few beats ahead, they are played in order.
-      const isSameView = old?.title === script.title && old.picture === script.picture;
+      const isSameView = isSameRun && old.picture === script.picture;
       const isAhead = shown !== undefined && beat.last > shown.last && isSameView;
       // Of several typed lines, only the last one is played.
       const typedAt = (script.prompt?.received !== old?.prompt?.received && script.prompt?.typed_at) || 0;
@@ -379,11 +371,7 @@ export class Stage {
     this.#hasEnded ||= this.isPlaying && this.#isAtEnd && this.#stopsAtEnd;
     if (invites || question || this.#hasEnded) this.pause();
     if (this.#hasEnded && !question) this.#timer = setTimeout(() => this.#offerMore(), reading);
-    if (question)
-      this.#popup.open(
-        "Question",
-        prediction(question, (option) => this.#predict(option)),
-      );
+    if (question) this.#popup.open("Question", prediction(question, this.#predict.bind(this)));
     if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
     this.#onRest?.();
   }
@@ -408,11 +396,9 @@ export class Stage {
     if (this.beat?.after.violation && !(script.interactive || address || name)) return;
     const proceed = () =>
       address ? location.assign(address) : this.#press(() => this.#send?.({ do: "play", words: name }));
-    const offers = ending(
-      again,
-      script.interactive && !this.beat?.board && breakIt,
-      Boolean(address || name) && proceed,
-    );
+    const offers = [button("Again", again)];
+    if (script.interactive && !this.beat?.board) offers.push(button("Break it", breakIt));
+    if (address || name) offers.push(button("Next scene", proceed, "next"));
     this.#popup.open("The end of the scene", offers, undefined, "ending");
   }
 

@@ -7,10 +7,8 @@ export function makeTextArea(label, onEdit) {
   const area = html("textarea", { spellcheck: false, wrap: "off", rows: 20, ariaLabel: label });
   area.addEventListener("keydown", (event) => {
     if (event.key !== "Enter") return;
-    const line = area.value.slice(
-      area.value.lastIndexOf("\n", area.selectionStart - 1) + 1,
-      area.selectionStart,
-    );
+    const start = area.value.lastIndexOf("\n", area.selectionStart - 1) + 1;
+    const line = area.value.slice(start, area.selectionStart);
     const blanks = " ".repeat(line.search(/[^ ]|$/) + (line.trimEnd().endsWith(":") ? 4 : 0));
     event.preventDefault();
     area.setRangeText(`\n${blanks}`, area.selectionStart, area.selectionEnd, "end");
