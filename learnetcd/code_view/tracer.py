@@ -62,8 +62,6 @@ class Call:
     path: str
     callers: tuple[str, ...]
     """The recorded files' functions that led to it, outermost first: `raft.py: step`."""
-    arguments: dict[str, object]
-    """The objects themselves, including `self`. They may have changed since."""
     source: Source
     definition: Function
     argument_texts: dict[str, str]
@@ -151,9 +149,9 @@ class _Recorder:
                 file = parent.f_code.co_filename.rpartition("/")[2]
                 callers.insert(0, f"{file}: {parent.f_code.co_name}")
         names, variables = code.co_varnames[: code.co_argcount], frame.f_locals
-        arguments = {name: variables[name] for name in names if name in variables}
-        texts = {name: short(value) for name, value in arguments.items() if name != "self"}
-        call = Call(code.co_name, path, tuple(callers), arguments, source, definition, texts)
+        shown = (name for name in names if name in variables and name != "self")
+        texts = {name: short(variables[name]) for name in shown}
+        call = Call(code.co_name, path, tuple(callers), source, definition, texts)
         self.calls.append(call)
         return call
 

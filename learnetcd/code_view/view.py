@@ -81,9 +81,8 @@ def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") ->
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
         text = texts[number - 1].removeprefix(texts[definition.lineno - 1][: definition.col_offset])
         if lines and text.lstrip().startswith("# ") and lines[-1].text.lstrip().startswith("# "):
-            lines[-1] = replace(
-                lines[-1], text=lines[-1].text + text.strip()[1:]
-            )  # a pane wraps it
+            comment = lines[-1].text + text.strip()[1:]  # a pane wraps it
+            lines[-1] = replace(lines[-1], text=comment)
         elif number not in omitted:
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
             value, is_decisive = values.get(number, ""), number in emphasized

@@ -208,9 +208,8 @@ class Sandbox:
         for packet in world.network.packets.values():
             if packet.sent_in == world.step and (kind := self._kind(packet)):
                 is_lost = isinstance(world.arrival(packet), Drop)
-                self.flights.append(
-                    Flight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
-                )
+                flight = Flight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
+                self.flights.append(flight)
 
     def _kind(self, packet: Packet) -> str:
         message = packet.message

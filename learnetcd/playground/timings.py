@@ -60,7 +60,6 @@ class Timings:
     """An observer of a world (`World.observer`) that times each write."""
 
     def __init__(self) -> None:
-        """Start without any writes."""
         self.latest: Timing | None = None
         self.acks: list[Message] = []
         """The latest step's acknowledgments of new entries. Others only confirm a commit index."""
@@ -78,9 +77,8 @@ class Timings:
                 record = world.clients.get(effect.request_id)
                 if record and record.client == load.CLIENT and record.outcome == "done":
                     alone = Replication(member, 0)  # a single member sends no entries
-                    self.latest = _timing(
-                        world, record, self._pending.get(record.request_id, alone)
-                    )
+                    replication = self._pending.get(record.request_id, alone)
+                    self.latest = _timing(world, record, replication)
 
     def forget(self, world: World, count: int = 50) -> None:
         """Keep only the latest writes, whose acknowledgments may still be on their way."""

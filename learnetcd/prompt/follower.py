@@ -16,7 +16,6 @@ class Follower:
     """The `Jobs` of a history in which the prompt has been used."""
 
     def __init__(self, history: History) -> None:
-        """Start with a shell that has observed nothing."""
         self.shell = Shell()
         self.shell.scheduler.monitor = Monitor(history.timeline.decisions_between)
 

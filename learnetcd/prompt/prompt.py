@@ -96,10 +96,6 @@ class Prompt:
                 lines.insert(echo.position, echo.line)
         return tuple(lines)
 
-    def interrupt(self) -> tuple[PromptLine, ...]:
-        """Press Ctrl+C, which abandons an unfinished command or stops the latest job."""
-        return self.run(INTERRUPT)
-
     def lines(self) -> tuple[PromptLine, ...]:
         """The transcript up to the current step."""
         return self.lines_at(None)

@@ -103,7 +103,7 @@ def test_ctrl_c_abandons_a_transaction_and_a_here_document(prompt):
     for first in ("txn -i", "txn <<EOF"):
         prompt.run(first)
         assert prompt.ps1 != "$ "
-        prompt.interrupt()
+        prompt.run("^C")
         assert output(prompt, "put x 1") == ["OK"]
 
 

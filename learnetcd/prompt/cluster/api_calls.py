@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
 from learnetcd.core.wire.proto3 import Message
@@ -15,6 +15,7 @@ from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.ctl.failures import RequestError
 from learnetcd.errors import UserError
 from learnetcd.prompt.cluster.connection import Connection
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.journal import Journal
 from learnetcd.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
 from learnetcd.simulator import world_queries
@@ -27,10 +28,6 @@ from learnetcd.simulator.kubernetes.narration import OK, failure_note
 from learnetcd.simulator.kubernetes.objects import ApiObject
 from learnetcd.simulator.kubernetes.watch_cache import stored_objects
 from learnetcd.simulator.world import World
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
-
 
 TIMEOUT_MS = 8_000
 
@@ -96,9 +93,8 @@ class Caller:
     def _note(self, note: Note) -> Steps[None]:
         """Record a note. Replays compare its sentence, which therefore must not be reworded."""
         scheduler, now = self.context.scheduler, self.context.scheduler.world.now
-        if not (
-            yield Wait(lambda: scheduler.world.now > now, decision=replace(note, is_quiet=True))
-        ):
+        quiet = replace(note, is_quiet=True)
+        if not (yield Wait(lambda: scheduler.world.now > now, decision=quiet)):
             raise Interrupted  # the line is from a recording that was made without kubectl
 
     def _send(self, request: Message) -> Steps[Message]:

@@ -6,7 +6,6 @@ is only a name, so any directory can be used without creating it.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from fnmatch import fnmatchcase
 from functools import partial
 from hashlib import sha256
@@ -19,6 +18,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.disk import backend
 from learnetcd.prompt.cluster import endpoints, startup
 from learnetcd.prompt.cluster.endpoints import clean_path
+from learnetcd.prompt.shell.context import Builtin, Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Pipe
 from learnetcd.prompt.shell.utilities import UsageError, parse_options
@@ -28,7 +28,6 @@ from learnetcd.text import text_to_bytes
 
 if TYPE_CHECKING:
     from learnetcd.prompt.cluster.etcdctl import SimulatedHost
-    from learnetcd.prompt.shell.interpreter import Context
 
 
 def read(context: Context, name: str) -> bytes:
@@ -56,7 +55,7 @@ def save(host: SimulatedHost, call: Call) -> None:
     def receive() -> Steps[None]:
         members = [endpoints.member_at(endpoint) for endpoint in call.settings.endpoints]
         member = host.preferred_member() or max(members, key=scheduler.world.alive)
-        if isinstance(files.find(scheduler.world, path), files.DataDirectory) or path == ".":
+        if _is_folder(host.context, path) or path == ".":
             raise UserError(f'"{path}" is not a regular file: name a file such as backup.db')
         yield from host.connection.reach(member, deadline)
         yield from host.connection.decide(member, SaveBackup(member, path))
@@ -91,6 +90,10 @@ def restore(host: SimulatedHost, call: Call) -> None:
 VERBS = {"snapshot save": save, "snapshot restore": restore}
 
 
+def _is_folder(context: Context, path: str) -> bool:
+    return isinstance(files.find(context.scheduler.world, path), files.DataDirectory)
+
+
 def _matches(context: Context, name: str) -> list[str]:
     """The files that a name or a pattern stands for."""
     world, path = context.scheduler.world, clean_path(name)
@@ -107,7 +110,7 @@ def _ls(context: Context, arguments: list[str]) -> int:
         if not (found := found or _matches(context, f"{clean_path(name)}/?*")) and names:
             raise UsageError(f"cannot access '{name}': No such file or directory")
         for path in found:
-            is_folder = isinstance(files.find(context.scheduler.world, path), files.DataDirectory)
+            is_folder = _is_folder(context, path)
             if "l" in options:
                 mode, size = ("drwx", 4096) if is_folder else ("-rw-", len(read(context, path)))
                 context.stdout.write(f"{mode}------ etcd etcd {size:8} ")
@@ -122,8 +125,7 @@ def _rm(context: Context, arguments: list[str]) -> Steps[int]:
         if not (found := _matches(context, name)) and "f" not in options:
             raise UsageError(f"cannot remove '{name}': No such file or directory", 1)
         for path in found:
-            is_folder = isinstance(files.find(context.scheduler.world, path), files.DataDirectory)
-            if is_folder and not {"r", "R"} & {*options}:
+            if _is_folder(context, path) and not {"r", "R"} & {*options}:
                 raise UsageError(f"cannot remove '{name}': Is a directory", 1)
             yield from _remove(context, path)
     return 0
@@ -149,14 +151,9 @@ def _copy(name: str, context: Context, arguments: list[str]) -> Steps[int]:
     found = files.find(world, source)
     if found is None and source not in context.files:
         raise UsageError(f"cannot stat '{names[0]}': No such file or directory", 1)
-    if name == "cp" and isinstance(found, files.DataDirectory) and not {*"arR"} & {*options}:
+    if name == "cp" and _is_folder(context, source) and not {*"arR"} & {*options}:
         raise UsageError(f"-r not specified; omitting directory '{names[0]}'", 1)
-    is_database = target.endswith(files.DATABASE)
-    if (
-        source == target
-        or is_database
-        or isinstance(files.find(world, target), files.DataDirectory)
-    ):
+    if source == target or target.endswith(files.DATABASE) or _is_folder(context, target):
         raise UsageError(f"cannot overwrite '{names[1]}': remove it, or choose another name", 1)
     if found is None:
         context.files[target] = Pipe(context.files[source].text, is_closed=True)
@@ -167,7 +164,7 @@ def _copy(name: str, context: Context, arguments: list[str]) -> Steps[int]:
     return 0
 
 
-COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+COMMANDS: dict[str, Builtin] = {
     "ls": _ls,
     "rm": _rm,
     **{name: partial(_copy, name) for name in ("cp", "mv")},

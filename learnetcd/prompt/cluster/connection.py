@@ -213,9 +213,8 @@ class Connection:
         self, member: int, request: MemberRequest, deadline: int | None
     ) -> Steps[MemberResponse]:
         """Send a request to a member, and wait for the response."""
-        sent = cast(
-            "Submit", (yield from self.decide(member, Submit(member, 0, request, self.client_name)))
-        )
+        wanted = Submit(member, 0, request, self.client_name)
+        sent = cast("Submit", (yield from self.decide(member, wanted)))
         self._request = self.scheduler.current.request = sent
         self._events_read = 0
         self.scheduler.client_names[sent.request_id] = self.client_name

@@ -5,7 +5,6 @@ from __future__ import annotations
 import getopt
 import re
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.member.version import SERVER_VERSION
@@ -20,6 +19,7 @@ from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.prompt.cluster import endpoints, etcdctl_lines
 from learnetcd.prompt.cluster.connection import Connection
 from learnetcd.prompt.shell import pasted
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Terminal
 from learnetcd.prompt.shell.syntax import UnsupportedError
@@ -28,9 +28,6 @@ from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.gateway import CLUSTER_ID
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 CURL = "Type `curl 127.0.0.1:2379/health`, or /metrics, /version, /livez or /readyz."
 PATHS = "health|metrics|version|livez|readyz"

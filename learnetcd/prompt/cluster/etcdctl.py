@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
@@ -35,17 +35,14 @@ from learnetcd.errors import UserError
 from learnetcd.prompt.cluster import backups, endpoints, etcdctl_lines
 from learnetcd.prompt.cluster.connection import Connection
 from learnetcd.prompt.shell import pasted
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.journal import RESTART, Journal
 from learnetcd.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
-from learnetcd.prompt.shell.streams import Terminal, Writer
+from learnetcd.prompt.shell.streams import Terminal
 from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.text import bytes_to_text, text_to_bytes
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
-
 
 ACTORS = ("watch", "lock", "elect", "lease keep-alive")
 """The verbs that keep running. Each such command is a client of its own in the pictures."""
@@ -64,9 +61,6 @@ class _ProgramByShortName(Program):
         return self.name
 
 
-PROGRAM = _ProgramByShortName(ETCDCTL.name, ETCDCTL.summary, ETCDCTL.verbs, ETCDCTL.flags)
-
-
 def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     """Run the words after `etcdctl`, and return the exit code."""
     if context.variables.get("ETCDCTL_API") == "2":
@@ -81,7 +75,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     if re.match("watch (.* )?(etcdctl |curl .*/)", " ".join(arguments).partition(" -- ")[0]):
         raise UnsupportedError("`watch` for commands", "To repeat a command, press ↑ and Enter.")
     host = SimulatedHost(context, arguments)
-    ended = yield from host.journal.run(host.run_from_start)
+    ended = yield from host.run(ETCDCTL)
     if ended.exit_code:
         context.stderr.write(ended.text)
     if isinstance(context.stdout, Terminal):
@@ -93,7 +87,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         is_misaddressed = host.address_hint and (not member or "unhealthy" in ended.text)
         hint = etcdctl_lines.error_hint(world, arguments, ended.text, member)
         context.hint(host.address_hint if is_misaddressed else hint)
-    elif split_verb(PROGRAM, arguments)[0] == "get":
+    elif split_verb(ETCDCTL, arguments)[0] == "get":
         context.hint(host.connection.miss_hint)
     return ended.exit_code
 
@@ -102,9 +96,7 @@ def run_etcdutl(context: Context, arguments: list[str]) -> Steps[int]:
     """Run the words after `etcdutl`, and return the exit code."""
     if split_verb(ETCDUTL, arguments)[0] in ("defrag", "completion"):
         raise UnsupportedError("this command of `etcdutl`", "For a running member, type `defrag`.")
-    host = SimulatedHost(context, arguments)
-    program = _ProgramByShortName(ETCDUTL.name, ETCDUTL.summary, ETCDUTL.verbs, ETCDUTL.flags)
-    ended = yield from host.journal.run(partial(host.run_from_start, program))
+    ended = yield from SimulatedHost(context, arguments).run(ETCDUTL)
     context.stderr.write(ended.text if ended.exit_code else "")
     return ended.exit_code
 
@@ -148,7 +140,7 @@ class SimulatedHost(Host):
         """Prepare to run a command in the scheduler's current task."""
         self.context, self._arguments = context, arguments
         self._scheduler = scheduler = context.scheduler
-        self._verb, _ = split_verb(PROGRAM, arguments)
+        self._verb, _ = split_verb(ETCDCTL, arguments)
         is_actor = self._verb in ACTORS and "--once" not in arguments
         job = scheduler.current.job
         name = job.terminal or (f"Job {job.number}" if is_actor else YOU)
@@ -169,8 +161,12 @@ class SimulatedHost(Host):
         self.journal = Journal(RequestError, UserError, OSError, Interrupted)
         self._empty_lines = 0
 
-    def run_from_start(self, program: Program = PROGRAM) -> CommandEnded:
+    def run(self, program: Program) -> Steps[CommandEnded]:
         """Run the command until it ends."""
+        renamed = _ProgramByShortName(program.name, program.summary, program.verbs, program.flags)
+        return self.journal.run(partial(self._run_from_start, renamed))
+
+    def _run_from_start(self, program: Program) -> CommandEnded:
         token = CURRENT_HOST.set(self)
         try:
             line.execute(self._arguments, program=program)
@@ -235,7 +231,7 @@ class SimulatedHost(Host):
 
     def write(self, text: str) -> None:
         """Write to stdout."""
-        self._write_once(self.context.stdout, text)
+        self.journal.once(lambda: self.context.stdout.write(text))
 
     def write_bytes(self, data: bytes) -> None:
         """Write binary data to stdout."""
@@ -243,10 +239,7 @@ class SimulatedHost(Host):
 
     def write_error(self, text: str) -> None:
         """Write to stderr."""
-        self._write_once(self.context.stderr, text)
-
-    def _write_once(self, writer: Writer, text: str) -> None:
-        self.journal.once(lambda: writer.write(text))
+        self.journal.once(lambda: self.context.stderr.write(text))
 
     def simulated_file(self, path: str) -> bytes:
         """Read a file of the run."""

@@ -150,10 +150,8 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         cause = f" Down: {', '.join(down)}." if down else ""
         advice = f"One unhealthy endpoint fails the check, even if a majority still works.{cause}"
         return advice if down or world.cuts else ""
-    if (
-        name in ("compact", "compaction")
-        and len(re.findall(r"(?<!\S)\d+", " ".join(arguments))) > 1
-    ):
+    revisions = re.findall(r"(?<!\S)\d+", " ".join(arguments))
+    if name in ("compact", "compaction") and len(revisions) > 1:
         return ALL_ENDPOINTS
     store = endpoints.latest_store(world)
     if "lease not found" in error or "bad lease ID" in error:

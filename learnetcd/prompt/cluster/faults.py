@@ -10,16 +10,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.world import World
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 MEMBER_VERBS = ("crash", "restart", "pause", "resume")
 VERBS = (*MEMBER_VERBS, "partition", "heal")

@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from itertools import pairwise
 
-from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
+from learnetcd.ctl.flags import UsageError, Value, integer, switch, text
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.errors import UserError
 from learnetcd.prompt.cluster.api_calls import Caller, CommandError
@@ -22,6 +22,7 @@ from learnetcd.prompt.cluster.kubectl_output import (
     resource,
     title,
 )
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.simulator.kubernetes import errors
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
@@ -30,9 +31,6 @@ from learnetcd.simulator.kubernetes.narration import program_of
 from learnetcd.simulator.kubernetes.objects import NAMESPACE, ApiObject
 from learnetcd.simulator.language.kubernetes_commands import REPLICAS
 from learnetcd.simulator.language.scene_commands import YOU
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 HELP = """\
 This kubectl talks to a simulated apiserver, which has these commands:
@@ -47,20 +45,12 @@ NO_COLLECTOR = "The garbage collector is not simulated, so the objects that it o
 NO_NODES = "There are no nodes here, so no Pod ever runs or gets ready. Ages are not recorded."
 ONE_NAMESPACE = f"The simulated apiserver has only the namespace `{NAMESPACE}`."
 
-NAMESPACE_FLAG = Flag(("namespace", "n"), FlagKind.TEXT, "")
-IMAGE_FLAG, REPLICAS_FLAG = (
-    Flag(("image",), FlagKind.TEXT, ""),
-    Flag(("replicas",), FlagKind.NUMBER, ""),
-)
+NAMESPACE_FLAG = text("namespace, n", "")
 FLAGS = {
-    "get": (
-        Flag(("output", "o"), FlagKind.TEXT, ""),
-        Flag(("all-namespaces", "A"), FlagKind.SWITCH, ""),
-        Flag(("no-headers",), FlagKind.SWITCH, ""),
-    ),
-    "create": (IMAGE_FLAG, REPLICAS_FLAG),
-    "run": (IMAGE_FLAG,),
-    "scale": (REPLICAS_FLAG, Flag(("resource-version",), FlagKind.NUMBER, "")),
+    "get": (text("output, o", ""), switch("all-namespaces, A", ""), switch("no-headers", "")),
+    "create": (text("image", ""), integer("replicas", "")),
+    "run": (text("image", ""),),
+    "scale": (integer("replicas", ""), integer("resource-version", "")),
     "set": (),
     "delete": (),
 }
@@ -121,24 +111,16 @@ def _report_errors(context: Context, steps: Steps[None]) -> Steps[int]:
 
 
 def _execute(caller: Caller, arguments: list[str]) -> Steps[None]:
-    after = ["", *arguments]
-    words = (
-        w
-        for w, before in zip(arguments, after, strict=False)
-        if before not in ("-n", "--namespace")
-    )
+    pairs = pairwise(["", *arguments])
+    words = (word for before, word in pairs if before not in ("-n", "--namespace"))
     verb = next((word for word in words if not word.startswith("-")), "")
     if verb not in FLAGS:
         raise UsageError(f"`{'kubectl ' + verb if verb else arguments[0]}` is not simulated")
     try:
         flags, (_, *operands) = parse((NAMESPACE_FLAG, *FLAGS[verb]), arguments)
     except UsageError as error:  # a real kubectl may well have the flag
-        message = re.sub(
-            r"unknown (?:flag:|shorthand .* in) (-[^\s;,]+).*",
-            r"the flag \1 is not simulated",
-            str(error),
-        )
-        raise UsageError(message) from None
+        unknown = r"unknown (?:flag:|shorthand .* in) (-[^\s;,]+).*"
+        raise UsageError(re.sub(unknown, r"the flag \1 is not simulated", str(error))) from None
     except ValueError:
         raise UsageError("a flag needs a value") from None
     if verb == "get":
@@ -178,34 +160,30 @@ def _parse_targets(words: list[str], *, needs_name: bool = True) -> list[tuple[s
 
 def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
     context, targets = caller.context, _parse_targets(operands, needs_name=False)
-    if flags.get("output", "") not in FORMATS:
-        raise UsageError(f'the output format "{flags["output"]}" is not simulated')
+    if (output := flags.get("output", "")) not in FORMATS:
+        raise UsageError(f'the output format "{output}" is not simulated')
     namespace = NAMESPACE if flags.get("all-namespaces") else flags.get("namespace", NAMESPACE)
     items: list[ApiObject] = []
     for kind, name in targets:
         if namespace != NAMESPACE and name:
             raise CommandError(f"error: {ONE_NAMESPACE}")
         if name:
-            items.append(
-                (yield from caller.call("get", kind, partial(ApiServer.get, kind=kind, name=name)))
-            )
+            get = partial(ApiServer.get, kind=kind, name=name)
+            items.append((yield from caller.call("get", kind, get)))
         elif namespace == NAMESPACE:
-            items += (
-                yield from caller.call("list", kind, partial(ApiServer.list, kind=kind))
-            ).items
+            listing = yield from caller.call("list", kind, partial(ApiServer.list, kind=kind))
+            items += listing.items
     pods = caller.cached("Pod") if any(item.kind == "Deployment" for item in items) else []
     names = context.scheduler.container_names
     context.stdout.write(format_objects(items, targets, flags, pods, names))
-    if flags.get("output", "") in ("", "wide") and any(item.kind != "Lease" for item in items):
+    if output in ("", "wide") and any(item.kind != "Lease" for item in items):
         context.hint_once(NO_NODES)
-    if not items and flags.get("output", "") in ("", "wide"):
+    if not items and output in ("", "wide"):
         where = "" if flags.get("all-namespaces") else f" in {namespace} namespace."
         context.stderr.write(f"No resources found{where}\n")
         if namespace != NAMESPACE:
             context.hint(ONE_NAMESPACE)
-        elif (
-            any(item.replicas for item in caller.cached("Deployment")) and targets[0][0] != "Lease"
-        ):
+        elif any(one.replicas for one in caller.cached("Deployment")) and targets[0][0] != "Lease":
             context.hint(NO_CONTROLLERS)
 
 
@@ -289,9 +267,8 @@ def _set_image(caller: Caller, operands: list[str]) -> Steps[None]:
 def _delete(caller: Caller, operands: list[str]) -> Steps[None]:
     hint = ""
     for kind, name in _parse_targets(operands):
-        item = yield from caller.call(
-            "delete", kind, partial(ApiServer.delete, kind=kind, name=name)
-        )
+        delete = partial(ApiServer.delete, kind=kind, name=name)
+        item = yield from caller.call("delete", kind, delete)
         caller.context.stdout.write(f'{title(item).partition("/")[0]} "{name}" deleted\n')
         if kind in ("Deployment", "ReplicaSet"):
             hint = NO_COLLECTOR

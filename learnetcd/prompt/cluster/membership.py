@@ -148,9 +148,8 @@ def _add(
     if request.isLearner and any(listed.isLearner for listed in members):
         raise RpcError(errors.TOO_MANY_LEARNERS)
     yield from _confirm_quorum(connection, member, deadline)
-    number = max(connection.world.member_ids) + 1
     scheduler, is_strict = connection.scheduler, connection.world.setup.is_strict
-    number = (is_strict and endpoints.peer_at(urls[0])) or number
+    number = (is_strict and endpoints.peer_at(urls[0])) or max(connection.world.member_ids) + 1
     if not are_valid_ids([number]):
         raise RpcError(FULL)
     if any(number == listed.ID for listed in members):

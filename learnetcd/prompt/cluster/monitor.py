@@ -64,7 +64,6 @@ class Monitor:
     """The meters and the log of each member, up to some step of one branch."""
 
     def __init__(self, decisions_between: Callable[[int, int], list[Decision]]) -> None:
-        """Do nothing until `catch_up` is called."""
         self._decisions_between = decisions_between
         self._world: World | None = None
         self._events: list[tuple[int, TraceEvent]] = []

@@ -9,22 +9,18 @@ A member keeps the flags of its last start, except for `--force-new-cluster`.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.member_changes import choose_transferee
 from learnetcd.prompt.cluster import endpoints, faults, startup
+from learnetcd.prompt.shell.context import Builtin, Context
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps, Wait
 from learnetcd.prompt.shell.utilities import UsageError
 from learnetcd.simulator import calls, load
 from learnetcd.simulator.decisions import Crash, Transfer
 from learnetcd.simulator.world import World
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 FIRST_PID = 100
 READY_MS = 1000
@@ -158,7 +154,7 @@ def signal_command(world: World, pid: str, signal: str) -> list[str]:
     return [verb, member_name(member)] if world.alive(member) else []
 
 
-COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+COMMANDS: dict[str, Builtin] = {
     **{verb: partial(control, verb) for verb in ("stop", "start", "restart")},
     "etcd": _etcd,
     "systemctl": _systemctl,

@@ -9,19 +9,16 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from learnetcd.core.member import identity
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.prompt.cluster import endpoints
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Scheduler, Steps
 from learnetcd.simulator import calls, files, world_queries
 from learnetcd.simulator.decisions import Configure, CreateData, ForceNewCluster
 from learnetcd.simulator.world import World
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 TOKEN = "learnetcd"
 """The token of the cluster with which a run starts."""

@@ -1,5 +1,5 @@
 """A small `sh` for the prompt, with pipes, variables and jobs. Its commands run in simulated time.
 
-Modules, in reading order: `shell`, `syntax`, `interpreter`, `arithmetic`, `scheduler`, `journal`,
-`streams`, `utilities`, `filters`, `jq`, `job_control`, `pasted`, `hints`.
+Modules, in reading order: `shell`, `syntax`, `context`, `interpreter`, `arithmetic`, `scheduler`,
+`journal`, `streams`, `utilities`, `filters`, `jq`, `job_control`, `pasted`, `hints`.
 """

@@ -4,20 +4,16 @@ from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Callable
 from decimal import Decimal
 from itertools import groupby
-from typing import TYPE_CHECKING
 
 from learnetcd.prompt.shell import hints
+from learnetcd.prompt.shell.context import Builtin, Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Reader
 from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.prompt.shell.utilities import UsageError, open_input, parse_number, parse_options
 from learnetcd.text import bytes_to_text, text_to_bytes
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 REGEX_TOKEN = re.compile(r"\[\^?\]?[^\]]*\]|\\.|.", re.DOTALL)
 AWK_PROGRAM = re.compile(r" *\{ *print +\$([0-9]{1,3}|NF)(, *\$([0-9]{1,3}|NF))* *\} *")
@@ -223,7 +219,7 @@ def _base64(context: Context, arguments: list[str]) -> Steps[int]:
     return 0
 
 
-COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+COMMANDS: dict[str, Builtin] = {
     "awk": _awk,
     "base64": _base64,
     **dict.fromkeys(("cat", "less", "more"), _cat),

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from learnetcd.prompt.cluster import (
@@ -17,8 +17,9 @@ from learnetcd.prompt.cluster import (
     processes,
 )
 from learnetcd.prompt.shell import arithmetic, filters, hints, job_control, jq, pasted, utilities
-from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Task, Wait
-from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript, Writer, check_size
+from learnetcd.prompt.shell.context import Builtin, Context
+from learnetcd.prompt.shell.scheduler import Job, Steps, Task, Wait
+from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Writer, check_size
 from learnetcd.prompt.shell.syntax import (
     AS_TEXT,
     MAX_DEPTH,
@@ -37,97 +38,37 @@ from learnetcd.prompt.shell.syntax import (
 )
 
 NOT_FOUND = 127
-SPECIAL_VARIABLES = re.compile(
-    r"0|_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|HOME|HOSTNAME|LINENO|(OLD)?PWD|PATH|PIPESTATUS|PPID"
-    r"|S?RANDOM|SECONDS|SHELL|SHLVL|USER"
-)
-"""A real shell starts with values for these."""
 
 
-@dataclass(slots=True)
-class Context:
-    """What a command can reach. Copies share everything that is mutable."""
-
-    scheduler: Scheduler
-    transcript: Transcript
-    stdin: Reader
-    stdout: Writer
-    stderr: Writer
-    variables: dict[str, str] = field(default_factory=lambda: {"?": "0"})
-    exported: set[str] = field(default_factory=set)
-    """The names of variables, and those of functions with `()`."""
-    functions: dict[str, Script] = field(default_factory=dict)
-    files: dict[str, Pipe] = field(default_factory=dict)
-    arguments: Sequence[str] = ()
-    depth: int = 0
-
-    def with_variables(self, variables: Mapping[str, str]) -> Context:
-        """The context of another process, whose assignments do not affect this one."""
-        return replace(
-            self,
-            variables={**self.variables, **variables},
-            exported={*self.exported, *variables},
-            functions={**self.functions},
-        )
-
-    def assign(self, name: str, value: str) -> None:
-        """Set a variable."""
-        if name in ("IFS", "RANDOM", "SECONDS"):
-            raise UnsupportedError(f"setting {name}")
-        self.variables[name] = value
-
-    def value_of(self, name: str) -> str:
-        """The value of a variable or an argument, which is empty if it is not set."""
-        if name.isdigit() and int(name) < len(self.arguments):
-            return self.arguments[int(name)]
-        if name not in self.variables and SPECIAL_VARIABLES.fullmatch(name):
-            raise UnsupportedError(f"the variable ${name}")
-        return self.variables.get(name, "")
-
-    def hint(self, text: str) -> None:
-        """Add advice to the transcript. It is never part of a command's output."""
-        if text and self.transcript.lines[-1].text != text:
-            self.transcript.add("hint", text)
-
-    def hint_once(self, text: str) -> None:
-        """Add advice, unless the transcript already has it."""
-        if all(line.text != text for line in self.transcript.lines):
-            self.hint(text)
-
-    def report(self, error: ShellError) -> None:
-        """Print the error that has ended a task."""
-        self.variables["?"] = "2"
-        self.transcript.add("error", f"sh: {error}")
-
-    def run(self, words: Sequence[str]) -> Steps[int]:
-        """Run a function, a built-in command or etcdctl."""
-        if self.depth > MAX_DEPTH:
-            raise ShellError("the commands are nested too deeply")
-        inner = replace(self, depth=self.depth + 1)
-        if words[0] in self.functions:
-            inner.arguments = words
-            return (yield from run_script(self.functions[words[0]], inner))
-        words, variables, is_in_container = pasted.unwrap(words)
-        inner = inner.with_variables(variables) if variables else inner
-        self.hint_once(hints.NO_CONTAINERS if is_in_container else "")
-        name, *arguments = words
-        if faults.is_fault(words) and name not in processes.COMMANDS:
-            return (yield from faults.run(inner, words))
-        if name in BUILTINS:
-            try:
-                result = BUILTINS[name](inner, arguments)
-                return result if isinstance(result, int) else (yield from result)
-            except utilities.UsageError as error:
-                self.stderr.write(f"{name}: {error}\n")
-                return error.exit_code
-        if (etcdctl_arguments := etcdctl_lines.etcdctl_arguments(words)) is not None:
-            return (yield from etcdctl.run(inner, etcdctl_arguments))
-        advice = hints.unknown_command_hint(name)
-        if hints.is_shell_builtin(words) or not isinstance(self.stdout, Terminal):
-            raise UnsupportedError(f"`{name}`", advice)  # or what follows would go wrong
-        self.stderr.write(f"{name}: command not found\n")
-        self.hint(advice)
-        return NOT_FOUND
+def run_words(context: Context, words: Sequence[str]) -> Steps[int]:
+    """Run a function, a built-in command or etcdctl."""
+    if context.depth > MAX_DEPTH:
+        raise ShellError("the commands are nested too deeply")
+    inner = replace(context, depth=context.depth + 1)
+    if words[0] in context.functions:
+        inner.arguments = words
+        return (yield from run_script(context.functions[words[0]], inner))
+    words, variables, is_in_container = pasted.unwrap(words)
+    inner = inner.with_variables(variables) if variables else inner
+    context.hint_once(hints.NO_CONTAINERS if is_in_container else "")
+    name, *arguments = words
+    if faults.is_fault(words) and name not in processes.COMMANDS:
+        return (yield from faults.run(inner, words))
+    if name in BUILTINS:
+        try:
+            result = BUILTINS[name](inner, arguments)
+            return result if isinstance(result, int) else (yield from result)
+        except utilities.UsageError as error:
+            context.stderr.write(f"{name}: {error}\n")
+            return error.exit_code
+    if (etcdctl_arguments := etcdctl_lines.etcdctl_arguments(words)) is not None:
+        return (yield from etcdctl.run(inner, etcdctl_arguments))
+    advice = hints.unknown_command_hint(name)
+    if hints.is_shell_builtin(words) or not isinstance(context.stdout, Terminal):
+        raise UnsupportedError(f"`{name}`", advice)  # or what follows would go wrong
+    context.stderr.write(f"{name}: command not found\n")
+    context.hint(advice)
+    return NOT_FOUND
 
 
 def can_run(line: str) -> bool:
@@ -296,9 +237,8 @@ def _run_compound_command(command: Command, words: list[str], context: Context) 
                 context.assign(command.name, word)
                 exit_code = yield from run_script(scripts[0], context)
         case "while" | "until":
-            while bool((yield from run_script(scripts[0], context))) == (
-                command.keyword == "until"
-            ):
+            needs_failure = command.keyword == "until"
+            while bool((yield from run_script(scripts[0], context))) == needs_failure:
                 context.scheduler.count_command()
                 exit_code = yield from run_script(scripts[1], context)
         case _:  # a group is like an `if` that has only an `else`
@@ -341,7 +281,7 @@ def _time(context: Context, arguments: list[str]) -> Steps[int]:
 
 
 REPAIRS = {**processes.COMMANDS, **backups.COMMANDS, "etcdutl": etcdctl.run_etcdutl}
-BUILTINS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+BUILTINS: dict[str, Builtin] = {
     **utilities.COMMANDS,
     **filters.COMMANDS,
     **job_control.COMMANDS,

@@ -8,16 +8,12 @@ kill -STOP $!      the client freezes, but a command that it runs continues
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from learnetcd.prompt.cluster import endpoints, processes
+from learnetcd.prompt.shell.context import Builtin, Context
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError, UnsupportedError
 from learnetcd.prompt.shell.utilities import UsageError
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 FOREGROUND_MS = 20_000
 """A command that takes longer moves to the background, unless it is a long `sleep`."""
@@ -43,13 +39,12 @@ def new_job(scheduler: Scheduler, text: str, *, replaces_current: bool = False) 
 
 def wait_until_started(scheduler: Scheduler, job: Job) -> Steps[None]:
     """Give a new job a head start, so that a watch sees the effect of the next command."""
-    yield Wait(
-        lambda: (
-            scheduler.is_idle(job)
-            or any(task.wait.deadline and task.request is None for task in scheduler.tasks_of(job))
-        ),
-        scheduler.world.now + START_MS,
-    )
+
+    def has_started() -> bool:
+        tasks = scheduler.tasks_of(job)
+        return scheduler.is_idle(job) or any(one.wait.deadline and not one.request for one in tasks)
+
+    yield Wait(has_started, scheduler.world.now + START_MS)
 
 
 def interrupt(scheduler: Scheduler, job: Job) -> None:
@@ -135,7 +130,7 @@ def _find_job(context: Context, name: str) -> Job | None:
     return None
 
 
-COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+COMMANDS: dict[str, Builtin] = {
     "sleep": sleep,
     "jobs": list_jobs,
     "kill": kill,

@@ -5,14 +5,11 @@ from __future__ import annotations
 import base64
 import json
 import re
-from typing import TYPE_CHECKING
 
+from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.prompt.shell.utilities import UsageError, open_input, parse_options
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 STEP = r"\.([A-Za-z_]\w*)|\.?\[(\d{0,9})\]"
 
@@ -38,9 +35,8 @@ def run(context: Context, arguments: list[str]) -> Steps[int]:
             values = [selected for value in values for selected in _select(value, name, index)]
         for value in map(_decode, values) if decodes else values:
             shown = json.dumps(value, ensure_ascii=False, indent=indent, separators=(",", colon))
-            context.stdout.write(
-                f"{value if 'r' in options and isinstance(value, str) else shown}\n"
-            )
+            is_raw = "r" in options and isinstance(value, str)
+            context.stdout.write(f"{value if is_raw else shown}\n")
     if text.strip():
         raise UsageError("parse error: the input is not JSON. Give etcdctl `-w json`.")
     return 0

@@ -12,7 +12,8 @@ from dataclasses import replace
 from learnetcd.prompt import terminals
 from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.prompt.shell import hints, job_control
-from learnetcd.prompt.shell.interpreter import Context, run_script
+from learnetcd.prompt.shell.context import Context
+from learnetcd.prompt.shell.interpreter import run_script, run_words
 from learnetcd.prompt.shell.scheduler import Job, Scheduler, Steps, Wait, is_settled
 from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript
 from learnetcd.prompt.shell.syntax import IncompleteInputError, Script, ShellError, parse
@@ -35,7 +36,6 @@ class Shell:
     """The variables, files, jobs and transcript of the prompt, at one step of a run."""
 
     def __init__(self) -> None:
-        """Start before the first step of a run."""
         self.step, self.branch = 0, ""
         self.scheduler = Scheduler()
         self.transcript = Transcript()
@@ -184,13 +184,10 @@ class Shell:
         name, transcript = self._terminal, self.transcript
         if name not in self._contexts:
             stdin = Reader(Pipe(is_closed=True))
-            stdout, stderr = (
-                Terminal(transcript, "output", name),
-                Terminal(transcript, "error", name),
-            )
-            context = self._contexts[name] = Context(
-                self.scheduler, transcript, stdin, stdout, stderr
-            )
+            stdout = Terminal(transcript, "output", name)
+            stderr = Terminal(transcript, "error", name)
+            context = Context(run_words, self.scheduler, transcript, stdin, stdout, stderr)
+            self._contexts[name] = context
             context.files = next(iter(self._contexts.values())).files
         return self._contexts[name]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from dataclasses import dataclass
-from typing import Literal, NamedTuple, Protocol
+from typing import Literal, NamedTuple
 
 from learnetcd.prompt.shell.scheduler import Steps, Wait
 from learnetcd.prompt.shell.syntax import ShellError
@@ -37,7 +37,6 @@ class Transcript:
     """The lines of the prompt, each with the step at which it appeared."""
 
     def __init__(self) -> None:
-        """Start empty."""
         self.step = 0
         self.lines: list[PromptLine] = []
         self._steps: list[int] = []
@@ -75,13 +74,6 @@ class Transcript:
         return tuple(self.lines[0 if with_cleared else first : bisect_right(self._steps, step)])
 
 
-class Writer(Protocol):
-    """A command's stdout or stderr."""
-
-    def write(self, text: str) -> None:
-        """Append text."""
-
-
 @dataclass(frozen=True, slots=True)
 class Terminal:
     """Writes to the transcript."""
@@ -106,6 +98,9 @@ class Pipe:
     def write(self, text: str) -> None:
         """Append text."""
         self.text = check_size(self.text + text)
+
+
+Writer = Terminal | Pipe
 
 
 @dataclass(slots=True)

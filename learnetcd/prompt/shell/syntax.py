@@ -303,10 +303,8 @@ class _Parser:
                 scripts += [self.script()] if self.take("else") else []
                 self.expect("fi")
                 return Command("if", scripts=scripts)
-            case "while":
-                return Command("while", scripts=[*map(self.script_until, ("do", "done"))])
-            case "until":
-                return Command("until", scripts=[*map(self.script_until, ("do", "done"))])
+            case "while" | "until" as loop:
+                return Command(loop, scripts=[*map(self.script_until, ("do", "done"))])
             case "for":
                 if not (variable := self.take(rf"({NAME})\s+in{WORD_END}")):
                     raise UnsupportedError("this form of `for`", "Use `for NAME in WORDS; do`.")

@@ -8,20 +8,17 @@ from __future__ import annotations
 import getopt
 import operator
 import re
-from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from learnetcd.core.store.timestamp import format_ns
 from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.prompt.shell import hints
+from learnetcd.prompt.shell.context import Builtin, Context
 from learnetcd.prompt.shell.scheduler import Steps
 from learnetcd.prompt.shell.streams import Pipe, Reader
 from learnetcd.prompt.shell.syntax import NAME, UnsupportedError
 from learnetcd.simulator.files import Backup, find, paths
 from learnetcd.text import bytes_to_text, text_to_bytes
-
-if TYPE_CHECKING:
-    from learnetcd.prompt.shell.interpreter import Context
 
 ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}
 COMPARISONS = {
@@ -255,7 +252,7 @@ def _help(context: Context, arguments: list[str]) -> Steps[int]:
     return 0
 
 
-COMMANDS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
+COMMANDS: dict[str, Builtin] = {
     "echo": _echo,
     "printf": _printf,
     "seq": _seq,
