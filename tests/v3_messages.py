@@ -72,7 +72,9 @@ OUR_CLASSES = {
     name: value
     for module in MODULES
     for name, value in vars(module).items()
-    if isinstance(value, type) and issubclass(value, Message) and value is not Message
+    if isinstance(value, type)
+    and issubclass(value, Message)
+    and value not in (Message, values.Response)
 }
 """Our classes, by name."""
 

@@ -64,9 +64,7 @@ def requested_writes(request: object) -> Iterator[tuple[bytes, bytes | None]]:
             yield request.key, None
         case TxnRequest():
             for op in request.success:
-                yield from requested_writes(
-                    op.request_put or op.request_delete_range or op.request_txn
-                )
+                yield from requested_writes(op.request)
         case KeyRequest() if request.method is not Method.GET:
             value = None if request.method is Method.DELETE else text_to_bytes(request.value)
             yield text_to_bytes(request.path), value

@@ -47,7 +47,7 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import auth
 from learnetcd.core.wire.rpcpb.auth import Permission, Role, User, UserAddOptions
 from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response, ResponseHeader
 
 FIRST_REVISION = 1
 
@@ -93,7 +93,7 @@ class Accounts:
                 token = f"{request.simple_token}.{index}"
                 return auth.AuthenticateResponse(header, token)
         self.change(request, index)
-        return RESPONSE_TYPES[type(request)](header)  # type: ignore[call-arg]  # each has a header
+        return RESPONSE_TYPES[type(request)](header)
 
     def change(self, request: Message, index: int) -> None:
         """Apply a request that modifies the accounts."""
@@ -266,7 +266,7 @@ class Accounts:
         return copy
 
 
-RESPONSE_TYPES: dict[type[Message], type[Message]] = {
+RESPONSE_TYPES: dict[type[Message], type[Response]] = {
     auth.AuthEnableRequest: auth.AuthEnableResponse,
     auth.AuthDisableRequest: auth.AuthDisableResponse,
     auth.AuthUserAddRequest: auth.AuthUserAddResponse,

@@ -84,13 +84,12 @@ def check_operations(request: TxnRequest, max_operations: int) -> None:
     reject_if(longest > max_operations, TOO_MANY_OPERATIONS)
     reject_if(not all(compare.key for compare in request.compare), KEY_NOT_PROVIDED)
     for operation in (*request.success, *request.failure):
-        if operation.request_txn is not None:
-            check_operations(operation.request_txn, max_operations - longest)
-            continue
-        inner = operation.request_range or operation.request_put or operation.request_delete_range
-        if inner is None:
+        if operation.request is None:
             raise RpcError(KEY_NOT_FOUND)  # etcd's error for an empty operation
-        check(inner)
+        if isinstance(operation.request, TxnRequest):
+            check_operations(operation.request, max_operations - longest)
+        else:
+            check(operation.request)
 
 
 def check_account(request: Message) -> None:

@@ -41,14 +41,8 @@ def operations(request: Message) -> Iterator[Message]:
     for compare in request.compare:
         yield RangeRequest(compare.key, compare.range_end)
     for operation in (*request.success, *request.failure):
-        inner = (
-            operation.request_range
-            or operation.request_put
-            or operation.request_delete_range
-            or operation.request_txn
-        )
-        if inner is not None:
-            yield from operations(inner)
+        if operation.request is not None:
+            yield from operations(operation.request)
 
 
 def count_records(store: Mvcc, operation: Message) -> int:

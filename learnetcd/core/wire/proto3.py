@@ -54,7 +54,7 @@ class Scalar(Generic[Value]):
 
     name: str
     wire_type: int
-    zero_expression: Value
+    zero: Value
     read: str
     """An expression that converts `number` or `content` to a Python value."""
     write: str = "value"
@@ -99,9 +99,9 @@ class Row:
     presence: Presence
 
 
-def declare_field(number: int, kind: object, presence: Presence, zero_expression: object) -> Any:  # noqa: ANN401
+def declare_field(number: int, kind: object, presence: Presence, default: object) -> Any:  # noqa: ANN401
     """Create a dataclass field whose metadata holds its number, type and presence."""
-    return dataclasses.field(default=zero_expression, metadata={"row": (number, kind, presence)})
+    return dataclasses.field(default=default, metadata={"row": (number, kind, presence)})
 
 
 EnumT = TypeVar("EnumT", bound=IntEnum)
@@ -117,10 +117,9 @@ def field(number: int, kind: type[MessageT]) -> MessageT | None: ...
 def field(number: int, kind: Any) -> Any:
     """Declare a field. Its default is the type's zero value, or None for a message."""
     if isinstance(kind, Scalar):
-        return declare_field(number, kind, Presence.ONCE, kind.zero_expression)
-    return declare_field(
-        number, kind, Presence.ONCE, kind(0) if issubclass(kind, IntEnum) else None
-    )
+        return declare_field(number, kind, Presence.ONCE, kind.zero)
+    default = kind(0) if issubclass(kind, IntEnum) else None
+    return declare_field(number, kind, Presence.ONCE, default)
 
 
 @overload
@@ -327,7 +326,7 @@ def zero_expression(row: Row) -> str:
     if row.presence is Presence.UNION:
         return "None"
     if isinstance(row.type, Scalar):
-        return repr(row.type.zero_expression)
+        return repr(row.type.zero)
     return f"names{row.number}[0]" if issubclass(row.type, IntEnum) else "None"
 
 

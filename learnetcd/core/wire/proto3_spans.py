@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from enum import IntEnum
 
-from learnetcd.core.wire.proto3 import CODECS, Message, Scalar, read_varint, skip_field
+from learnetcd.core.wire.proto3 import BOOL, CODECS, INT64, Message, read_varint, skip_field
 from learnetcd.core.wire.protobuf import LENGTH_DELIMITED, VARINT, Span
 
 
@@ -37,16 +37,15 @@ def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -
         if isinstance(row.type, type) and issubclass(row.type, Message):
             yield Span(name, start + begin, at - begin, None)
             yield from spans(row.type, content, start + at, f"{name}.")
-            at += number
         else:
-            at += number
-            yield Span(name, start + begin, at - begin, content)
+            yield Span(name, start + begin, at + number - begin, content)
+        at += number
 
 
 def varint_to_value(kind: object, number: int) -> object:
     """Convert a decoded varint to a value of the field's type."""
     if isinstance(kind, type) and issubclass(kind, IntEnum):
         return next((name for name in kind if name == number), number)
-    if isinstance(kind, Scalar) and kind.name == "bool":
+    if kind is BOOL:
         return bool(number)
-    return number - (number >> 63 << 64) if getattr(kind, "name", "") == "int64" else number
+    return number - (number >> 63 << 64) if kind is INT64 else number

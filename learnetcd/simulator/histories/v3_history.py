@@ -111,9 +111,7 @@ def written_ranges(message: Message | None) -> Iterator[KeyRange]:
             yield key_range(message.key, message.range_end)
         case TxnRequest():
             for operation in (*message.success, *message.failure):
-                yield from written_ranges(
-                    operation.request_put or operation.request_delete_range or operation.request_txn
-                )
+                yield from written_ranges(operation.request)
 
 
 # --- responses ------------------------------------------------------------------------------------

@@ -71,7 +71,7 @@ from learnetcd.core.wire.rpcpb.maintenance import (
     AlarmRequest,
     AlarmType,
 )
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response, ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
 
 if TYPE_CHECKING:
@@ -304,10 +304,9 @@ def build_response(member: Member, result: Message | RpcError) -> V3MemberRespon
 
 def with_full_header(member: Member, response: Message) -> Message:
     """Complete a response's header. Headers nested in a transaction are left unchanged."""
-    partial_header = getattr(response, "header", None)
-    if partial_header is None:
+    if not isinstance(response, Response) or response.header is None:
         return response  # alarm responses have no header
-    return replace(response, header=header(member, partial_header.revision))  # type: ignore[type-var]
+    return replace(response, header=header(member, response.header.revision))
 
 
 def header(member: Member, revision: int | None = None) -> ResponseHeader:

@@ -146,8 +146,7 @@ def describe_operation(operation: RequestOp) -> str:
     """Describe one operation of a transaction, putting a nested transaction in parentheses."""
     if operation.request_txn is not None:
         return f"({describe_request(operation.request_txn)})"
-    parts = (operation.request_range, operation.request_put, operation.request_delete_range)
-    return next((describe_request(part) for part in parts if part is not None), "nothing")
+    return "nothing" if operation.request is None else describe_request(operation.request)
 
 
 def describe_alarm_request(request: AlarmRequest) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from enum import IntEnum
 
 from learnetcd.core.wire.proto3 import BOOL, BYTES, STRING, UINT64, Message, field, repeated
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 # --- database records ---------------------------------------------------------------------------
@@ -67,10 +67,8 @@ class AuthEnableRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthEnableResponse(Message):
+class AuthEnableResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -79,10 +77,8 @@ class AuthDisableRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthDisableResponse(Message):
+class AuthDisableResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -91,10 +87,9 @@ class AuthStatusRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthStatusResponse(Message):
+class AuthStatusResponse(Response):
     """Whether authentication is enabled, and the revision of the users and roles."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     enabled: bool = field(2, BOOL)
     authRevision: int = field(3, UINT64)
 
@@ -108,10 +103,9 @@ class AuthenticateRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthenticateResponse(Message):
+class AuthenticateResponse(Response):
     """The token, which the client sends with each request."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     token: str = field(2, STRING)
 
 
@@ -127,10 +121,8 @@ class AuthUserAddRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserAddResponse(Message):
+class AuthUserAddResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -141,10 +133,9 @@ class AuthUserGetRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserGetResponse(Message):
+class AuthUserGetResponse(Response):
     """The user's roles."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     roles: tuple[str, ...] = repeated(2, STRING)
 
 
@@ -154,10 +145,9 @@ class AuthUserListRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserListResponse(Message):
+class AuthUserListResponse(Response):
     """All users."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     users: tuple[str, ...] = repeated(2, STRING)
 
 
@@ -169,10 +159,8 @@ class AuthUserDeleteRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserDeleteResponse(Message):
+class AuthUserDeleteResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -186,10 +174,8 @@ class AuthUserChangePasswordRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserChangePasswordResponse(Message):
+class AuthUserChangePasswordResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -201,10 +187,8 @@ class AuthUserGrantRoleRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserGrantRoleResponse(Message):
+class AuthUserGrantRoleResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -216,10 +200,8 @@ class AuthUserRevokeRoleRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthUserRevokeRoleResponse(Message):
+class AuthUserRevokeRoleResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -230,10 +212,8 @@ class AuthRoleAddRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleAddResponse(Message):
+class AuthRoleAddResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -244,10 +224,9 @@ class AuthRoleGetRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleGetResponse(Message):
+class AuthRoleGetResponse(Response):
     """The role's permissions."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     perm: tuple[Permission, ...] = repeated(2, Permission)
 
 
@@ -257,10 +236,9 @@ class AuthRoleListRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleListResponse(Message):
+class AuthRoleListResponse(Response):
     """All roles."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     roles: tuple[str, ...] = repeated(2, STRING)
 
 
@@ -272,10 +250,8 @@ class AuthRoleDeleteRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleDeleteResponse(Message):
+class AuthRoleDeleteResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -287,10 +263,8 @@ class AuthRoleGrantPermissionRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleGrantPermissionResponse(Message):
+class AuthRoleGrantPermissionResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -303,7 +277,5 @@ class AuthRoleRevokePermissionRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AuthRoleRevokePermissionResponse(Message):
+class AuthRoleRevokePermissionResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)

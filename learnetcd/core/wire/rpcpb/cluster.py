@@ -6,7 +6,7 @@ Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 from __future__ import annotations
 
 from learnetcd.core.wire.proto3 import BOOL, STRING, UINT64, Message, field, repeated
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -30,10 +30,9 @@ class MemberAddRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MemberAddResponse(Message):
+class MemberAddResponse(Response):
     """The new member, and all members."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     member: Member | None = field(2, Member)
     members: tuple[Member, ...] = repeated(3, Member)
 
@@ -46,10 +45,9 @@ class MemberRemoveRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MemberRemoveResponse(Message):
+class MemberRemoveResponse(Response):
     """The remaining members."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     members: tuple[Member, ...] = repeated(2, Member)
 
 
@@ -62,10 +60,9 @@ class MemberUpdateRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MemberUpdateResponse(Message):
+class MemberUpdateResponse(Response):
     """All members."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     members: tuple[Member, ...] = repeated(2, Member)
 
 
@@ -77,10 +74,9 @@ class MemberPromoteRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MemberPromoteResponse(Message):
+class MemberPromoteResponse(Response):
     """All members."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     members: tuple[Member, ...] = repeated(2, Member)
 
 
@@ -93,8 +89,7 @@ class MemberListRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MemberListResponse(Message):
+class MemberListResponse(Response):
     """All members."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     members: tuple[Member, ...] = repeated(2, Member)

@@ -6,7 +6,7 @@ Source: etcd 3.4 etcdserver/api/v3election/v3electionpb/v3election.proto.
 from __future__ import annotations
 
 from learnetcd.core.wire.proto3 import BYTES, INT64, Message, field
-from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
+from learnetcd.core.wire.rpcpb.values import KeyValue, Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -34,10 +34,9 @@ class CampaignRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class CampaignResponse(Message):
+class CampaignResponse(Response):
     """The client is now the leader."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     leader: LeaderKey | None = field(2, LeaderKey)
 
 
@@ -50,10 +49,8 @@ class ProclaimRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class ProclaimResponse(Message):
+class ProclaimResponse(Response):
     """The leader's value has been changed."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -64,10 +61,9 @@ class LeaderRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaderResponse(Message):
+class LeaderResponse(Response):
     """The leader's key and value."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     kv: KeyValue | None = field(2, KeyValue)
 
 
@@ -79,7 +75,5 @@ class ResignRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class ResignResponse(Message):
+class ResignResponse(Response):
     """The client has resigned, so the next candidate becomes the leader."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from enum import IntEnum
 
 from learnetcd.core.wire.proto3 import BOOL, BYTES, INT64, Message, field, repeated, union
-from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
+from learnetcd.core.wire.rpcpb.values import KeyValue, Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 # --- reading ------------------------------------------------------------------------------------
@@ -55,10 +55,9 @@ class RangeRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class RangeResponse(Message):
+class RangeResponse(Response):
     """The keys that were found."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     kvs: tuple[KeyValue, ...] = repeated(2, KeyValue)
     more: bool = field(3, BOOL)
     """Whether `limit` truncated the results."""
@@ -85,10 +84,9 @@ class PutRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class PutResponse(Message):
+class PutResponse(Response):
     """The key has been written."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     prev_kv: KeyValue | None = field(2, KeyValue)
 
 
@@ -102,10 +100,9 @@ class DeleteRangeRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class DeleteRangeResponse(Message):
+class DeleteRangeResponse(Response):
     """The number of keys that were deleted."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     deleted: int = field(2, INT64)
     prev_kvs: tuple[KeyValue, ...] = repeated(3, KeyValue)
 
@@ -156,6 +153,13 @@ class RequestOp(Message):
     request_delete_range: DeleteRangeRequest | None = union(3, DeleteRangeRequest)
     request_txn: TxnRequest | None = union(4, "TxnRequest")
 
+    @property
+    def request(self) -> RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest | None:
+        """The field that is set."""
+        return (
+            self.request_range or self.request_put or self.request_delete_range or self.request_txn
+        )
+
 
 @fast_dataclass(frozen=True, slots=True)
 class ResponseOp(Message):
@@ -187,10 +191,9 @@ class TxnRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class TxnResponse(Message):
+class TxnResponse(Response):
     """Which branch was executed, and the response to each of its operations."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     succeeded: bool = field(2, BOOL)
     responses: tuple[ResponseOp, ...] = repeated(3, ResponseOp)
 
@@ -208,7 +211,5 @@ class CompactionRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class CompactionResponse(Message):
+class CompactionResponse(Response):
     """The history has been compacted."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)

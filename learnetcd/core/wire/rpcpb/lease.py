@@ -6,7 +6,7 @@ Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto, lease/leasepb/lease.proto.
 from __future__ import annotations
 
 from learnetcd.core.wire.proto3 import BOOL, BYTES, INT64, STRING, Message, field, repeated
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -20,10 +20,9 @@ class LeaseGrantRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaseGrantResponse(Message):
+class LeaseGrantResponse(Response):
     """The new lease, with the TTL that was actually granted."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
     TTL: int = field(3, INT64)
     error: str = field(4, STRING)
@@ -37,10 +36,8 @@ class LeaseRevokeRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaseRevokeResponse(Message):
+class LeaseRevokeResponse(Response):
     """The lease has been revoked."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -51,10 +48,9 @@ class LeaseKeepAliveRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaseKeepAliveResponse(Message):
+class LeaseKeepAliveResponse(Response):
     """The lease's new TTL, or 0 if the lease does not exist."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
     TTL: int = field(3, INT64)
 
@@ -68,10 +64,9 @@ class LeaseTimeToLiveRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaseTimeToLiveResponse(Message):
+class LeaseTimeToLiveResponse(Response):
     """The remaining and granted TTLs in seconds. `TTL` is -1 if the lease does not exist."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
     TTL: int = field(3, INT64)
     grantedTTL: int = field(4, INT64)
@@ -91,10 +86,9 @@ class LeaseStatus(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LeaseLeasesResponse(Message):
+class LeaseLeasesResponse(Response):
     """All leases."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     leases: tuple[LeaseStatus, ...] = repeated(2, LeaseStatus)
 
 

@@ -6,7 +6,7 @@ Source: etcd 3.4 etcdserver/api/v3lock/v3lockpb/v3lock.proto.
 from __future__ import annotations
 
 from learnetcd.core.wire.proto3 import BYTES, INT64, Message, field
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -20,10 +20,9 @@ class LockRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class LockResponse(Message):
+class LockResponse(Response):
     """The client holds the lock."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     key: bytes = field(2, BYTES)
     """A key that exists for as long as the client holds the lock."""
 
@@ -36,7 +35,5 @@ class UnlockRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class UnlockResponse(Message):
+class UnlockResponse(Response):
     """The lock has been released."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)

@@ -18,7 +18,7 @@ from learnetcd.core.wire.proto3 import (
     field,
     repeated,
 )
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 # --- alarms -------------------------------------------------------------------------------------
@@ -65,10 +65,9 @@ class AlarmRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class AlarmResponse(Message):
+class AlarmResponse(Response):
     """The alarms that the request listed or changed."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     alarms: tuple[AlarmMember, ...] = repeated(2, AlarmMember)
 
 
@@ -89,10 +88,9 @@ class DowngradeInfo(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class StatusResponse(Message):
+class StatusResponse(Response):
     """The member's status, including its view of who the leader is."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     version: str = field(2, STRING)
     dbSize: int = field(3, INT64)
     leader: int = field(4, UINT64)
@@ -115,10 +113,9 @@ class HashRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class HashResponse(Message):
+class HashResponse(Response):
     """The checksum."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     hash: int = field(2, UINT32)
 
 
@@ -130,10 +127,9 @@ class HashKVRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class HashKVResponse(Message):
+class HashKVResponse(Response):
     """The checksum."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     hash: int = field(2, UINT32)
     compact_revision: int = field(3, INT64)
     hash_revision: int = field(4, INT64)
@@ -149,10 +145,8 @@ class DefragmentRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class DefragmentResponse(Message):
+class DefragmentResponse(Response):
     """An acknowledgment that the request succeeded."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -161,10 +155,9 @@ class SnapshotRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class SnapshotResponse(Message):
+class SnapshotResponse(Response):
     """One chunk of the database. The last chunk is the SHA-256 hash of all the others."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     remaining_bytes: int = field(2, UINT64)
     blob: bytes = field(3, BYTES)
     version: str = field(4, STRING)
@@ -182,7 +175,5 @@ class MoveLeaderRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class MoveLeaderResponse(Message):
+class MoveLeaderResponse(Response):
     """Leadership has been transferred."""
-
-    header: ResponseHeader | None = field(1, ResponseHeader)

@@ -23,6 +23,13 @@ class ResponseHeader(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
+class Response(Message):
+    """The base class of etcd's responses, whose first field is the header."""
+
+    header: ResponseHeader | None = field(1, ResponseHeader)
+
+
+@fast_dataclass(frozen=True, slots=True)
 class KeyValue(Message):
     """A key-value pair at one revision. The database's `key` bucket uses the same encoding."""
 

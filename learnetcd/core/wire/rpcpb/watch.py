@@ -17,7 +17,7 @@ from learnetcd.core.wire.proto3 import (
     repeated,
     union,
 )
-from learnetcd.core.wire.rpcpb.values import Event, ResponseHeader
+from learnetcd.core.wire.rpcpb.values import Event, Response
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -68,10 +68,9 @@ class WatchRequest(Message):
 
 
 @fast_dataclass(frozen=True, slots=True)
-class WatchResponse(Message):
+class WatchResponse(Response):
     """Reports that a watcher was created or canceled, or delivers its events."""
 
-    header: ResponseHeader | None = field(1, ResponseHeader)
     watch_id: int = field(2, INT64)
     created: bool = field(3, BOOL)
     canceled: bool = field(4, BOOL)

@@ -12,7 +12,7 @@ from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
 from learnetcd.stage.pictures.keys.clients import Client, Run
-from learnetcd.stage.pictures.keys.exchanges import Exchange, operation_of, request_text
+from learnetcd.stage.pictures.keys.exchanges import Exchange, request_text
 from learnetcd.stage.pictures.keys.grid import Grid
 from learnetcd.stage.pictures.keys.versions import (
     Version,
@@ -230,7 +230,7 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
 
 
 def _operations_text(branch: tuple[RequestOp, ...]) -> str:
-    return ", ".join(request_text(operation_of(op)) for op in branch[:4]) or "nothing"
+    return ", ".join(request_text(op.request) for op in branch[:4]) or "nothing"
 
 
 def _describe_actual_value(run: Run, exchange: Exchange, compares: tuple[Compare, ...]) -> str:

@@ -191,11 +191,6 @@ def request_text(message: Message | None) -> str:
             return shorten(with_lease_labels(describe_request(message)), REQUEST_WIDTH)
 
 
-def operation_of(op: kv.RequestOp) -> Message | None:
-    """The request inside one operation of a transaction."""
-    return op.request_put or op.request_range or op.request_delete_range or op.request_txn
-
-
 def _read_and_written_versions(
     message: Message | None, response: Message | None, revision: int
 ) -> tuple[list[Version], list[Version]]:
@@ -218,7 +213,7 @@ def _read_and_written_versions(
             for op, part in zip(branch[:SCAN_LIMIT], outcome.responses, strict=False):
                 inner = part.response_put or part.response_range or part.response_delete_range
                 reads, writes = _read_and_written_versions(
-                    operation_of(op), inner or part.response_txn, revision
+                    op.request, inner or part.response_txn, revision
                 )
                 seen += reads
                 written += writes
