@@ -46,13 +46,13 @@ class Write(NamedTuple):
         return f"{self.verb} {self.name} (if resourceVersion is {self.resource_version})"
 
 
-def build_transaction(key: bytes, revision: int, value: bytes | None, lease: int = 0) -> TxnRequest:
+def build_transaction(key: bytes, revision: int, value: bytes | None) -> TxnRequest:
     """Build a create (revision 0), an update, or a delete (value None)."""
     compare = Compare(CompareResult.EQUAL, CompareTarget.MOD, key, mod_revision=revision)
     if value is None:
         success = RequestOp(request_delete_range=DeleteRangeRequest(key))
     else:
-        success = RequestOp(request_put=PutRequest(key, value, lease))
+        success = RequestOp(request_put=PutRequest(key, value))
     failure = (RequestOp(request_range=RangeRequest(key)),) if revision else ()
     return TxnRequest((compare,), (success,), failure)
 

@@ -149,15 +149,6 @@ class KeySpace:
             yield record
             record = None if record.previous is None else self.records.get(record.previous)
 
-    def generations(self, key: bytes) -> list[list[Revision]]:
-        """Return a key's retained revisions, grouped by generation."""
-        revisions: list[list[Revision]] = []
-        for record in self.history(key):
-            if record.is_tombstone or not revisions:
-                revisions.insert(0, [])
-            revisions[0].insert(0, record.revision)
-        return revisions
-
     # -- writing ------------------------------------------------------------------------------
 
     def put(self, key: bytes, value: bytes, lease: int = 0) -> KeyValue | None:

@@ -11,8 +11,8 @@ A new leader does not know when each lease was last renewed, so it gives every l
 plus one election timeout. A lease may therefore expire late, but never early: a client that renews
 in time keeps its keys, and a lock never has two owners.
 
-A *checkpoint* limits this extension. The leader can record a lease's remaining TTL in the log, and
-the next leader then starts from that value.
+A *checkpoint* limits this extension. An etcd leader can record a lease's remaining TTL in the log,
+and the next leader then starts from that value.
 
 All times are in nanoseconds, on a single clock that the caller reads.
 
@@ -28,13 +28,11 @@ from collections.abc import Iterable
 from itertools import islice
 
 from learnetcd.core.mvcc.sorted_map import SortedMap
-from learnetcd.core.wire.rpcpb.lease import Lease, LeaseCheckpoint
+from learnetcd.core.wire.rpcpb.lease import Lease
 
 SECOND_NS = 1_000_000_000
 MAX_REVOKE_BATCH = 500
 """The maximum number of leases that a leader revokes in one batch."""
-CHECKPOINT_S = 300
-"""The checkpoint interval. Leases that expire sooner need no checkpoint."""
 
 
 class LeaseClock:
@@ -91,23 +89,14 @@ class LeaseClock:
         """When a lease expires; None if there is no such lease."""
         return self._deadlines.get(lease_id)
 
-    def expired(self, now_ns: int, limit: int = MAX_REVOKE_BATCH) -> list[int]:
+    def expired(self, now_ns: int) -> list[int]:
         """Return the expired leases, oldest first, for the leader to revoke."""
         due = self._by_deadline.items((0, 0), (now_ns + 1, -(1 << 63)))
-        return [lease_id for (_, lease_id), _ in islice(due, limit)]
+        return [lease_id for (_, lease_id), _ in islice(due, MAX_REVOKE_BATCH)]
 
     def ids_by_expiry(self) -> list[int]:
         """Return all lease IDs, soonest to expire first."""
         return [lease_id for (_, lease_id), _ in self._by_deadline.items((0, 0))]
-
-    def checkpoints(self, now_ns: int) -> tuple[LeaseCheckpoint, ...]:
-        """Build checkpoints for the leases that will outlast the five-minute interval."""
-        soon = now_ns + CHECKPOINT_S * SECOND_NS
-        return tuple(
-            # Round up to whole seconds.
-            LeaseCheckpoint(lease_id, -((now_ns - deadline) // SECOND_NS))
-            for (deadline, lease_id), _ in self._by_deadline.items((soon + 1, 0))
-        )
 
     def fork(self) -> LeaseClock:
         """Copy it, for time travel."""

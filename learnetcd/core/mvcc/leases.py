@@ -37,8 +37,6 @@ MIN_TTL = 2
 different election timeout gives a different minimum, which must be the same on all members.
 """
 
-MIN_ID = -(1 << 63)
-
 
 class Leases:
     """The leases, and the keys that are attached to them.
@@ -61,7 +59,7 @@ class Leases:
 
     def all(self) -> list[Lease]:
         """Return all leases, sorted by ID."""
-        return [lease for _, lease in self.by_id.items(MIN_ID)]
+        return [lease for _, lease in self.by_id]
 
     def find(self, lease_id: int) -> Lease:
         """Look up a lease, raising `RuleViolationError` if there is none."""

@@ -28,8 +28,7 @@ from the store.
 Source: etcd 3.4 mvcc/watchable_store.go, mvcc/watcher.go.
 
 Left out: per-stream watch IDs, fragmenting large responses, and slow clients. The server handles
-these when it sends the notices, and may call `mark_unsynced` for a watcher whose client cannot keep
-up.
+these when it sends the notices.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """The leader's clock: leases may live too long, never too short."""
 
 from learnetcd.core.mvcc.lease_clock import SECOND_NS, LeaseClock
-from learnetcd.core.wire.rpcpb.lease import Lease, LeaseCheckpoint
+from learnetcd.core.wire.rpcpb.lease import Lease
 
 SHORT, LONG = Lease(1, 10), Lease(2, 1000)
 
@@ -37,10 +37,6 @@ def test_new_leader_restarts_each_ttl_plus_an_election_timeout():
 
 
 def test_checkpoint_shortens_the_ttl_under_the_next_leader():
-    clock = LeaseClock()
-    clock.renew(SHORT, to_ns(0))
-    clock.renew(LONG, to_ns(0))
-    assert clock.checkpoints(to_ns(300.5)) == (LeaseCheckpoint(2, 700),)
     after = LeaseClock([Lease(2, 1000, 700)], to_ns(0))
     assert after.remaining_seconds(2, to_ns(0)) == 700
 

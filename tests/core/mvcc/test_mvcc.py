@@ -129,10 +129,9 @@ def test_a_key_that_is_deleted_and_put_again_begins_a_new_generation():
             apply(store, delete_range=DeleteRangeRequest(b"a"))
         else:
             apply(store, put=PutRequest(b"b" if request == "other" else b"a"))
-    generations = store.keys.generations(b"a")
-    assert [[revision.main for revision in generation] for generation in generations] == [
-        [2, 3, 4],
-        [6],
+    history = [record.kv for record in store.keys.history(b"a")]
+    assert [(kv.mod_revision, kv.create_revision, kv.version) for kv in history] == [
+        *((6, 6, 1), (4, 0, 0), (3, 2, 2), (2, 2, 1))
     ]
     assert [store.keys.get(b"a", revision) is not None for revision in range(2, 7)] == [
         *(True, True, False, False, True)

@@ -8,7 +8,7 @@ from learnetcd.core.wire.rpcpb import errors
 def test_no_two_errors_have_the_same_text():
     """Clients tell them apart by it."""
     texts = [value.message for value in vars(errors).values() if isinstance(value, errors.Status)]
-    assert len(set(texts)) == len(texts) > 50
+    assert len(set(texts)) == len(texts) > 45
 
 
 def test_error_has_the_message_and_code_that_clients_see():

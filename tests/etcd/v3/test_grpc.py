@@ -143,7 +143,8 @@ def test_gateway_error_repeats_its_message_and_maps_to_an_http_status():
 
 
 def test_gateway_stream_error_is_encoded_as_a_message():
-    assert json.loads(gateway.stream_error_body(errors.TOO_MANY_REQUESTS)) == {
+    status = errors.etcd_status(errors.Code.UNKNOWN, "too many requests")
+    assert json.loads(gateway.stream_error_body(status)) == {
         "error": {
             "grpc_code": 2,
             "http_code": 500,

@@ -76,7 +76,6 @@ DUPLICATE_KEY = etcd_status(Code.INVALID_ARGUMENT, "duplicate key given in txn r
 COMPACTED = etcd_status(Code.OUT_OF_RANGE, "mvcc: required revision has been compacted")
 FUTURE_REVISION = etcd_status(Code.OUT_OF_RANGE, "mvcc: required revision is a future revision")
 NO_SPACE = etcd_status(Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded")
-WATCH_CANCELED = etcd_status(Code.CANCELED, "watch canceled")
 
 # --- leases -------------------------------------------------------------------------------------
 
@@ -102,24 +101,11 @@ NOT_ENOUGH_STARTED = etcd_status(
 # --- the server ---------------------------------------------------------------------------------
 
 REQUEST_TOO_LARGE = etcd_status(Code.INVALID_ARGUMENT, "request is too large")
-TOO_MANY_REQUESTS = etcd_status(Code.UNKNOWN, "too many requests")
 NO_LEADER = etcd_status(Code.UNAVAILABLE, "no leader")
 NOT_LEADER = etcd_status(Code.FAILED_PRECONDITION, "not leader")
-LEADER_CHANGED = etcd_status(Code.UNAVAILABLE, "leader changed")
 BAD_LEADER_TRANSFEREE = etcd_status(Code.FAILED_PRECONDITION, "bad leader transferee")
-NOT_CAPABLE = etcd_status(Code.UNAVAILABLE, "not capable")
-"""The cluster version is not known yet."""
 STOPPED = etcd_status(Code.UNAVAILABLE, "server stopped")
 TIMEOUT = etcd_status(Code.UNAVAILABLE, "request timed out")
-TIMEOUT_LEADER_FAILED = etcd_status(
-    Code.UNAVAILABLE, "request timed out, possibly due to previous leader failure"
-)
-TIMEOUT_CONNECTION_LOST = etcd_status(
-    Code.UNAVAILABLE, "request timed out, possibly due to connection lost"
-)
-TIMEOUT_APPLIED_INDEX = etcd_status(
-    Code.UNAVAILABLE, "request timed out, waiting for the applied index took too long"
-)
 UNHEALTHY = etcd_status(Code.UNAVAILABLE, "unhealthy cluster")
 CORRUPT = etcd_status(Code.DATA_LOSS, "corrupt cluster")
 NOT_FOR_LEARNERS = etcd_status(Code.UNAVAILABLE, "rpc not supported for learner")
