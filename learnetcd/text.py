@@ -13,15 +13,16 @@ Left out: encoding detection. A file that is not UTF-8 is rejected with advice o
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import wraps
 from pathlib import Path
-from typing import ParamSpec
+from typing import ParamSpec, TypeVar
 
 from learnetcd.errors import UserError
 
 Params = ParamSpec("Params")
+Item = TypeVar("Item")
 
 
 # --- from a file ----------------------------------------------------------------------------------
@@ -116,6 +117,12 @@ def join_with_and(items: Iterable[str]) -> str:
     """Join items as in a sentence: "S1, S2 and S3"."""
     words = list(items)
     return " and ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
+
+
+def join_truncated(items: Sequence[Item], limit: int, describe: Callable[[Item], str] = str) -> str:
+    """Join the first few items, and count the rest: "a, b and 3 more"."""
+    more = f" and {len(items) - limit} more" if len(items) > limit else ""
+    return ", ".join(map(describe, items[:limit])) + more
 
 
 def shorten(text: str, length: int) -> str:

@@ -27,7 +27,7 @@ from learnetcd.recipes.presence import in_background
 async def wait_until(
     client: AnyClient, directory: str, predicate: Callable[[Mirror], bool]
 ) -> Mirror:
-    """Wait until the predicate `predicate` holds for a mirror of a directory or a single file."""
+    """Wait until `predicate` holds for a mirror of a directory or a single file."""
     mirror = await Mirror.of(client, directory)
     async with in_background(mirror.follow):
         while not predicate(mirror):

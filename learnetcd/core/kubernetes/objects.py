@@ -12,12 +12,12 @@ from __future__ import annotations
 
 import json
 from base64 import b64decode
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 
 from learnetcd.core.kubernetes.keys import ObjectName, parse_key
 from learnetcd.core.kubernetes.values import Encrypted, Object, decode
-from learnetcd.text import printable
+from learnetcd.text import join_truncated, printable
 
 MAX_FIELDS = 4
 MAX_VALUE_LENGTH = 60
@@ -41,12 +41,12 @@ def describe_contents(value: bytes) -> str:
     obj = decode(value)
     if not isinstance(obj, dict):
         return str(obj or "")
-    fields = (
+    fields = [
         f"{path}={text}"
         for path, text in flatten_main_fields(obj).items()
         if not path.startswith("metadata.")
-    )
-    return ("not encrypted: " if is_secret(obj) else "") + join_truncated(fields)
+    ]
+    return ("not encrypted: " if is_secret(obj) else "") + join_truncated(fields, MAX_FIELDS)
 
 
 def describe_changes(before: bytes, after: bytes) -> str:
@@ -57,11 +57,12 @@ def describe_changes(before: bytes, after: bytes) -> str:
     old_fields, new_fields = flatten_main_fields(old), flatten_main_fields(new)
     # The metadata comes last, because it mostly follows from the other changes.
     paths = sorted(new_fields | old_fields, key=lambda path: path.startswith("metadata."))
-    return join_truncated(
+    changes = [
         f"{path}: {old_fields.get(path, '(none)')} → {new_fields.get(path, '(none)')}"
         for path in paths
         if old_fields.get(path) != new_fields.get(path)
-    )
+    ]
+    return join_truncated(changes, MAX_FIELDS)
 
 
 def writer_name(value: bytes, before: bytes = b"") -> str:
@@ -137,13 +138,6 @@ def flatten(value: object, path: str = "", depth: int = 0) -> Iterator[tuple[str
         yield path, "..."
     else:
         yield path, value if isinstance(value, str) and value else json.dumps(value)
-
-
-def join_truncated(items: Iterable[str]) -> str:
-    """Join the first few items, and count the rest."""
-    all_items = list(items)
-    more = f" and {len(all_items) - MAX_FIELDS} more" if len(all_items) > MAX_FIELDS else ""
-    return ", ".join(all_items[:MAX_FIELDS]) + more
 
 
 def shorten(text: str, length: int) -> str:

@@ -68,18 +68,13 @@ def parse_write(request: TxnRequest) -> Write | None:
         return None
     revision = compare.mod_revision or 0
     put, delete = operation.request_put, operation.request_delete_range
-    if (
-        put is not None
-        and put.key == compare.key
-        and (name := objects.format_object_name(put.key, put.value))
-    ):
-        return Write("update" if revision else "create", name, revision, put.value)
+    if put is not None and put.key == compare.key:
+        name = objects.format_object_name(put.key, put.value)
+        verb = "update" if revision else "create"
+        return Write(verb, name, revision, put.value) if name else None
     if delete is not None and delete.key == compare.key and not delete.range_end and revision:
-        return (
-            Write("delete", name, revision, b"")
-            if (name := object_name_from_key(delete.key))
-            else None
-        )
+        name = object_name_from_key(delete.key)
+        return Write("delete", name, revision, b"") if name else None
     return None
 
 

@@ -21,8 +21,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from learnetcd.core.member.cluster import ClusterMember, encode_context
-from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
+from learnetcd.core.member.cluster import ClusterMember, encode_context, legacy_change
+from learnetcd.core.raft.configuration import ChangeKind, Configuration
 from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState, Snapshot, StoredState
 
 FIRST_TERM = 1
@@ -33,19 +33,11 @@ EMPTY_SNAPSHOT = Snapshot(0, 0, Configuration(()))
 
 def initial_entries(members: Iterable[ClusterMember]) -> tuple[Entry, ...]:
     """Build the entries that add the initial members, in ID order."""
-    sorted_members = sorted(members, key=lambda member: member.id)
-    return tuple(
-        Entry(
-            index,
-            FIRST_TERM,
-            ConfigChange(
-                (Change(ChangeKind.ADD_VOTER, member.id),),
-                context=encode_context(member),
-                legacy=True,
-            ),
-        )
-        for index, member in enumerate(sorted_members, start=1)
+    changes = (
+        legacy_change(ChangeKind.ADD_VOTER, member.id, encode_context(member))
+        for member in sorted(members, key=lambda member: member.id)
     )
+    return tuple(Entry(index, FIRST_TERM, change) for index, change in enumerate(changes, start=1))
 
 
 def initial_stored_state(members: Iterable[ClusterMember]) -> StoredState:

@@ -153,7 +153,7 @@ def encode_attributes(name: str, client_urls: tuple[str, ...]) -> str:
     )
 
 
-def encode_raft_attributes(peer_urls: tuple[str, ...], *, is_learner: bool = False) -> str:
+def encode_raft_attributes(peer_urls: tuple[str, ...], is_learner: bool) -> str:
     """Serialize a member's peer URLs and learner flag, in etcd's format."""
     learner = [("isLearner", "true")] if is_learner else []
     return event_json.encode_object([("peerURLs", _encode_urls(peer_urls)), *learner])
@@ -166,16 +166,19 @@ def _encode_urls(urls: tuple[str, ...]) -> str:
 # -- changes of members -----------------------------------------------------------------------
 
 
+def legacy_change(kind: ChangeKind, member_id: int, context: bytes = b"") -> ConfigChange:
+    """Build a single change in etcd 3.4's format."""
+    return ConfigChange((Change(kind, member_id),), context=context, legacy=True)
+
+
 def encode_context(member: ClusterMember, *, is_promotion: bool = False) -> bytes:
     """Serialize a member as the context of a membership change, in etcd's format."""
-    pairs = [("id", str(member.id)), ("peerURLs", _encode_urls(member.peer_urls))]
-    if member.is_learner:
-        pairs.append(("isLearner", "true"))
-    if member.name:
-        pairs.append(("name", event_json.encode_string(member.name)))
     if is_promotion:
-        pairs[1:] = [("peerURLs", "null"), ("isPromote", "true")]
-    return event_json.encode_object(pairs).encode("utf-8", "surrogateescape")
+        document: dict[str, object] = {"id": member.id, "peerURLs": None, "isPromote": True}
+    else:
+        document = member_to_dict(member)
+        document.pop("clientURLs", None)
+    return event_json.encode_value(document).encode()
 
 
 def validate_change(store: Store, change: ConfigChange) -> str:
@@ -227,19 +230,14 @@ def write_change(store: Store, change: ConfigChange) -> None:
                 store.delete(key, is_dir=True, recursive=True)
                 store.create(child(REMOVED, format_id(single.member)))
         elif details.get("isPromote"):
-            store.update(
-                attributes, encode_raft_attributes(_read_member(single.member, store).peer_urls)
-            )
+            peer_urls = _read_member(single.member, store).peer_urls
+            store.update(attributes, encode_raft_attributes(peer_urls, is_learner=False))
         elif details and single.kind is ChangeKind.UPDATE:
             is_learner = _read_member(single.member, store).is_learner
-            store.update(
-                attributes, encode_raft_attributes(_peer_urls(details), is_learner=is_learner)
-            )
+            store.update(attributes, encode_raft_attributes(_peer_urls(details), is_learner))
         elif details:
             is_learner = details.get("isLearner") is True
-            store.create(
-                attributes, encode_raft_attributes(_peer_urls(details), is_learner=is_learner)
-            )
+            store.create(attributes, encode_raft_attributes(_peer_urls(details), is_learner))
 
 
 def _parse_member_details(change: ConfigChange) -> dict[str, object]:

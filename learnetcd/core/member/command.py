@@ -99,7 +99,6 @@ class Expiry:
         return etcdserverpb.Request(method=SYNC, time=self.cutoff_ns).encode()
 
     def __str__(self) -> str:
-        """Describe the command."""
         return f"expire keys due by {self.cutoff_ns / SECOND_NS:.3f} s"
 
 
@@ -108,7 +107,6 @@ class UnknownCommand:
     """A request that this member does not execute, such as one from a later etcd release."""
 
     def __str__(self) -> str:
-        """Describe the command."""
         return "an entry that has no effect"
 
 

@@ -267,7 +267,6 @@ class MemberResponse:
     """The store's index after the request: header X-Etcd-Index."""
 
     def __str__(self) -> str:
-        """Describe the response."""
         if self.error is not None:
             return f"{self.outcome.text}, {self.error}"
         if self.event is None:
@@ -290,7 +289,6 @@ class V3MemberResponse(MemberResponse):
     """Why the request was rejected. Its status holds the code and message for the client."""
 
     def __str__(self) -> str:
-        """Describe the response."""
         if self.refused is None:
             return f"{self.outcome.text}, {describe_response(self.response)}"
         explanation = (

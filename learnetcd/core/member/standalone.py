@@ -35,14 +35,13 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from learnetcd.core.member.cluster import ClusterMember, encode_context
+from learnetcd.core.member.cluster import ClusterMember, encode_context, legacy_change
 from learnetcd.core.member.effects import Apply
 from learnetcd.core.member.inputs import ApplyDue, WallClockRead
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.raft.configuration import (
-    Change,
     ChangeKind,
     ConfigChange,
     ConfigChangeError,
@@ -107,11 +106,6 @@ def single_member_changes(
             yield legacy_change(ChangeKind.REMOVE, other)
     if is_new:
         yield legacy_change(ChangeKind.UPDATE, member.id, encode_context(member))
-
-
-def legacy_change(kind: ChangeKind, member_id: int, context: bytes = b"") -> ConfigChange:
-    """Build a single change in etcd 3.4's format."""
-    return ConfigChange((Change(kind, member_id),), context=context, legacy=True)
 
 
 def replay_log(stored: StoredState, wall_ms: int = 0) -> Member:

@@ -45,7 +45,6 @@ class V3State:
     NOT_STATE = ("database_bytes_in_use", "last_branch", "on_applied", "shares_store")
 
     def __init__(self, store: Mvcc, cluster_id: int) -> None:
-        """Start from a saved store."""
         self.cluster_id = cluster_id
         """Used in response headers."""
         self.store = store

@@ -31,7 +31,7 @@ from learnetcd.core.mvcc.account_rules import (
     Caller,
     require,
 )
-from learnetcd.core.mvcc.accounts import RESPONSE_TYPES, Accounts, encode_name
+from learnetcd.core.mvcc.accounts import RESPONSE_TYPES, Accounts
 from learnetcd.core.mvcc.key_range import key_range
 from learnetcd.core.mvcc.leases import Leases
 from learnetcd.core.mvcc.permissions import allow
@@ -46,6 +46,7 @@ from learnetcd.core.wire.rpcpb.kv import (
 )
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest, LeaseTimeToLiveResponse
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.text import text_to_bytes
 
 READ, WRITE = PermissionType.READ, PermissionType.WRITE
 
@@ -130,7 +131,7 @@ def require_keys(
     accounts: Accounts, caller: Caller, kind: PermissionType, key: bytes, range_end: bytes = b""
 ) -> None:
     """Require read or write access to a key range."""
-    user, keys = accounts.users.get(encode_name(caller.name)), key_range(key, range_end)
+    user, keys = accounts.users.get(text_to_bytes(caller.name)), key_range(key, range_end)
     is_permitted = user is not None and (
         ROOT in user.roles or allow(accounts.roles_of(user), kind, keys)
     )
@@ -145,7 +146,7 @@ def require_root(accounts: Accounts, caller: Caller) -> None:
 
 def has_role(accounts: Accounts, caller: Caller, role: str) -> bool:
     """Whether the client is a user with this role."""
-    user = accounts.users.get(encode_name(caller.name))
+    user = accounts.users.get(text_to_bytes(caller.name))
     return user is not None and role in user.roles
 
 

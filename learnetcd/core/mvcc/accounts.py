@@ -48,6 +48,7 @@ from learnetcd.core.wire.rpcpb import auth
 from learnetcd.core.wire.rpcpb.auth import Permission, Role, User, UserAddOptions
 from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
 from learnetcd.core.wire.rpcpb.values import Response, ResponseHeader
+from learnetcd.text import bytes_to_text, text_to_bytes
 
 FIRST_REVISION = 1
 
@@ -62,7 +63,6 @@ class Accounts:
     __slots__ = ("enabled", "revision", "roles", "users")
 
     def __init__(self) -> None:
-        """Start with no accounts and with authentication disabled."""
         self.enabled = False
         """Whether clients must authenticate."""
         self.revision = FIRST_REVISION
@@ -146,25 +146,25 @@ class Accounts:
 
     def user(self, name: str) -> User:
         """Look up a user, raising `RuleViolationError` if there is none."""
-        user = self.users.get(encode_name(name))
+        user = self.users.get(text_to_bytes(name))
         require(FIND_USER, NameFacts(name, user is not None))
         assert user is not None
         return user
 
     def log_in(self, name: str) -> None:
         """Reject a token request unless authentication is on and the user has a password."""
-        user = self.users.get(encode_name(name))
+        user = self.users.get(text_to_bytes(name))
         has_password = user is not None and not has_no_password(user)
         require(LOG_IN, LogInFacts(name, self.enabled, has_password))
 
     def add_user(self, request: auth.AuthUserAddRequest, index: int) -> None:
         """Create a user with no roles."""
         name, options = request.name, request.options or UserAddOptions()
-        require(ADD_USER, NameFacts(name, self.users.get(encode_name(name)) is not None))
+        require(ADD_USER, NameFacts(name, self.users.get(text_to_bytes(name)) is not None))
         password = b""
         if not options.no_password:
             password = password_hash(request.password, request.hashedPassword, name, index)
-        self.put_user(User(encode_name(name), password, options=options))
+        self.put_user(User(text_to_bytes(name), password, options=options))
 
     def change_password(self, request: auth.AuthUserChangePasswordRequest, index: int) -> None:
         """Change a user's password, unless the user has the `no_password` option."""
@@ -186,7 +186,9 @@ class Accounts:
         if role != ROOT:
             self.role(role)
         if role not in user.roles:
-            self.put_user(replace(user, roles=tuple(sorted((*user.roles, role), key=encode_name))))
+            self.put_user(
+                replace(user, roles=tuple(sorted((*user.roles, role), key=text_to_bytes)))
+            )
 
     def revoke_role(self, name: str, role: str) -> None:
         """Revoke a role from a user."""
@@ -204,20 +206,20 @@ class Accounts:
 
     def role(self, name: str) -> Role:
         """Look up a role, raising `RuleViolationError` if there is none."""
-        role = self.roles.get(encode_name(name))
+        role = self.roles.get(text_to_bytes(name))
         require(FIND_ROLE, NameFacts(name, role is not None))
         assert role is not None
         return role
 
     def roles_of(self, user: User) -> list[Role]:
         """Return those of a user's roles that exist."""
-        found = (self.roles.get(encode_name(name)) for name in user.roles)
+        found = (self.roles.get(text_to_bytes(name)) for name in user.roles)
         return [role for role in found if role is not None]
 
     def add_role(self, name: str) -> None:
         """Create a role with no permissions."""
-        require(ADD_ROLE, NameFacts(name, self.roles.get(encode_name(name)) is not None))
-        self.put_role(Role(encode_name(name)))
+        require(ADD_ROLE, NameFacts(name, self.roles.get(text_to_bytes(name)) is not None))
+        self.put_role(Role(text_to_bytes(name)))
 
     def delete_role(self, name: str) -> None:
         """Delete a role and revoke it from all users."""
@@ -282,14 +284,9 @@ RESPONSE_TYPES: dict[type[Message], type[Response]] = {
 """The response type for each modifying request. These responses contain only a header."""
 
 
-def encode_name(name: str) -> bytes:
-    """Encode a name for storage."""
-    return name.encode("utf-8", "surrogateescape")
-
-
 def decode_names(accounts: SortedMap[bytes, User] | SortedMap[bytes, Role]) -> tuple[str, ...]:
     """The names of all users, or of all roles, in order."""
-    return tuple(name.decode("utf-8", "surrogateescape") for name, _ in accounts)
+    return tuple(bytes_to_text(name) for name, _ in accounts)
 
 
 def has_no_password(user: User) -> bool:

@@ -57,13 +57,8 @@ def sort_alarms(alarms: Iterable[AlarmMember]) -> tuple[AlarmMember, ...]:
 
 def is_blockable_by_alarm(request: InternalRaftRequest) -> bool:
     """Whether an alarm can block this request, that is, whether it changes keys or leases."""
-    return any(
-        field is not None
-        for field in (
-            *(request.put, request.delete_range, request.txn, request.compaction),
-            *(request.lease_grant, request.lease_revoke),
-        )
-    )
+    key_changes = (request.put, request.delete_range, request.txn, request.compaction)
+    return any((*key_changes, request.lease_grant, request.lease_revoke))
 
 
 def cost(request: InternalRaftRequest, *, nested: bool = False) -> int:

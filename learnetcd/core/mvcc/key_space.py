@@ -88,7 +88,6 @@ class KeySpace:
     NOT_STATE = ("keeps_tombstones",)
 
     def __init__(self) -> None:
-        """Create an empty key space."""
         self.revision = FIRST_REVISION
         """The revision of the last transaction that changed something."""
         self.compact_revision = NEVER_COMPACTED

@@ -47,7 +47,6 @@ class Leases:
     __slots__ = ("attached", "by_id", "shortest_ttl")
 
     def __init__(self, shortest_ttl: int = MIN_TTL) -> None:
-        """Start with no leases."""
         self.shortest_ttl = shortest_ttl
         self.by_id: SortedMap[int, Lease] = SortedMap()
         self.attached: SortedMap[tuple[int, bytes], bool] = SortedMap()

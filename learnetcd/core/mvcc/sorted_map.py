@@ -61,7 +61,6 @@ class SortedMap(Generic[Key, Value]):
     __slots__ = ("_count", "_owner", "_rows", "_starts")
 
     def __init__(self) -> None:
-        """Create an empty map."""
         self._owner = object()
         self._rows: list[Row[Key, Value]] = [Row([], [], self._owner)]
         self._starts: list[Key] = []

@@ -37,7 +37,6 @@ class WatcherGroup:
     __slots__ = ("_added", "_by_key", "_by_number", "_intervals", "_tree")
 
     def __init__(self) -> None:
-        """Create an empty group."""
         self._by_key: dict[bytes, dict[int, Watcher]] = {}
         self._tree: Tree | None = None
         self._added = 0

@@ -16,18 +16,18 @@ The safety rules are in `rules`. You can disable each of them to see what it pre
 
 **Inputs.** `tick()` (or `elapse_to(now)`, `deadline()`, `fire_timer()`), `step(message)`,
 `propose(payload, ...)`, `read(context)`, `campaign()`, `transfer(target)`, `forget_leader()`,
-`handle_unreachable(member)` and `handle_snapshot_status(member, delivered)`. The host's state
-machine calls `snapshot_taken(snapshot)` and `compact(index)`. `propose` raises
-`ProposalDroppedError` if there is no leader, a leadership transfer is in progress, the leader has
-been removed, or the quota of uncommitted bytes is exhausted.
+`unreachable(member)` and `snapshot_reported(member, delivered)`. The host's state machine calls
+`snapshot_taken(snapshot)` and `compact(index)`. `propose` raises `ProposalDroppedError` if there is
+no leader, a leadership transfer is in progress, the leader has been removed, or the quota of
+uncommitted bytes is exhausted.
 
 **Outputs.** `poll()` returns None or a `Ready`, which holds messages to `send`, a `Save` to make
 durable, entries to `apply`, and `reads` that can be served. The host saves and applies in order,
-and reports its progress with three calls: `handle_saved(batch)` when that batch and all earlier
-ones are durable, `handle_change_applied(change)` for each applied `ConfigChange` (it returns the
-new `Configuration`), and `handle_applied(index)`. Messages that promise durability are held back
-until `handle_saved`. This is etcd/raft's asynchronous interface; a synchronous host simply saves,
-applies, reports and polls again.
+and reports its progress with three calls: `saved(batch)` when that batch and all earlier ones are
+durable, `change_applied(change)` for each applied `ConfigChange` (it returns the new
+`Configuration`), and `applied(index)`. Messages that promise durability are held back until
+`saved`. This is etcd/raft's asynchronous interface; a synchronous host simply saves, applies,
+reports and polls again.
 
 **Inspection.** `id`, `term`, `vote`, `role` (`Follower`, `Candidate` or `Leader`, each with its own
 fields), `leader`, `configuration` and `log` (a `RaftLog`: `first_index`, `last_index`, `last_term`,

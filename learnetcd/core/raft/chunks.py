@@ -91,7 +91,6 @@ class Chunks(Generic[Item]):
         return found
 
     def __iter__(self) -> Iterator[Item]:
-        """Iterate over all items."""
         return iter(self.slice(self.start, self.end))
 
     def truncate(self, end: int) -> None:

@@ -190,7 +190,6 @@ class ConfigChangeError(ValueError):
         self.expected = expected
 
     def __str__(self) -> str:
-        """Return the error message."""
         return f"{self.reason}: found {self.found}, expected {self.expected}"
 
 

@@ -35,7 +35,6 @@ class Deadlines:
     __slots__ = ("_rows",)
 
     def __init__(self, rows: tuple[tuple[Deadline, ...], ...] = ()) -> None:
-        """Create a set of deadlines, empty by default."""
         self._rows = rows
         """Non-empty sorted rows, in ascending order."""
 

@@ -45,7 +45,6 @@ class History:
     )
 
     def __init__(self) -> None:
-        """Create an empty history."""
         self.capacity = CAPACITY
         self.start_index = 0
         """The index of the oldest event, or 0 if there are no events."""

@@ -72,12 +72,8 @@ def encode_chunks(store: Store) -> Iterator[str]:
     yield from _encode_item(store.root)
     yield ',"WatcherHub":{"EventHistory":'
     yield from _encode_history(store.history)
-    pairs = [
-        ("CurrentIndex", str(store.etcd_index)),
-        ("Stats", event_json.encode_object((name, str(counters[name])) for name in COUNTER_NAMES)),
-        ("CurrentVersion", str(VERSION)),
-    ]
-    yield f"}},{event_json.encode_object(pairs)[1:]}"
+    stats = event_json.encode_value({name: counters[name] for name in COUNTER_NAMES})
+    yield f'}},"CurrentIndex":{store.etcd_index},"Stats":{stats},"CurrentVersion":{VERSION}}}'
 
 
 def _encode_item(item: Item) -> Iterator[str]:
@@ -111,17 +107,10 @@ def _encode_history(history: History) -> Iterator[str]:
     for position, slot in enumerate(slots):
         yield "," if position else ""
         yield "null" if slot is None else _encode_event(slot)
-    queue = [
-        ("Size", str(len(history))),
-        ("Front", str(_ring_buffer_slot(history.start_index) if len(history) else 0)),
-        ("Back", str(_ring_buffer_slot(history.last_index + 1) if len(history) else 0)),
-        ("Capacity", str(CAPACITY)),
-    ]
-    indexes = [
-        ("StartIndex", str(history.start_index)),
-        ("LastIndex", str(history.last_index)),
-    ]
-    yield f"],{event_json.encode_object(queue)[1:]},{event_json.encode_object(indexes)[1:]}"
+    front = _ring_buffer_slot(history.start_index) if len(history) else 0
+    back = _ring_buffer_slot(history.last_index + 1) if len(history) else 0
+    yield f'],"Size":{len(history)},"Front":{front},"Back":{back},"Capacity":{CAPACITY}}},'
+    yield f'"StartIndex":{history.start_index},"LastIndex":{history.last_index}}}'
 
 
 def _encode_event(event: Event) -> str:
@@ -188,10 +177,8 @@ def _read_item(document: dict[str, Any], key: str) -> Item:
         raise ValueError(f"found the path {document['Path']!r}, expected {key!r}")
     if len(split_key(key)) > MAX_DEPTH:
         raise ValueError(f"{key[:40]!r}... has more than {MAX_DEPTH} parts")
-    created, modified = (
-        _read_number(document, "CreatedIndex"),
-        _read_number(document, "ModifiedIndex"),
-    )
+    created = _read_number(document, "CreatedIndex")
+    modified = _read_number(document, "ModifiedIndex")
     expires, child_documents = _parse_time(document["ExpireTime"]), document["Children"]
     if child_documents is None:
         return Node(key, _read_string(document, "Value"), created, modified, expires_ns=expires)
@@ -228,11 +215,8 @@ def _read_event(document: dict[str, Any]) -> Event:
 
 
 def _read_node(document: dict[str, Any]) -> Node:
-    key, expires, ttl = (
-        _read_string(document, "key"),
-        document.get("expiration"),
-        document.get("ttl", 0),
-    )
+    key = _read_string(document, "key")
+    expires, ttl = document.get("expiration"), document.get("ttl", 0)
     if clean(key) != key or type(ttl) is not int:
         raise ValueError(f"an event at {key!r} with {ttl!r} seconds left")
     return Node(

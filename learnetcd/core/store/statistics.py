@@ -68,7 +68,6 @@ class Statistics:
     __slots__ = ("counters",)
 
     def __init__(self) -> None:
-        """Start all counters at 0."""
         self.counters = dict.fromkeys(COUNTER_NAMES, 0)
 
     def record_success(self, action: Action) -> None:

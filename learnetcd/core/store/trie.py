@@ -47,7 +47,6 @@ class HashTrie(Generic[Value]):
     __slots__ = ("_root", "count")
 
     def __init__(self, root: Tree[Value] | None = None, count: int = 0) -> None:
-        """Create a trie, empty by default."""
         self._root: Tree[Value] = {} if root is None else root
         self.count = count
 

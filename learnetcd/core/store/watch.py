@@ -74,7 +74,6 @@ class WatcherHub:
     __slots__ = ("_keys", "_watchers")
 
     def __init__(self) -> None:
-        """Create a hub with no watchers."""
         self._watchers: dict[str, dict[int, Watcher]] = {}
         """The watchers by key and then by ID, in registration order."""
         self._keys: dict[int, str] = {}

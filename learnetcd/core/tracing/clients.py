@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import Name, TraceEvent, member_name
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import count
 

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any, ClassVar
 
-from learnetcd.core.tracing.event import TraceEvent, join_member_names, member_name
+from learnetcd.core.tracing.event import Name, TraceEvent, join_member_names, member_name
 from learnetcd.core.tracing.rule import Verdict
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import count
-
-Name = Callable[[int], str]
 
 
 @fast_dataclass(slots=True)

@@ -23,6 +23,9 @@ from typing import ClassVar
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import join_with_and
 
+Name = Callable[[int], str]
+"""Returns the name of the member with an ID."""
+
 
 def member_name(member: int) -> str:
     """Name a member as the simulator and the lessons do: S1, S2, ...
@@ -33,7 +36,7 @@ def member_name(member: int) -> str:
     return f"S{member}" if member < 1 << 32 else f"S{member:016x}"[:5]
 
 
-def join_member_names(members: Iterable[int], name: Callable[[int], str] = member_name) -> str:
+def join_member_names(members: Iterable[int], name: Name = member_name) -> str:
     """List members as in a sentence: `S1, S2 and S3`."""
     return join_with_and([name(member) for member in members])
 
@@ -54,7 +57,7 @@ class TraceEvent:
     aside: ClassVar[bool] = False
     """True for minor details, which are the first to be omitted when space is limited."""
 
-    def sentence(self, me: str, name: Callable[[int], str] = member_name) -> str:
+    def sentence(self, me: str, name: Name = member_name) -> str:
         """Describe the event in one short sentence. `me` names the member where it happened."""
         raise AssertionError(f"{type(self).__name__} has no sentence")
 

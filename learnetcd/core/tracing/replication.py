@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, join_member_names, member_name
+from learnetcd.core.tracing.event import Name, TraceEvent, join_member_names, member_name
 from learnetcd.core.tracing.rule import Verdict
 from learnetcd.fast_dataclass import fast_dataclass
 

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import Name, TraceEvent, member_name
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.text import count, format_lease_id, join_with_and, printable
+from learnetcd.text import count, format_lease_id, join_truncated, join_with_and, printable
 
 MAX_KEYS = 8
 """The maximum number of keys listed in a sentence."""
@@ -15,9 +14,8 @@ MAX_KEYS = 8
 
 def describe_keys(keys: tuple[bytes, ...]) -> str:
     """List keys as `a, b`, ending a long list with `and 12 more`."""
-    names = (printable(key.decode("utf-8", "backslashreplace")) for key in keys[:MAX_KEYS])
-    more = f" and {len(keys) - MAX_KEYS} more" if len(keys) > MAX_KEYS else ""
-    return ", ".join(names) + more
+    names = join_truncated(keys, MAX_KEYS, lambda key: key.decode("utf-8", "backslashreplace"))
+    return printable(names)
 
 
 @fast_dataclass(slots=True)

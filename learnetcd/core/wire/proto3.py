@@ -236,7 +236,6 @@ class Codecs(dict[type[Message], Codec]):
     """The codec for each message class, created on demand."""
 
     def __missing__(self, message: type[Message]) -> Codec:
-        """Create and cache a class's codec."""
         self[message] = codec = Codec(message)
         return codec
 

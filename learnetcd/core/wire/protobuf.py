@@ -59,14 +59,12 @@ class MalformedMessageError(ValueError):
     """The bytes are not what etcd would have written."""
 
     def __init__(self, message: str, offset: int, reason: str) -> None:
-        """Record the message type, the offset of the problem, and the reason."""
         super().__init__(message, offset, reason)
         self.message = message
         self.offset = offset
         self.reason = reason
 
     def __str__(self) -> str:
-        """Describe the error in one line."""
         return f"{self.message}, byte {self.offset}: {self.reason}"
 
 
@@ -215,7 +213,6 @@ class Table:
         self.write = generate_writer(fields)
 
     def __iter__(self) -> Iterator[Field]:
-        """Iterate over the fields."""
         return iter(self.fields)
 
 

@@ -24,7 +24,7 @@ from itertools import pairwise
 
 import trio
 
-from learnetcd.client import Node
+from learnetcd.client import Mirror, Node
 from learnetcd.recipes import balance, coordinate, discovery, election, lock, pubsub, queue
 from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program, retry
 
@@ -63,6 +63,14 @@ class Demo:
     """The faults that this demo can run with."""
 
 
+async def wait_for_instances(caller: Program, count: int) -> Mirror:
+    """Wait until this many instances of the service `web` are listed."""
+    client, service = caller.client, discovery.service("web")
+    return await retry(
+        partial(coordinate.wait_until, client, service, lambda mirror: len(mirror.files) == count)
+    )
+
+
 async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     """Are the running services listed, and no others?"""
     serving = {name: runner.program(name) for name in "ab"}
@@ -79,17 +87,12 @@ async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     for program in serving.values():
         program.start(serve)
     caller = runner.program("caller")
-    service = discovery.service("web")
-    mirror = await retry(
-        partial(
-            coordinate.wait_until, caller.client, service, lambda current: len(current.files) == 2
-        )
-    )
+    mirror = await wait_for_instances(caller, len(serving))
     caller.log(f"finds {', '.join(mirror.values())}")
     await runner.inject_fault(serving["a"])
     await runner.settle(EXPIRY_S)
     # Use a linearizable read, since a member that just rejoined could return a stale list.
-    found, _ = await retry(partial(caller.client.files, service, quorum=True))
+    found, _ = await retry(partial(caller.client.files, discovery.service("web"), quorum=True))
     listed = {file.name for file in found}
     caller.log(f"finds {', '.join(file.value or '' for file in found)}")
     expected = {"a", "b"} if runner.fault in (None, "leader") else {"b"}
@@ -153,13 +156,7 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
     for program in serving.values():
         program.start(serve)
     caller = runner.program("caller")
-    all_are_listed = partial(
-        coordinate.wait_until,
-        caller.client,
-        discovery.service("web"),
-        lambda current: len(current.files) == len(serving),
-    )
-    mirror = await retry(all_are_listed)
+    mirror = await wait_for_instances(caller, len(serving))
     if not naive:
         runner.nursery.start_soon(retry, mirror.follow)
     balancer = balance.Balancer(mirror)

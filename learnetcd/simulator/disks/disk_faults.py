@@ -18,7 +18,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from learnetcd.core.tracing import TraceEvent, member_name
-from learnetcd.core.tracing.elections import Name
+from learnetcd.core.tracing.event import Name
 from learnetcd.fast_dataclass import fast_dataclass
 
 SOUND, FULL, TORN, LYING, FLIPPED = "sound", "full", "torn", "lying", "flipped"

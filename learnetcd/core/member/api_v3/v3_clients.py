@@ -27,7 +27,6 @@ Left out: per-connection state, such as the watch IDs within a stream, which the
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -109,7 +108,8 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
                 clients.serve_linearizable_reads(member, effects)
                 return True  # a keepalive may propose an entry
             case RangeRequest() | TxnRequest() if is_serializable(message):
-                serve_local_read(member, request_id, request, effects)
+                result = read(member, request)
+                clients.reply(member, request_id, request, result, effects, LocalReadAnswered)
                 return False
             case RangeRequest():
                 is_read = True
@@ -148,14 +148,6 @@ def reads_at_revision(request: TxnRequest) -> bool:
     return any(map(has_revision, (*request.success, *request.failure)))
 
 
-def serve_local_read(
-    member: Member, request_id: int, request: V3Request, effects: list[Effect]
-) -> None:
-    """Serve a read from this member's store."""
-    result = read(member, request)
-    clients.reply(member, request_id, request, result, effects, event_type=LocalReadAnswered)
-
-
 def read(member: Member, request: V3Request) -> Message | RpcError:
     """Read from this member's store, subject to the client's permissions."""
     result, branch = read_from(member.v3.store, request)
@@ -190,15 +182,6 @@ def is_large(member: Member, message: Message) -> bool:
     """Whether a request needs more work than one step may do."""
     limit = member.config.step_work
     return work.estimate(member.v3.store, message, limit) > limit
-
-
-def catch_rpc_error(action: Callable[[], Message]) -> Message | RpcError:
-    """Call `action` and return its response, or the `RpcError` that it raised."""
-    try:
-        return action()
-    except RpcError as error:
-        # Results are long-lived, and a traceback would keep the whole member alive.
-        return error.with_traceback(None)
 
 
 # -- proposing --------------------------------------------------------------------------------
@@ -277,19 +260,19 @@ def resume_after_read_index(
     """Resume a request, now that the store has caught up to the request's read index."""
     message = request.message
     result: Message | RpcError
-    match message:
-        case TxnRequest() if not is_read_only(message):
-            try:
+    try:
+        match message:
+            case TxnRequest() if not is_read_only(message):
                 member.v3.store.check_txn(message)
-            except RpcError as error:
-                result = error.with_traceback(None)
-            else:
                 propose(member, request_id, request, effects)
                 return
-        case RangeRequest() | TxnRequest():
-            result = read(member, request)
-        case _:
-            result = catch_rpc_error(lambda: leases.handle_request(member, message))
+            case RangeRequest() | TxnRequest():
+                result = read(member, request)
+            case _:
+                result = leases.handle_request(member, message)
+    except RpcError as error:
+        # Results are long-lived, and a traceback would keep the whole member alive.
+        result = error.with_traceback(None)
     clients.respond_if_waiting(member, request_id, result, effects)
 
 

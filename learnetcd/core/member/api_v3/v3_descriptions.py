@@ -9,8 +9,7 @@ These descriptions are used in trace sentences. They are never parsed.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from typing import TypeVar
+from collections.abc import Iterator
 
 from learnetcd.core.kubernetes import objects, writes
 from learnetcd.core.mvcc.key_range import end_of_prefix
@@ -50,10 +49,9 @@ from learnetcd.core.wire.rpcpb.watch import (
     WatchProgressRequest,
     WatchResponse,
 )
-from learnetcd.text import format_lease_id, printable
+from learnetcd.text import format_lease_id, join_truncated, printable
 
 MAX_LISTED = 1000
-Item = TypeVar("Item")
 
 COMPARE_SYMBOLS = {
     CompareResult.EQUAL: "=",
@@ -212,7 +210,8 @@ def describe_response_body(message: Message | None) -> str:
     """Describe a response without its header."""
     match message:
         case RangeResponse():
-            return join_truncated(message.kvs, describe_key_value) or f"{message.count} keys"
+            kvs = join_truncated(message.kvs, MAX_LISTED, describe_key_value)
+            return kvs or f"{message.count} keys"
         case DeleteRangeResponse():
             return f"{message.deleted} deleted"
         case TxnResponse():
@@ -229,15 +228,9 @@ def describe_response_body(message: Message | None) -> str:
         case WatchResponse(canceled=True):
             return f"compacted at revision {message.compact_revision}"
         case WatchResponse():
-            return join_truncated(message.events, describe_event) or "ok"
+            return join_truncated(message.events, MAX_LISTED, describe_event) or "ok"
         case _:
             return "ok"
-
-
-def join_truncated(items: Sequence[Item], describe: Callable[[Item], str]) -> str:
-    """Join items as `a=1, b=2`, truncating a long list and counting what was omitted."""
-    more = f" and {len(items) - MAX_LISTED} more" if len(items) > MAX_LISTED else ""
-    return ", ".join(map(describe, items[:MAX_LISTED])) + more
 
 
 def describe_key_value(kv: KeyValue) -> str:

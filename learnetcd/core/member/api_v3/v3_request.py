@@ -122,7 +122,6 @@ class V3Command:
         return self.message().encode()
 
     def __str__(self) -> str:
-        """Describe the command."""
         return str(self.request)
 
 

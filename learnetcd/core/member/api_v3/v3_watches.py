@@ -43,7 +43,7 @@ CATCH_UP_DIVISOR = 10
 def handle_request(
     member: Member, request_id: int, request: V3Request, effects: list[Effect]
 ) -> None:
-    """Start a watch or report progress. Raise `Refused` if the watch is not allowed."""
+    """Start a watch or report progress. Raise `RpcError` if the watch is not allowed."""
     header = v3_clients.header(member)
     if not isinstance(request.message, WatchCreateRequest):
         clients.reply(member, request_id, request, WatchResponse(header), effects)
@@ -70,8 +70,7 @@ def handle_request(
 
 def notify(member: Member, effects: list[Effect]) -> None:
     """Notify watchers of the store's latest changes."""
-    watchers = member.v3.watchers
-    for notice in watchers.notify(member.v3.store.keys):
+    for notice in member.v3.watchers.notify(member.v3.store.keys):
         notify_watcher(member, notice, effects)
 
 
@@ -92,7 +91,6 @@ def notify_watcher(member: Member, notice: Notice, effects: list[Effect]) -> Non
     else:
         header = v3_clients.header(member, notice.revision)
         response = WatchResponse(header, events=notice.events)
-    is_done = response.canceled
-    effects.append(NotifyV3Watcher(notice.watcher_id, response, is_done))
+    effects.append(NotifyV3Watcher(notice.watcher_id, response, done=response.canceled))
     if member.tracer is not discard:  # the description costs more than the notice
         member.trace(V3WatcherTold(notice.watcher_id, describe_response(response)))
