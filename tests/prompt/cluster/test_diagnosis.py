@@ -184,9 +184,8 @@ def test_a_line_that_does_not_work_says_what_to_type(line, expected):
 def test_date_reads_the_clock_of_the_logs(cluster):
     prompt = cluster()
     started = run(prompt, "logs S1 | head -1")
-    before, minute, after = run(prompt, "date +%s; date -u '+%F %H:%M'; sleep 3; date +%s").split(
-        "\n"
-    )
+    line = "date +%s; date -u '+%F %H:%M'; sleep 3; date +%s"
+    before, minute, after = run(prompt, line).split("\n")
     assert started.startswith(minute)
     assert int(after) - int(before) == 3
     assert re.fullmatch(r"2017-07-14 02:40:\d\d UTC", run(prompt, "date"))
