@@ -81,7 +81,7 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     ]
     stored = notebook(cells)
     picture = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"></svg>'
-    stored["cells"].append(code_cell("", {"image/svg+xml": [picture], "text/plain": ["A picture"]}))
+    stored["cells"].append(code_cell("", {"image/svg+xml": picture, "text/plain": "A picture"}))
     notebook_lab.install_jupyterlite(
         folder / "lab", "../_static/python", {"run.ipynb": json.dumps(stored)}
     )
