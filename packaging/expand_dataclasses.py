@@ -46,8 +46,9 @@ REPLACEMENTS = {
     # A compiled object has no `__dict__`, and can't inherit from an interpreted class.
     r"\b(\w+)\.__dict__": r"getattr(\1, '__getstate__')()",
     r"^(class \w+)\(ABC\):": r"\1:",
-    # An int annotated as `float` would be converted, giving 1.0 instead of 1.
-    r"(?<=[\[:>|,] )float\b|(?<=[\[\"])float\b": "_Any",
+    # An int annotated as `float` would be converted, giving 1.0 instead of 1. A last argument, as
+    # in `isinstance(x, float)`, is not an annotation.
+    r"(?<=[\[:>|,] )float\b(?!(?<=, float)\))|(?<=[\[\"])float\b": "_Any",
     # The v3 gateway can also return streams.
     r"^Result: TypeAlias = .*": "Result: TypeAlias = _Any",
     # For `generate_invariant_fork`.

@@ -11,6 +11,7 @@ import pytest
 
 from learnetcd import compiled
 from learnetcd.core.raft import entry
+from learnetcd.core.store import event_json
 from learnetcd.simulator import machine
 from learnetcd.simulator.invariants import stores
 from tests.paths import ROOT
@@ -97,6 +98,10 @@ def test_a_rewritten_invariant_forks_all_its_state_and_shares_none(rewrite):
     fork = original.fork()
     assert vars(fork) == vars(original)
     assert fork.last_checked is not original.last_checked
+
+
+def test_a_type_check_for_float_is_not_rewritten_like_an_annotation(rewrite):
+    assert rewrite(event_json).encode_value([1, 8e-05]) == "[1,0.00008]"
 
 
 def test_a_rewritten_dataclass_behaves_like_the_original(rewrite):
