@@ -34,8 +34,7 @@ def test_attached_session_shows_what_etcd_exposes(folder: Path, start_etcd: Call
     etcd = start_etcd(folder / "etcd")
     session = AttachedSession([etcd.url])
     try:
-        # The first status can arrive before the session's watch has started.
-        wait(session, lambda: bool(session.view().members[0].keyspace(9).watchers))
+        assert session.view().members[0].keyspace(9).watchers, "the watch precedes the first poll"
         etcd.put("/d/x", "1")
         expected = "notified its watchers: set /d/x=1 at etcd index 4."
         wait(session, lambda: expected in narration_text(session))

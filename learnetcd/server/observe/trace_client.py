@@ -127,12 +127,19 @@ class Attachment:
             await trio.sleep(RETRY_S)
 
     async def _observe(self, server: WatchedServer) -> None:
-        async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._keep_polling, server)
-            if server.is_etcd:
-                nursery.start_soon(self._observe_v3_beside_v2, server)
-            await self._listen(server)
-            nursery.cancel_scope.cancel()
+        """Open the stream of events, and only then poll: etcd shows its status to any client."""
+        path = WATCH if server.is_etcd else TRACE
+        async with self._client.stream(server.url, path, {}) as (head, connection):
+            check_authorized(head.status, path)
+            if head.status != 200:
+                raise NoResponseError(f"it responded with {head.status} at {path}")
+            async with aclosing(lines(connection)) as stream, trio.open_nursery() as nursery:
+                nursery.start_soon(self._keep_polling, server)
+                if server.is_etcd:
+                    nursery.start_soon(self._observe_v3_beside_v2, server)
+                async for line in stream:
+                    self._on_event(server, parse_json_object(line))
+                nursery.cancel_scope.cancel()
 
     async def wait_until_polled(self) -> None:
         """Wait until each server has sent its status, or is known to be out of reach."""
@@ -164,11 +171,7 @@ class Attachment:
     async def _fetch_json(self, server: WatchedServer, path: str) -> Json | None:
         """Fetch an endpoint. Return None if it is missing; raise `ValueError` if not JSON."""
         response = await self._client.request(server.url, "GET", path)
-        if response.status in AUTH_ERROR_STATUSES:
-            raise NoResponseError(
-                f"it responded with {response.status} at {path}, which requires an account with "
-                "read permission"
-            )
+        check_authorized(response.status, path)
         return parse_json_object(response.body) if response.status == 200 else None
 
     async def _keys(self, server: WatchedServer) -> Json | None:
@@ -182,15 +185,6 @@ class Attachment:
         return None if server.has_many_keys else dict(server.responses.get(KEYS, {}))
 
     # -- the events of a server ---------------------------------------------------------------
-
-    async def _listen(self, server: WatchedServer) -> None:
-        path = WATCH if server.is_etcd else TRACE
-        async with self._client.stream(server.url, path, {}) as (head, connection):
-            if head.status != 200:
-                raise NoResponseError(f"it responded with {head.status} at {path}")
-            async with aclosing(lines(connection)) as stream:
-                async for line in stream:
-                    self._on_event(server, parse_json_object(line))
 
     def _on_event(self, server: WatchedServer, line: Json) -> None:
         if "watcher" in line:
@@ -288,6 +282,14 @@ class Attachment:
                 f"it responded with {response.status}"
             )
             raise UserError(f"{server.url} rejected the request: {reason}")
+
+
+def check_authorized(status: int, path: str) -> None:
+    """Raise `NoResponseError` if a response's status says that the account has no access."""
+    if status in AUTH_ERROR_STATUSES:
+        raise NoResponseError(
+            f"it responded with {status} at {path}, which requires an account with read permission"
+        )
 
 
 def parse_json_object(text: bytes) -> Json:

@@ -359,18 +359,43 @@ class NonEtcdHandler(http.server.BaseHTTPRequestHandler):
         """Be silent."""
 
 
+@contextmanager
+def mock_server(handler: type[http.server.BaseHTTPRequestHandler]) -> Iterator[str]:
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        thread = threading.Thread(target=server.serve_forever, args=(0.02,))
+        thread.start()
+        try:
+            yield url_of(server.server_address[1])
+        finally:
+            server.shutdown()
+            thread.join()
+
+
 @pytest.mark.parametrize("body", [b"<html>", b"[1]", b"{}", b'{"role": 7}', b"\xff"])
 def test_attaching_to_a_non_etcd_server_fails(body: bytes):
     handler = type("Answering", (NonEtcdHandler,), {"body": body})
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as other_server:
-        thread = threading.Thread(target=other_server.serve_forever, args=(0.02,))
-        thread.start()
-        try:
-            with pytest.raises(UserError, match="Cannot attach"):
-                AttachedSession([f"http://127.0.0.1:{other_server.server_address[1]}"])
-        finally:
-            other_server.shutdown()
-            thread.join()
+    with mock_server(handler) as url, pytest.raises(UserError, match="Cannot attach"):
+        AttachedSession([url])
+
+
+class SlowAuthHandler(NonEtcdHandler):
+    """An etcd with authentication: its status is public, and it rejects a watch after a delay."""
+
+    body = b"{}"
+
+    def do_GET(self) -> None:
+        if self.path == "/debug/member":
+            self.send_error(404)
+        elif "wait=true" in self.path:
+            time.sleep(0.5)
+            self.send_error(401)
+        else:
+            super().do_GET()
+
+
+def test_a_public_status_does_not_hide_a_rejected_watch():
+    with mock_server(SlowAuthHandler) as url, pytest.raises(UserError, match="requires an account"):
+        AttachedSession([url])
 
 
 def test_the_stage_shows_an_attached_server(server: Process):
