@@ -124,7 +124,9 @@ def test_a_method_is_generated_once_when_it_is_first_used():
         number: int
 
     def generated() -> dict[str, object]:
-        return {name: value for name, value in vars(Term).items() if isfunction(value)}
+        methods = {name: value for name, value in vars(Term).items() if isfunction(value)}
+        methods.pop("__replace__", None)  # since Python 3.13, all dataclasses share this function
+        return methods
 
     assert not generated()
     Term(1)

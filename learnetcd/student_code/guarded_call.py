@@ -69,6 +69,7 @@ def count_steps(file: str, line: int) -> Iterator[StepCounter]:
     """
     steps = StepCounter(file, line)
     outer = sys.gettrace()
+    sys._getframe().f_trace_opcodes = True  # Python 3.12 needs one such frame before `settrace`
     sys.settrace(steps.trace)
     try:
         yield steps
@@ -90,6 +91,7 @@ class StepCounter:
         if frame.f_code.co_filename != self.file:
             return None
         if event == "call":
+            frame.f_trace = self.trace  # without it, Python 3.13 ignores the next line
             frame.f_trace_opcodes = True  # a one-line loop generates no line events
         elif event == "line":
             self.last = frame.f_lineno
