@@ -28,6 +28,7 @@ interface Member {
   role: string;
   membership: string;
   notes: string[];
+  is_labeled: boolean;
   term: number;
   up: boolean;
   paused: boolean;
