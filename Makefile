@@ -119,9 +119,10 @@ fast-test: $(VENV)/installed-dev fast
 	 controller figures playground prompt stage determinism conformance verification/test_model_checker.py verification/test_swarm.py\
 	 server/v3/test_handlers.py) $(ARGS)
 
+# Tracing also differs between Python versions. It stops endless loops and marks the lines that ran.
 determinism: $(VENV)/installed
 	$(INSTALL) pytest hypothesis
-	$(BIN)/python -m pytest -q tests/determinism
+	$(BIN)/python -m pytest -q tests/determinism tests/student_code/test_parts.py tests/code_view
 
 # The wheel must contain every file of the packages, scenes and style sheets included.
 wheel:
