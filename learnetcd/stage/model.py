@@ -111,8 +111,6 @@ class Member:
     in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
     notes: tuple[str, ...] = ()
     """At most two lines of about 25 characters: what it wrongly believes, or has just lost."""
-    is_labeled: bool = False
-    """Whether the notes are the scene author's explanation instead, which is not drawn in red."""
 
     @property
     def has_started(self) -> bool:

@@ -95,9 +95,7 @@ class Label(Text):
 def label_members(frame: Frame, labels: Labels) -> Frame:
     """Replace the notes of the members that the scene's author has labeled."""
     members = (
-        replace(one, notes=_texts(labels, one.name), is_labeled=True)
-        if one.name in dict(labels)
-        else one
+        replace(one, notes=_texts(labels, one.name)) if one.name in dict(labels) else one
         for one in frame.members
     )
     return replace(frame, members=tuple(members))

@@ -283,10 +283,8 @@ LABELED = LOST_UPDATE.replace('adds b."\n', 'adds b."\n@ Ann: was first\n@ S1: h
 
 def test_a_label_replaces_the_notes_of_a_member_for_one_beat():
     text = f'{HEADER}crash S1\n" One.\n@ S1:\n@ S2: a\n@ S2: b\ncrash S3\n" Two.\n'
-    frames = [beat.after for beat in stage_of(text).beats()][1:]
-    notes = [[member.notes for member in frame.members] for frame in frames]
-    assert notes == [[(), ("a", "b"), ()], [("was the leader",), (), ()]]
-    assert [frame.members[1].is_labeled for frame in frames] == [True, False]
+    notes = [[member.notes for member in beat.after.members] for beat in stage_of(text).beats()]
+    assert notes[1:] == [[(), ("a", "b"), ()], [("was the leader",), (), ()]]
 
 
 def test_a_label_goes_on_its_row_or_on_a_new_one_and_is_hidden_during_a_vote():

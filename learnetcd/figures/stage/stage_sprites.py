@@ -142,15 +142,14 @@ def draw_member(member: Member, layout: Layout) -> Markup:
 def draw_notes(member: Member, layout: Layout) -> Sprite:
     """What a member wrongly believes or has just lost, below its disc."""
     box = Box(0, 0, max(map(len, member.notes)) * CHARACTER_WIDTH + 12, len(member.notes) * 15 + 6)
-    color = INK if member.is_labeled else FAULT
     rows = (
-        text(0, 15 * row + 10 - box.height / 2, note, color, font_weight=600)
+        text(0, 15 * row + 10 - box.height / 2, note, FAULT, font_weight=600)
         for row, note in enumerate(member.notes)
     )
     x, y, *_ = layout.positions[member.id]
     right = layout.width if layout.width < 600 else layout.meters.x - layout.meters.width / 2
     x = max(box.width / 2 + 2, min(x, right - box.width / 2 - 2))
-    markup = Markup(draw_rectangle(box, 7, WHITE, color) + "".join(rows))
+    markup = Markup(draw_rectangle(box, 7, WHITE, FAULT) + "".join(rows))
     return Sprite(Layer.NOTE, markup, Box(x, y + layout.radius - 11 + box.height / 2), member.id)
 
 

@@ -84,8 +84,7 @@ export const notes = (moment) =>
     const member = find(frameOf(moment, id), id);
     if (!member?.notes.length) return [];
     const box = notesBox(moment.layout, member);
-    const kind = member.is_labeled ? "trouble labeled" : "trouble";
-    return shape("g", { key: id, class: kind, transform: place(box) }, [
+    return shape("g", { key: id, class: "trouble", transform: place(box) }, [
       rectangle(box.width, box.height, 7),
       ...member.notes.map((words, row) => text(0, 15 * row + 10.5 - box.height / 2, words)),
     ]);

@@ -28,7 +28,6 @@ interface Member {
   role: string;
   membership: string;
   notes: string[];
-  is_labeled: boolean;
   term: number;
   up: boolean;
   paused: boolean;

@@ -79,7 +79,7 @@ def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
         is_inside = 0 <= left <= grid.width - width and 0 <= top <= grid.height - height
         if is_inside and not any(box.overlaps(other) for other in boxes.values()):
             for row, note in enumerate(member.notes):
-                grid.put(left, top + row, note.center(width), "" if member.is_labeled else "wall")
+                grid.put(left, top + row, note.center(width), "wall")
             return box
     return None
 
