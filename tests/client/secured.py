@@ -100,6 +100,7 @@ def check_demo_runs_with_credentials(
     url: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr("learnetcd.recipes.demo.demos.EXPIRY_S", 0.5)
+    monkeypatch.setattr("learnetcd.recipes.demo.demos.TTL_S", 120)  # no stall may expire a key
     for timeout_name in ("CONNECT_TIMEOUT_S", "OUTAGE_LIMIT_S"):  # the machine may be busy
         monkeypatch.setattr(f"learnetcd.recipes.demo.external_cluster.{timeout_name}", 60)
     args = [f"--{name.replace('_', '-')}={file}" for name, file in WITH_CERTIFICATE.items()]
