@@ -37,7 +37,7 @@ help:
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium, nginx and npm)"
 	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
-	@echo "make determinism  check that recordings replay byte for byte (PYTHON=python3.13 to choose)"
+	@echo "make determinism  test recordings and tracing on another Python (PYTHON=python3.13)"
 	@echo "make fast-test    check that the compiled core behaves like the plain source"
 	@echo "make wheel        build the wheel, and try it in a fresh environment"
 	@echo "make long         run the long searches for bugs, for about 90 minutes"
@@ -119,7 +119,7 @@ fast-test: $(VENV)/installed-dev fast
 	 controller figures playground prompt stage determinism conformance verification/test_model_checker.py verification/test_swarm.py\
 	 server/v3/test_handlers.py) $(ARGS)
 
-# Tracing also differs between Python versions. It stops endless loops and marks the lines that ran.
+# Tracing, which stops endless loops and marks the lines that ran, differs between Python versions.
 determinism: $(VENV)/installed
 	$(INSTALL) pytest hypothesis
 	$(BIN)/python -m pytest -q tests/determinism tests/student_code/test_parts.py tests/code_view

@@ -538,7 +538,7 @@ def test_a_page_with_cached_scripts_reports_an_update_and_keeps_the_work(
         notice = page.get_by_text("This site has been updated")
         expect(notice).to_have_count(0)
 
-        # Leave the old script in the cache, and no page open that could see the update first.
+        # Cache the old script, then leave the page so that it cannot detect the update first.
         page.goto(f"{address}/scene.html")
         expect(page.locator(".member")).to_have_count(3)
         page.goto(f"{address}/_static/version.txt")
