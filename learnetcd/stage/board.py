@@ -42,6 +42,8 @@ class CountdownRing:
     fraction: float
     """The remaining part, from 0 to 1."""
     text: str
+    was: float | None = None
+    """The fraction before this beat refilled it."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -82,6 +84,8 @@ class Tile:
     tone: Tone = "good"
     style: Literal["filled", "outline", "dashed"] = "outline"
     """`filled` is current or durable. `dashed` is no longer stored: compacted, erased or lost."""
+    was: str = ""
+    """The text that this beat replaced."""
 
 
 @fast_dataclass(frozen=True, slots=True)

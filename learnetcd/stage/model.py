@@ -17,6 +17,7 @@ from typing import Any, Literal
 
 from learnetcd.code_view import CodeView
 from learnetcd.stage.board import Board
+from learnetcd.stage.sentence import Noun, Sentence
 
 NOT_STARTED = "not started"
 
@@ -57,6 +58,8 @@ class Tile:
     applied: bool = False
     conflicts: bool = False
     """The leader has a different entry at this index, so this one will be overwritten."""
+    was: str = ""
+    """The text of the entry that this one replaced in this beat."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +124,8 @@ class Member:
     in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
     notes: tuple[str, ...] = ()
     """At most two lines of about 25 characters: what it wrongly believes, or has just lost."""
+    was_term: int = 0
+    """Its term before this beat, if the beat changed it."""
 
     @property
     def has_started(self) -> bool:
@@ -210,6 +215,8 @@ class Frame:
     """The first index at which two logs have different entries; 0 if there is none."""
     empty_meter: Meter | None = None
     """Until the first leader is elected, the meter to show if there is no other."""
+    shows_terms: bool = True
+    """Whether members and entries are drawn with their terms."""
 
     def columns(self, count: int) -> list[int]:
         """The log indexes to draw: the last ones, after those where the logs diverge."""
@@ -274,6 +281,13 @@ class Beat:
     """The picture after the previous beat."""
     code: CodeView | None = None
     """The code that ran, if it was recorded in advance. Views then show it beside the picture."""
+    subjects: tuple[str, ...] = ()
+    """The elements that the caption is about (see `sentence`). If any, all others recede."""
+
+    @property
+    def sentence(self) -> tuple[str | Noun, ...]:
+        """The caption in parts."""
+        return Sentence(self.caption).parts
 
 
 @dataclass(frozen=True, slots=True)
@@ -319,7 +333,8 @@ def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape
     if is_dataclass(value):
         names = [field.name for field in fields(value)]
         names += ["status"] if isinstance(value, Member | Client) else []
+        names += ["sentence"] if isinstance(value, Beat) else []
         return {name: to_json(getattr(value, name)) for name in names}
     if isinstance(value, tuple | list):
         return [to_json(item) for item in value]
-    return value
+    return str(value) if isinstance(value, Sentence) else value
