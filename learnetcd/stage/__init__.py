@@ -2,7 +2,7 @@
 
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
-Modules, in reading order: `sentence`,
+Modules, in reading order: `sentence`, `palette`,
 `model`, `labels`, `meters`, `membership`, `frames`, `steps`, `spans`,
 `captions`, `reasons`, `scripts`, `notes`, `memory`, `beats`, `foreground`, `board`, `live_board`,
 `senders`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`, `stage`, `repair_film`.

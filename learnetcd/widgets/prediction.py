@@ -13,15 +13,16 @@ import traitlets
 
 from learnetcd.figures.svg import Markup
 from learnetcd.widgets.base import Widget
-from learnetcd.widgets.scripts import module, source_of
+from learnetcd.widgets.scripts import module
 from learnetcd.widgets.still import HasStill, picture, sentence
+from learnetcd.widgets.styles import stage_style_sheet
 
 
 class Predictions(HasStill, Widget):
     """Shows one question at a time."""
 
     _esm = module("stage/prediction.js")
-    _css = source_of("stage/stage.css")
+    _css = stage_style_sheet()
     question = traitlets.Dict().tag(sync=True)
     warning = traitlets.Unicode().tag(sync=True)
     """Why the last answer was not saved."""

@@ -16,6 +16,7 @@ from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Stage, to_json
 from learnetcd.widgets import scripts
 from learnetcd.widgets.stage_script import build_switchable_script
+from learnetcd.widgets.styles import stage_style_sheet
 
 MAX_BEATS = 300
 
@@ -78,7 +79,7 @@ def render_page(script: dict[str, Any], *, light: bool) -> str:
     """Build the page that plays a script."""
     return PAGE.format(
         title=html.escape(script["title"]),
-        style=scripts.source_of("stage/stage.css") + scripts.source_of("stage/code.css"),
+        style=stage_style_sheet("code"),
         theme=' data-theme="light"' if light else "",
         stage=scripts.script("stage/stage.js"),
         # User text must not be able to end the script element.

@@ -8,6 +8,7 @@ own theme switch, so their pages set the theme with `data-ground`.
 from __future__ import annotations
 
 from learnetcd.figures.svg import COLOURS, FONT
+from learnetcd.stage.palette import PALETTE
 from learnetcd.widgets.scripts import source_of
 
 
@@ -24,6 +25,12 @@ def style_sheet() -> str:
         f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
         for name in COLOURS
     )
-    names = ("stage", "goals", "code", "prompt", "raft_editor", "client_graph", "on_call")
-    stage_sheets = (source_of(f"stage/{name}.css") for name in names)
-    return "\n".join([*themes, color_rules, source_of("cluster.css"), *stage_sheets])
+    stage = stage_style_sheet("goals", "code", "prompt", "raft_editor", "client_graph", "on_call")
+    return "\n".join([*themes, color_rules, source_of("cluster.css"), stage])
+
+
+def stage_style_sheet(*panes: str) -> str:
+    """The palette as variables, then the style sheets of the stage and of some of its panes."""
+    colors = "".join(f"--{name}:light-dark({c.light},{c.dark});" for name, c in PALETTE.items())
+    sheets = (source_of(f"stage/{name}.css") for name in ("stage", *panes))
+    return "\n".join([f".le-stage{{{colors}}}", *sheets])

@@ -20,8 +20,9 @@ import traitlets
 from learnetcd.figures.svg import Markup, element
 from learnetcd.widgets.base import Widget
 from learnetcd.widgets.cluster import Cluster
-from learnetcd.widgets.scripts import module, source_of
+from learnetcd.widgets.scripts import module
 from learnetcd.widgets.still import HasStill, sentence
+from learnetcd.widgets.styles import stage_style_sheet
 from learnetcd_lessons.jupyter.cells import FailureOutput
 
 
@@ -29,7 +30,7 @@ class Buttons(Widget):
     """The question, its options and the reply."""
 
     _esm = module("stage/quiz.js")
-    _css = source_of("stage/stage.css")
+    _css = stage_style_sheet()
     question = traitlets.Dict().tag(sync=True)
     reply = traitlets.Dict().tag(sync=True)
 

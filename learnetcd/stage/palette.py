@@ -1,0 +1,54 @@
+"""The stage's colors, for the browser, the terminal and the figures. Each has one meaning.
+
+>>> PALETTE["commit"].light, PALETTE["commit-receded"].light
+('#1a7f37', '#dfebde')
+
+An element that is not a subject of the beat recedes: it is filled with the receded form of its
+color, and its text is `dim`, which is readable on those fills.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+
+class Color(NamedTuple):
+    """One color in both themes."""
+
+    light: str
+    dark: str
+
+
+PALETTE = {
+    "ground": Color("#fbfaf6", "#10151c"),  # behind the picture
+    "surface": Color("#ffffff", "#19202a"),  # a card, or the inside of an outline
+    "ink": Color("#1f2733", "#e4e9f1"),  # text, a remark, or a correct refusal
+    "dim": Color("#566070", "#a0abbb"),  # secondary or receded text
+    "rule": Color("#dcdcd6", "#323c4b"),  # an empty slot, or a receded outline
+    "wire": Color("#7a8494", "#77849a"),  # a link, a timer or a heartbeat
+    "follower": Color("#dde3ea", "#2d3848"),
+    "leader": Color("#f2b134", "#f2b134"),
+    "vote": Color("#6b3fd4", "#b39bfa"),  # a candidate or a vote
+    "entry": Color("#1d5fbf", "#7db1f7"),  # in progress: a request, or an uncommitted entry
+    "commit": Color("#1a7f37", "#6fd08c"),  # committed
+    "fault": Color("#b3261e", "#f58f84"),  # a fault or a loss, and nothing else
+    "on-color": Color("#ffffff", "#10151c"),  # text on `vote`, `entry`, `commit` or `fault`
+    "on-leader": Color("#1f2733", "#1f2733"),
+}
+
+
+def recede(color: Color, strength: float) -> Color:
+    """The opaque color that looks like `color` on the ground, at an opacity of `strength`."""
+
+    def mix(front: str, back: str) -> str:
+        channels = zip(bytes.fromhex(front[1:]), bytes.fromhex(back[1:]), strict=True)
+        return "#" + bytes(round(b + (f - b) * strength) for f, b in channels).hex()
+
+    return Color(*map(mix, color, PALETTE["ground"]))
+
+
+STRENGTHS = {"follower": 0.35, "leader": 0.22, "wire": 0.35}
+PALETTE |= {
+    f"{name}-receded": recede(PALETTE[name], STRENGTHS.get(name, 0.125))
+    for name in ("wire", "follower", "leader", "vote", "entry", "commit", "fault")
+}
