@@ -160,6 +160,8 @@ class Board:
     arrows: tuple[Arrow, ...] = ()
     description: str = ""
     """The picture in a few sentences, for screen readers."""
+    subjects: tuple[str, ...] = ()
+    """The IDs of the parts that the beat is about. A row's ID stands for its head and its notes."""
 
     def is_present(self, column: int) -> bool:
         """Whether a column is in a tinted band."""

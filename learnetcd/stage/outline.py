@@ -37,6 +37,7 @@ from learnetcd.stage.pictures.catalog import (
     default_picture,
     picture_of_new_cluster,
 )
+from learnetcd.stage.pictures.focus import with_boards
 from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.senders import in_second_person, name_clients, name_sender
 from learnetcd.stage.spans import Span, recorded_span
@@ -135,7 +136,7 @@ class Passage:
             beat = replace(beat, flights=abridge_flights(beat.flights))
         if self._picture is None or self._previous is None:
             return replace(beat, after=label_members(beat.after, self._labels))
-        return replace(beat, flights=(), board=self.board, board_before=self._previous.board)
+        return with_boards(beat, self._previous.board, self.board)
 
 
 def _importance(text: BeatText) -> tuple[int, bool, bool]:
