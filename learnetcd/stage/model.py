@@ -217,6 +217,8 @@ class Frame:
     """Until the first leader is elected, the meter to show if there is no other."""
     shows_terms: bool = True
     """Whether members and entries are drawn with their terms."""
+    lost: tuple[Message, ...] = ()
+    """Lost messages that the caption is about. Each rests on its link, short of a cross."""
 
     def columns(self, count: int) -> list[int]:
         """The log indexes to draw: the last ones, after those where the logs diverge."""

@@ -14,12 +14,18 @@ In the Raft picture, the IDs are:
 
 from __future__ import annotations
 
+from string import Formatter
 from typing import Literal, Self
 
 from learnetcd.fast_dataclass import fast_dataclass
 
 Look = Literal["plain", "member", "leader", "vote", "entry", "committed", "fault"]
 """The color of a noun, which is that of its object. `plain` is a client or a card."""
+
+READER = "You"
+"""The name of the reader's own client."""
+
+IRREGULAR_VERBS = {"are": "is", "have": "has", "do": "does", "try": "tries", "retry": "retries"}
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -48,3 +54,50 @@ class Sentence(str):
         """The elements that its nouns name."""
         nouns = (part for part in self.parts if isinstance(part, Noun))
         return tuple(dict.fromkeys(element for noun in nouns for element in noun.elements))
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Actor:
+    """The grammatical subject of a sentence: a client, the reader, or some members."""
+
+    name: str
+    """A `Sentence` keeps its nouns."""
+    elements: tuple[str, ...] = ()
+    """If there are any, the name is a noun."""
+    is_plural: bool = False
+
+    def verb(self, plural: str) -> str:
+        """The form of a verb that agrees with this actor, given the one that follows "they"."""
+        if self.is_plural or self.name == READER:
+            return plural
+        ending = "es" if plural.endswith(("s", "sh", "ch")) else "s"
+        return IRREGULAR_VERBS.get(plural, plural + ending)
+
+    def mention(self, *, is_first: bool, is_possessive: bool = False) -> Sentence:
+        """Its name: `Ann`, `Ann's`, `You`, `you` or `your`."""
+        name, ending = self.name, "'s" * is_possessive
+        if name == READER:
+            name, ending = (name if is_first else name.lower()) + "r" * is_possessive, ""
+        return Sentence(Noun(name, "plain", self.elements) if self.elements else name, ending)
+
+
+def compose(template: str, *values: Actor | Noun | str | int) -> Sentence:
+    """Fill in a template. For an actor, `{0:wait}` is a verb and `{0:'s}` is the possessive.
+
+    User text belongs in the values, never in the template.
+
+    >>> template = "{0} {0:send} {1}, and {0:'s} request waits."
+    >>> compose(template, Actor("Ann"), "x=1"), compose(template, Actor("You"), "x=1")
+    ("Ann sends x=1, and Ann's request waits.", 'You send x=1, and your request waits.')
+    """
+    sentence = Sentence()
+    for literal, field, form, _ in Formatter().parse(template):
+        sentence = Sentence(sentence, literal)
+        value = values[int(field)] if field else ""
+        if isinstance(value, Actor) and form and form != "'s":
+            value = value.verb(form)
+        elif isinstance(value, Actor):
+            is_first = not sentence or sentence.endswith(". ")
+            value = value.mention(is_first=is_first, is_possessive=bool(form))
+        sentence = Sentence(sentence, str(value) if isinstance(value, int) else value)
+    return sentence
