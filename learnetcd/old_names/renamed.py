@@ -420,6 +420,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "UnusableCertificate": "UnusableCertificateError",
     },
     "learnetcd.progress": {"Progress": "ProgressLine"},
+    "learnetcd.prompt.prompt": {"Prompt.displayed_lines": "lines_at"},
     "learnetcd.recipes.balance": {
         "Balancer.failed": "mark_failed",
         "SET_ASIDE_S": "EXCLUSION_S",

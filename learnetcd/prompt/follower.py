@@ -9,7 +9,7 @@ from __future__ import annotations
 from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.shell import Shell
 from learnetcd.session.run_tree import History
-from learnetcd.simulator.decisions import Decision, TypeLine
+from learnetcd.simulator.decisions import Decision, Note, TypeLine
 
 
 class Follower:
@@ -39,10 +39,10 @@ def shell_through(history: History, step: int) -> Shell:
     timeline, shell = history.timeline, follower.shell
     shell.branch = timeline.branch
     world, decisions = None, timeline.decisions_between(shell.step, step)
-    if not shell.line_steps and TypeLine not in map(type, decisions):  # nothing has been typed
+    if not shell.line_steps and not any(map(_is_typed, decisions)):
         shell.step, decisions = shell.step + len(decisions), []
     for decision in decisions:
-        if not (shell.scheduler.tasks or shell.is_running_line or isinstance(decision, TypeLine)):
+        if not (shell.scheduler.tasks or shell.is_running_line or _is_typed(decision)):
             shell.step, world = shell.step + 1, None  # nothing runs, so no world is needed
             continue
         if shell.step + 1 == step == timeline.step:
@@ -55,6 +55,11 @@ def shell_through(history: History, step: int) -> Shell:
     if shell.step == timeline.step:
         shell.scheduler.world = timeline.world
     return shell
+
+
+def _is_typed(decision: Decision) -> bool:
+    is_scene_command = isinstance(decision, Note) and bool(decision.typed_command)
+    return is_scene_command or isinstance(decision, TypeLine)
 
 
 def _is_on_current_branch(history: History, shell: Shell) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.prompt import completion
@@ -27,16 +27,6 @@ READING_MS = 1_500
 """In an incident, the time that passes after each command, while its user reads the output."""
 
 
-class Echo(NamedTuple):
-    """A line about a scene command. The run has only its decisions, so the shell can't print it."""
-
-    history: History
-    step: int
-    position: int
-    """The number of the shell's lines that precede it."""
-    line: PromptLine
-
-
 class Prompt:
     """A command line for the cluster of a session."""
 
@@ -44,15 +34,6 @@ class Prompt:
         """Attach to a session, whose run may already contain typed lines."""
         self.session = session
         self._typed: list[str] = []
-        self._echoes: list[Echo] = []
-        if isinstance(session, Session) and session.history.check_goal:  # it may have been resumed
-            for step, decision in enumerate(session.history.timeline.decisions(), 1):
-                if isinstance(decision, Note) and (typed := decision.typed_command):
-                    line, position = (
-                        PromptLine("command", typed, PS1),
-                        len(self.lines_at(step)),
-                    )
-                    self._echoes.append(Echo(session.history, step, position, line))
 
     @property
     def is_available(self) -> bool:
@@ -76,43 +57,31 @@ class Prompt:
                 decision for text in typed for decision in _plan_line(history, text)
             )
             for text in typed:
-                if text.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
-                    self._typed.append(text)
+                self._remember(text)
             return tuple(transcript.lines[known:])
 
     def enter(self, line: str) -> None:
         """Run a line that was typed under a picture, where it may also be a scene command."""
         session = self.session.full()
         timeline = session.history.timeline
-        self._echoes = [echo for echo in self._echoes if echo.step <= timeline.step]
         needs_shell = self.is_available and faults.needs_shell(line, timeline.world)
         needs_shell |= session.history.is_incident and faults.is_fault(line.split())  # to review it
         if needs_shell or self.ps1 != PS1 or not faults.is_scene_command(line):
             self.run(line)
             return
-        position, printed = len(self.lines()), [PromptLine("command", line, PS1)]
+        self._remember(line)
         try:
-            session.act(line, YOU, records_text=session.history.check_goal is not None)
-            printed += [PromptLine("hint", note)] if (note := faults.ambiguity_note(line)) else []
+            session.act(line, YOU, records_text=True)
         except UserError as error:
-            printed.append(PromptLine("error", str(error)))
-        self._echoes += (Echo(session.history, timeline.step, position, text) for text in printed)
-        self._typed += [] if line in self._typed[-1:] else [line]
-
-    def displayed_lines(self, step: int | None = None) -> tuple[PromptLine, ...]:
-        """Like `lines_at`, with the scene commands that `enter` has run."""
-        lines, history = list(self.lines_at(step)), self.session.full().history
-        step = history.timeline.step if step is None else step
-        for echo in reversed(self._echoes):
-            if echo.history is history and echo.step <= step and echo.position <= len(lines):
-                lines.insert(echo.position, echo.line)
-        return tuple(lines)
+            session.execute_each([Note.for_command(line, error=str(error))])
 
     def lines(self) -> tuple[PromptLine, ...]:
         """The transcript up to the current step."""
-        return self.lines_at(None)
+        return self.lines_at()
 
-    def lines_at(self, step: int | None, *, with_cleared: bool = False) -> tuple[PromptLine, ...]:
+    def lines_at(
+        self, step: int | None = None, *, with_cleared: bool = False
+    ) -> tuple[PromptLine, ...]:
         """The transcript up to any step of this branch, or else up to the current one."""
         if not self.is_available:
             return ()
@@ -161,6 +130,10 @@ class Prompt:
             )
             lines = completion.complete(command, timeline.world, tree)
         return tuple(text.removesuffix(command) + line for line in lines)
+
+    def _remember(self, line: str) -> None:
+        if line.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
+            self._typed.append(line)
 
 
 def _plan_line(history: History, line: str) -> Iterator[Decision]:

@@ -370,7 +370,7 @@ class Session:
         command = scene_commands.parse(world_queries.expand_short_names(self._world, text))
         if not command.client and not command.text.startswith(("controller ", "apiserver ")):
             command = replace(command, client=client or self._client)
-        note = decisions.Note(f"$ {' '.join(text.split())}", is_quiet=True)
+        note = decisions.Note.for_command(text)
         self._stepper.run_command(command, *[note] * records_text)
 
     @contextmanager

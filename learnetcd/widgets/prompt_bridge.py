@@ -76,7 +76,7 @@ class PromptBridge:
     def state(self) -> dict[str, Any]:
         """What the prompt shows now."""
         prompt = self._controller.prompt
-        lines = prompt.displayed_lines()
+        lines = prompt.lines()
         position, ids = self._progress()
         commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
         return {
@@ -101,7 +101,7 @@ class PromptBridge:
     def _progress(self) -> tuple[int, dict[str, str]]:
         if not self._transcript.commands:
             return 0, {}
-        return self._transcript.progress(self._controller.prompt.lines_at(None, with_cleared=True))
+        return self._transcript.progress(self._controller.prompt.lines_at(with_cleared=True))
 
     def _can_run_command(self, position: int) -> bool:
         """Whether the transcript has a next command, and it is what the prompt waits for."""

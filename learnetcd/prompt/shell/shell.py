@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from learnetcd.prompt import terminals
-from learnetcd.prompt.cluster import etcdctl_lines
+from learnetcd.prompt.cluster import etcdctl_lines, faults
 from learnetcd.prompt.shell import hints, job_control
 from learnetcd.prompt.shell.context import Context
 from learnetcd.prompt.shell.file_system import HOME, FileSystem, Tree
@@ -20,7 +20,7 @@ from learnetcd.prompt.shell.streams import Pipe, Reader, Terminal, Transcript
 from learnetcd.prompt.shell.syntax import IncompleteInputError, Script, ShellError, parse
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Decision, TypeLine
+from learnetcd.simulator.decisions import Decision, Note, TypeLine
 from learnetcd.simulator.world import World
 
 PS1, PS2 = "$ ", "> "
@@ -97,6 +97,8 @@ class Shell:
 
                 self.scheduler.node = Node(self._context().with_variables({}))
             self._accept(decision.line)
+        elif isinstance(decision, Note) and decision.typed_command:
+            self._print_scene_command(decision)
         self.scheduler.observe(decision)
         was_busy = self.is_busy
         self._update_foreground(world)
@@ -163,6 +165,14 @@ class Shell:
                     self.transcript.add("hint", hints.unfinished_hint(str(error)))
             except ShellError as error:
                 self._context().report(error)
+
+    def _print_scene_command(self, note: Note) -> None:
+        """Print a command that the session has run. Its effects are the decisions that follow."""
+        self.transcript.add("command", note.typed_command, PS1)
+        if note.outcome:
+            self.transcript.add("error", note.outcome)
+        elif hint := faults.ambiguity_note(note.typed_command):
+            self.transcript.add("hint", hint)
 
     def _abandon_unsent_command(self) -> None:
         """End a command that the run has passed by, such as one that an older version rejected."""

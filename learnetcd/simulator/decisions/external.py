@@ -11,6 +11,7 @@ from learnetcd.core.member.request import Request
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions.decision import Decision
 from learnetcd.simulator.request_syntax import format_request
+from learnetcd.text import printable
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -162,13 +163,18 @@ class Note(Decision):
     kind: str = field(default="", compare=False)
     resource_version: int = field(default=0, compare=False)
     outcome: Phrase = field(default="", compare=False)
-    """If the call ends here: `OK`, or an error such as `409 Conflict`."""
+    """If the call ends here: `OK`, or an error such as `409 Conflict`. For a command, its error."""
     is_quiet: bool = field(default=False, compare=False)
     """Whether the prompt says the same, so that the note needs no beat."""
 
+    @staticmethod
+    def for_command(line: str, error: str = "") -> Note:
+        """The note that the user has typed a scene command, which follows unless it is rejected."""
+        return Note(f"$ {printable(' '.join(line.split()))}", outcome=error, is_quiet=True)
+
     @property
     def typed_command(self) -> str:
-        """The scene command that follows, if the note only says that the user typed it."""
+        """The scene command, if the note only says that the user typed it."""
         return self.sentence[2:] if self.is_quiet and self.sentence.startswith("$ ") else ""
 
 

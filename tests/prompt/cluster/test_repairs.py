@@ -42,10 +42,10 @@ class Operator:
         return self.session.history.timeline.world
 
     def types(self, *lines, kinds=("output", "error")):
-        known = len(self.prompt.displayed_lines())
+        known = len(self.prompt.lines())
         for line in lines:
             self.prompt.enter(line)
-        printed = self.prompt.displayed_lines()[known:]
+        printed = self.prompt.lines()[known:]
         return "\n".join(line.text for line in printed if line.kind in kinds)
 
     def succeeds(self, *lines):

@@ -10,6 +10,7 @@ from learnetcd.prompt.cluster import etcdctl_lines
 from learnetcd.prompt.tables import fit_tables
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import TypeLine
+from learnetcd.text import printable
 
 TLS = "--cacert=/pki/ca.crt --cert /pki/server.crt --key=/pki/server.key"
 PROMPTS = (
@@ -133,17 +134,26 @@ def test_etcdctl_is_not_mistaken_for_a_scene_command(line):
 
 def test_a_scene_command_that_etcdctl_would_accept_says_how_it_was_read(prompt):
     prompt.enter("get S1 x")
-    assert "etcdctl get S1" in prompt.displayed_lines()[-1].text
+    assert "etcdctl get S1" in prompt.lines()[-1].text
     assert not is_scene_command("etcdctl get S1 x")
 
 
 def test_an_entered_fault_is_displayed_and_can_be_recalled(prompt):
     prompt.enter("crash S1")
     prompt.enter("crash S1")
-    assert texts(prompt.displayed_lines()[2:], "command", "error") == [
+    assert texts(prompt.lines()[2:], "command", "error") == [
         *("crash S1", "crash S1", "S1 is down. Restart it first.")
     ]
     assert prompt.history[-1] == "crash S1"
+
+
+@pytest.mark.parametrize("line", ["crash S2", "put S1 x=1", "elect S9", "elect S1 \x1b[2J%20"])
+def test_a_recording_keeps_the_transcript_of_a_scene_command(session, prompt, line):
+    prompt.enter(line)
+    prompt.enter("get x")
+    reopened = Session.of(session.recording())
+    assert Prompt(reopened).lines_at(session.view().step) == prompt.lines()
+    assert printable(line) in texts(prompt.lines(), "command")
 
 
 def test_faults_are_commands_of_the_shell(session, prompt):

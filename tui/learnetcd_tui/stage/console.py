@@ -61,7 +61,7 @@ class Console:
 
     def state(self, prompt: Prompt, step: int | None) -> ConsoleState:
         """The console at the current step, or at an earlier one that is being replayed."""
-        editor, lines = self._editor, prompt.displayed_lines(step) or (WELCOME,)
+        editor, lines = self._editor, prompt.lines_at(step) or (WELCOME,)
         if self._candidates:
             lines += (PromptLine("hint", self._candidates),)
         is_in_word = editor.before[-1:].strip() and not editor.after
