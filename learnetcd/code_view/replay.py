@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ast
+
 from learnetcd import compiled
 from learnetcd.code_view.tracer import Call, record
 from learnetcd.code_view.view import CodeLine, CodeView, view_of
@@ -11,15 +13,15 @@ from learnetcd.source_lookup import source_of
 
 COMPILED = "The compiled core cannot be traced. To see which lines ran, set LEARNETCD_COMPILED=0."
 
-DECIDED_IN: dict[type[TraceEvent], tuple[str, str]] = {
-    elections.BecameLeader: ("raft.election:count_vote", "become_leader("),
-    replication.EntriesAccepted: ("raft.replication:append_entries", "EntriesAccepted("),
-    replication.AppendRefused: ("raft.replication:append_entries", "reject_append("),
-    replication.EntriesRemoved: ("raft.replication:find_first_new_entry", "EntriesRemoved("),
-    replication.NextIndexMovedBack: ("raft.replication:handle_append_rejection", "MovedBack("),
-    storage.EntryApplied: ("mvcc.mutations:put", "return"),
+DECIDED_IN: dict[type[TraceEvent], str] = {
+    elections.BecameLeader: "learnetcd.core.raft.election:count_vote",
+    replication.EntriesAccepted: "learnetcd.core.raft.replication:append_entries",
+    replication.AppendRefused: "learnetcd.core.raft.replication:append_entries",
+    replication.EntriesRemoved: "learnetcd.core.raft.replication:find_first_new_entry",
+    replication.NextIndexMovedBack: "learnetcd.core.raft.replication:handle_append_rejection",
+    storage.EntryApplied: "learnetcd.core.mvcc.mutations:put",
 }
-"""For events that are decided outside their `source`: the function, and the line that acts."""
+"""The functions that decide events whose `source` is another function."""
 
 
 def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent) -> CodeView:
@@ -27,31 +29,30 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
-    places = [(event.source, f"{type(event).__name__}(")]
-    if place := DECIDED_IN.get(type(event)):
-        places.insert(0, (f"learnetcd.core.{place[0]}", place[1]))
-    for symbol, effect in places:
-        if call := _replay(timeline, step, member, type(event), symbol):
+    for symbol in filter(None, [DECIDED_IN.get(type(event)), event.source]):
+        for call, effect in _replay(timeline, step, member, type(event), symbol):
             return view_of(call, name, effect=effect)
     return listing(name, event.source, "")
 
 
 def _replay(
     timeline: Timeline, step: int, member: int, kind: type[TraceEvent], symbol: str
-) -> Call | None:
-    """The call of `symbol` that had last begun when the event was emitted, or else the next one."""
-    begun: list[Call] = []
+) -> list[tuple[Call, ast.AST]]:
+    """The calls of `symbol`, each with its last statement. Those that led to the event come first,
+    with the statement that was running at that moment.
+    """
+    found: list[tuple[Call, ast.AST]] = []
 
     def on_event(emitter: int, event: TraceEvent) -> None:
         if emitter == member and type(event) is kind:
-            begun.extend(calls[-1:])
+            found.extend((call, [*call.ran][-1]) for call in calls[-1:])
 
     world = timeline.world_at(step - 1).fork(tracer=on_event)
     module, _, function = symbol.partition(":")
     with record([compiled.SOURCE / "core"], only=function) as calls:
         world.decide(timeline.decision(step))
-    file = module.replace(".", "/") + ".py"
-    return next((call for call in (*begun, *calls) if call.path.endswith(file)), None)
+    found += [(call, [*call.ran][-1]) for call in calls]
+    return [pair for pair in found if pair[0].path.endswith(module.replace(".", "/") + ".py")]
 
 
 def listing(member: str, symbol: str, reason: str) -> CodeView:

@@ -13,11 +13,11 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from inspect import CO_OPTIMIZED, isfunction, ismethod
 from pathlib import Path
-from types import FrameType
+from types import FrameType, SimpleNamespace
 from typing import Any
 
 from learnetcd.code_view.values import Note, Reader, short
-from learnetcd.core.tracing import Rule, Verdict
+from learnetcd.core.tracing import Clause, Rule, Verdict
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 TraceFunction = Callable[[FrameType, str, Any], Any]
@@ -97,6 +97,26 @@ def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> I
     finally:
         sys.settrace(outer)
         recorder.is_open = False
+
+
+def comparison(clause: Clause[Any], facts: object) -> tuple[str, str]:
+    """The expression that decides a clause, and its values. A student's clause has only a name."""
+    holds = clause.holds
+    if not isfunction(holds) or not holds.__module__.startswith("learnetcd.core."):
+        return clause.name, ""
+    path, line = holds.__code__.co_filename, holds.__code__.co_firstlineno
+    with record([path], only=holds.__name__) as calls:
+        outcome = holds(facts)
+    for statement, note in reversed(calls[0].ran.items() if calls else ()):
+        if note and isinstance(statement, ast.If | ast.Return):
+            return ast.unparse(statement).split("\n")[0], note.text
+    for node in ast.walk(parse_source(Path(path).read_text("utf-8")).statements[line]):
+        if (
+            isinstance(node, ast.Lambda) and node.lineno == line
+        ):  # which has no statements to record
+            frame: Any = SimpleNamespace(f_locals={"facts": facts}, f_globals=holds.__globals__)
+            return ast.unparse(node.body), Reader(frame, {}).condition(node.body, outcome).text
+    return clause.name, ""
 
 
 class _Recorder:

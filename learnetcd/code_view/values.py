@@ -66,7 +66,7 @@ class Reader:
         try:
             match statement:
                 case ast.If(test=test) | ast.While(test=test):
-                    return self._condition(test, bool(outcome))
+                    return self.condition(test, bool(outcome))
                 case ast.Match(subject=subject):
                     return Note(short(self.read(subject)))
                 case ast.Return(value=ast.expr() as source):
@@ -83,23 +83,23 @@ class Reader:
             return None
         if all(isinstance(part, ast.Constant) for part in getattr(source, "elts", [source])):
             return None  # the line already says it
-        return self._condition(source, value) if isinstance(value, bool) else Note(short(value))
+        return self.condition(source, value) if isinstance(value, bool) else Note(short(value))
 
-    def _condition(self, test: ast.expr, outcome: bool) -> Note:
+    def condition(self, test: ast.expr, outcome: bool) -> Note:
         """The part of a condition that decided it, with its values filled in."""
         try:
             match test:
                 case ast.BoolOp(op=op, values=parts) if isinstance(op, ast.Or) == outcome:
                     first = next(part for part in parts if bool(self._plain(part)) == outcome)
-                    return self._condition(first, outcome)
+                    return self.condition(first, outcome)
                 case ast.BoolOp(op=op, values=parts):
                     if all(isinstance(part, ast.Compare) for part in parts):
                         word = " and " if isinstance(op, ast.And) else " or "
                         text = word.join(map(self._filled_in, parts))
                         return Note(f"{text} is {outcome}", is_comparison=True)
-                    return Note(str(outcome), self._condition(parts[-1], outcome).depends_on)
+                    return Note(str(outcome), self.condition(parts[-1], outcome).depends_on)
                 case ast.UnaryOp(op=ast.Not(), operand=operand):
-                    return Note(str(outcome), self._condition(operand, not outcome).depends_on)
+                    return Note(str(outcome), self.condition(operand, not outcome).depends_on)
                 case ast.Compare(ops=[op, *_]) if not isinstance(op, ast.Is | ast.IsNot):
                     if self.read(test) == outcome:  # otherwise, the statement changed an operand
                         return Note(f"{self._filled_in(test)} is {outcome}", is_comparison=True)

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from learnetcd.code_view.tracer import Call, own_lines
+from learnetcd.code_view.tracer import Call, comparison, own_lines
 from learnetcd.code_view.values import Note
 
 MAX_VALUES = 4
@@ -19,13 +19,14 @@ class CodeLine:
     """One line of a function. Its texts may be the user's, so views must escape them."""
 
     number: int
+    """0 for a rule's clause, which is written in another file."""
     text: str
     ran: bool = False
     value: str = ""
     """`(1, 1) >= (2, 2) is False`; empty for most lines."""
     is_decisive: bool = False
     clauses: tuple[tuple[bool, str], ...] = ()
-    """If the line evaluated a rule: whether each clause held, and why."""
+    """If the line is a clause of a rule: whether it held, and why."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,10 +56,12 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
     return max(calls, key=rank, default=None)
 
 
-def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") -> CodeView:
-    """The view of a call.
+def view_of(
+    call: Call, member: str, decisive: str = "", *, effect: ast.AST | None = None
+) -> CodeView:
+    """The view of a call. Below a line that evaluates a rule, it lists the rule's comparisons.
 
-    A caller that knows more can pass text from the `decisive` line, or from the line whose `effect`
+    A caller that knows more can pass text from the `decisive` line, or the statement whose `effect`
     is to be explained by the condition that led to it.
     """
     definition, texts = call.definition, call.source.lines
@@ -66,15 +69,12 @@ def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") ->
     values = _chosen_values(call, deciding)
     ran = {number for node in call.ran if _was_taken(node, call) for number in own_lines(node)}
     ran.update(own_lines(definition))
-    emphasized = own_lines(deciding[-1]) if deciding else range(0)
     clauses = {
-        own_lines(node)[-1]: tuple(
-            (holds, f"{clause.name}: {reason}" if holds else reason)
-            for verdict in verdicts
-            for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True)
-        )
-        for node, verdicts in call.verdicts.items()
+        own_lines(node)[-1]: _clause_lines(call, node, node in deciding[-1:])
+        for node in call.verdicts
     }
+    marked = own_lines(deciding[-1]) if deciding else ()
+    emphasized = () if marked and clauses.get(marked[-1]) else marked
     docstring = ast.get_docstring(definition) or ""
     omitted = own_lines(definition.body[0]) if docstring else range(0)
     lines: list[CodeLine] = []
@@ -86,12 +86,25 @@ def view_of(call: Call, member: str, decisive: str = "", *, effect: str = "") ->
         elif number not in omitted:
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
             value, is_decisive = values.get(number, ""), number in emphasized
-            reasons = clauses.get(number, ())
-            lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive, reasons))
+            lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive))
+            lines += clauses.get(number, ())
     _, package, inside = call.path.rpartition("learnetcd/")
     path = package + inside if package else call.path.rpartition("/")[2]
     summary = " ".join(docstring.partition("\n\n")[0].split())
     return CodeView(member, path, call.callers[-MAX_CALLERS:], call.function, tuple(lines), summary)
+
+
+def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[CodeLine]:
+    """A rejection is decided by the clauses that fail, and a permission by all of them."""
+    indent = " " * (getattr(statement, "col_offset", 0) - call.definition.col_offset + 8)
+    lines = []
+    for verdict in call.verdicts[statement]:
+        for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True):
+            text, value = comparison(clause, verdict.facts)
+            decides = is_decisive and holds == verdict.allowed
+            reasons = ((holds, f"{clause.name}: {reason}" if holds else reason),)
+            lines.append(CodeLine(0, indent + text, True, value, decides, reasons))
+    return lines
 
 
 def _was_taken(statement: ast.AST, call: Call) -> bool:
@@ -118,15 +131,15 @@ def _notes(call: Call) -> dict[ast.AST, Note]:
     }
 
 
-def _deciding_statements(call: Call, effect: str) -> list[ast.AST]:
+def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
     """The condition that settled the call, then the assignments that its outcome came from."""
-    ran, notes, effects = list(call.ran), _notes(call), _statements_with(call, effect)[-1:]
-    if effects:
-        ran = ran[: ran.index(effects[0])]
+    ran, notes = list(call.ran), _notes(call)
+    if effect:
+        ran = ran[: ran.index(effect) + 1]
     if rules := [call.raised_at] if call.raised_at else [n for n in ran if n in call.verdicts]:
         return rules[-1:]
     if effect:
-        guards = [node for node in ran if node in notes and set(effects) & set(ast.walk(node))]
+        guards = [node for node in ran if node in notes and effect in ast.walk(node)]
         return [
             node for node in guards if notes[node].is_comparison or isinstance(node, ast.Match)
         ][-1:]

@@ -21,11 +21,21 @@ def decisive_line(view):
 def test_a_rule_appears_as_its_clauses():
     view = code_of_first(Stage.open("first-leader", api="scene"), "vote")
     assert (view.member, view.function) == ("S1", "handle_vote_request")
-    assert decisive_line(view).clauses == (
+    assert [clause for line in view.lines if line.is_decisive for clause in line.clauses] == [
         (True, "one vote per term: it has not voted in this term"),
         (True, "candidate's log is up to date: both logs are empty"),
-    )
+    ]
+    assert decisive_line(view).value == "(0, 0) >= (0, 0) is True"
     assert not next(line for line in view.lines if "VoteRefused" in line.text).ran
+
+
+def test_a_commit_is_decided_by_the_comparisons_of_its_rule():
+    view = code_of_first(Stage.open("one-write", api="scene"), "commit")
+    assert [line.text.strip() for line in view.lines if line.is_decisive] == [
+        "facts.index <= facts.quorum_index",
+        "facts.entry_term == facts.current_term",
+    ]
+    assert decisive_line(view).value == "1 == 1 is True"
 
 
 def test_an_election_is_decided_where_the_votes_are_counted():

@@ -47,7 +47,7 @@ export class CodePane {
 
   #scrollToDecision() {
     const lines = this.#lines;
-    const line = lines.querySelector(".decisive") ?? [...lines.querySelectorAll(".ran")].at(-1);
+    const line = [...lines.querySelectorAll(".ran"), ...lines.querySelectorAll(".decisive")].at(-1);
     const bottom = line instanceof HTMLElement ? line.offsetTop + line.offsetHeight : 0;
     lines.scrollTop = bottom > lines.clientHeight * 0.85 ? bottom - lines.clientHeight * 0.7 : 0;
   }
@@ -94,6 +94,6 @@ function row({ number, text, ran, value, is_decisive, clauses }) {
     ...clauses.map(([holds, reason]) => html("p", { className: holds ? "holds" : "fails" }, reason)),
   );
   code.style.setProperty("--indent", String(text.length - text.trimStart().length));
-  const label = span("code-number", span("spoken", state), `${number}`);
+  const label = span("code-number", span("spoken", state), `${number || ""}`);
   return div(`code-line${ran ? " ran" : ""}${is_decisive ? " decisive" : ""}`, label, code);
 }

@@ -64,7 +64,10 @@ def _draw_line(line: CodeLine, width: int) -> list[Line]:
     mark = ("▶", "key") if line.is_decisive else ("┃" if line.ran else " ", "entry")
     texts = CodeWrapper(room, subsequent_indent="   ").wrap(code) or [""]
     rows = [
-        Line(*mark).add(f"{'' if index else line.number:>4} ", "dim").add(indent).add(text, style)
+        Line(*mark)
+        .add(f"{'' if index else line.number or '':>4} ", "dim")
+        .add(indent)
+        .add(text, style)
         for index, text in enumerate(texts)
     ]
     notes = [
