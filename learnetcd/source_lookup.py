@@ -39,6 +39,8 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
     body: Sequence[ast.stmt] = ast.parse("\n".join(lines)).body if qualified else ()
     for name in filter(None, current_name(module_name, qualified).split(".")):
         found = next((statement for statement in body if name in defined_names(statement)), None)
+        if isinstance(found, ast.ImportFrom):  # it has moved
+            return source_of(f"{found.module}:{qualified}")
         if found is None:
             raise UserError(f"There is no {symbol!r} in learnetcd.")
         decorators = getattr(found, "decorator_list", [])
@@ -74,4 +76,6 @@ def defined_names(statement: ast.stmt) -> list[str]:
             return [target.id for target in targets if isinstance(target, ast.Name)]
         case ast.AnnAssign(target=ast.Name(id=name)):
             return [name]
+        case ast.ImportFrom(module=str(module), names=names) if module.startswith("learnetcd."):
+            return [alias.name for alias in names]
     return []

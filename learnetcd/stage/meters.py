@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
-from learnetcd.core.raft.rules import ReadFacts
 from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import clip, short_text

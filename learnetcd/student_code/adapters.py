@@ -27,6 +27,7 @@ from dataclasses import replace
 from functools import lru_cache, partial
 
 from learnetcd.core.raft import replication
+from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.messages import AppendEntries, AppendEntriesReply
 from learnetcd.core.raft.overrides import Overrides, State, Wal
@@ -36,11 +37,7 @@ from learnetcd.core.raft.rules import (
     ACCEPT_APPEND,
     COMMIT,
     GRANT_VOTE,
-    SERVE_READ,
-    START_CHANGE,
     TRUNCATE,
-    ChangeFacts,
-    ReadFacts,
     TruncateFacts,
     VoteFacts,
 )
@@ -207,8 +204,6 @@ def build_commit_advancer(invoke: Invoker) -> Callable[[Raft], bool]:
 
     def advance(raft: Raft) -> bool:
         log, configuration = raft.log, raft.configuration
-        if configuration.joint:
-            return replication.advance_commit(raft)
         before, committed = hidden_entry_count(log), log.commit_index
         progress = raft.role.progress  # type: ignore[union-attr]  # only a leader commits by counting
         held = {

@@ -11,16 +11,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE
 from learnetcd.core.raft.quorum import majority
-from learnetcd.core.raft.rules import (
-    ACCEPT_APPEND,
-    COMMIT,
-    GRANT_VOTE,
-    SERVE_READ,
-    START_CHANGE,
-    AppendFacts,
-    VoteFacts,
-)
+from learnetcd.core.raft.rules import ACCEPT_APPEND, COMMIT, GRANT_VOTE, AppendFacts, VoteFacts
 from learnetcd.core.store.errors import MESSAGES
 from learnetcd.core.tracing import member_name
 from learnetcd.student_code import reference

@@ -13,6 +13,7 @@ from learnetcd.core.raft import send_after_sync
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
+from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.messages import (
     AppendEntries,
@@ -22,14 +23,7 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.raft.quorum import VoteResult, committed_index, majority, vote_result
 from learnetcd.core.raft.raft import Raft
-from learnetcd.core.raft.rules import (
-    COMMIT,
-    SERVE_READ,
-    START_CHANGE,
-    ChangeFacts,
-    CommitFacts,
-    ReadFacts,
-)
+from learnetcd.core.raft.rules import COMMIT, CommitFacts
 from learnetcd.core.store.errors import EtcdError
 from learnetcd.core.store.node import Node
 from learnetcd.core.store.store import Store

@@ -12,6 +12,7 @@ import inspect
 import re
 import textwrap
 
+from learnetcd.source_lookup import source_of
 from learnetcd.student_code import values
 from learnetcd.student_code.parts import Part
 
@@ -59,7 +60,8 @@ def fields_of(name: str) -> list[str]:
     kind = getattr(values, name)
     if not isinstance(kind, type) or not dataclasses.is_dataclass(kind):
         return []
-    tree = ast.parse(inspect.getsource(kind)).body[0]
+    *_, lines = source_of(f"{kind.__module__}:{name}")  # `inspect` can't read a compiled class
+    tree = ast.parse("\n".join(lines)).body[0]
     assert isinstance(tree, ast.ClassDef), "a value is a class"
     body = tree.body
     rows: list[str] = []

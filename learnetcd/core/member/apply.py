@@ -103,8 +103,10 @@ def apply_command(member: Member, entry: Entry, command: Command, effects: list[
     before = store.root
     result: Event | EtcdError | None
     if isinstance(request, KeyRequest):
-        execute = member.config.parts.apply or result_of
-        result = execute(store, request, expires_ns=command.expires_ns, now_ns=now_ns)
+        if exercise := member.config.parts.apply:
+            result = exercise(store, request, expires_ns=command.expires_ns, now_ns=now_ns)
+        else:
+            result = result_of(store, request, expires_ns=command.expires_ns, now_ns=now_ns)
         client_result: Event | EtcdError | None = to_client_result(result)
     elif isinstance(request, AuthRequest):
         result = result_of(store, request.asked, now_ns=now_ns, prefix=namespace.AUTH)

@@ -26,9 +26,9 @@ from typing import TYPE_CHECKING
 from learnetcd.core.member import leases, namespace, watches
 from learnetcd.core.member.command import Expiry
 from learnetcd.core.member.effects import Effect
+from learnetcd.core.raft.feature_rules import ExpiryFacts
 from learnetcd.core.raft.replication import ProposalDroppedError
 from learnetcd.core.raft.roles import Leader
-from learnetcd.core.raft.rules import ExpiryFacts
 from learnetcd.core.tracing.clients import ExpiryProposed
 from learnetcd.core.tracing.storage import KeysExpired
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft import replication
+from learnetcd.core.raft import flow_control, replication
 from learnetcd.core.raft.messages import AppendEntriesReply, InstallSnapshot
 from learnetcd.core.raft.progress import Mode, Progress
 from learnetcd.core.raft.roles import Leader
@@ -94,6 +94,6 @@ def handle_snapshot_status(raft: Raft, member: int, delivered: bool) -> None:
     if not delivered:
         progress.pending_snapshot = 0
     reason = "the snapshot was delivered" if delivered else "the snapshot was lost"
-    replication.change_mode(raft, member, progress, Mode.PROBE, reason)
+    flow_control.change_mode(raft, member, progress, Mode.PROBE, reason)
     # Send the next append only after the follower's acknowledgment or the next heartbeat.
     progress.waiting = True

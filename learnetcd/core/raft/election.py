@@ -18,11 +18,10 @@ Read next: `replication`.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft import replication
-from learnetcd.core.raft.configuration import ConfigChange
+from learnetcd.core.raft import membership, replication
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import (
     RequestPreVote,
@@ -66,21 +65,18 @@ def draw_timeout(raft: Raft) -> None:
 
 def votes_needed(raft: Raft) -> int:
     """Return the number of votes needed to win (in the larger half of a joint configuration)."""
-    configuration = raft.configuration
-    return quorum_function(raft)(max(len(configuration.voters), len(configuration.outgoing)))
-
-
-def quorum_function(raft: Raft) -> Callable[[int], int]:
-    """Return the function that computes the size of a quorum."""
-    return raft.config.parts.quorum or majority
+    size = max(len(raft.configuration.voters), len(raft.configuration.outgoing))
+    if exercise := raft.config.parts.quorum:
+        return exercise(size)
+    return majority(size)
 
 
 def tally_votes(raft: Raft, votes: Mapping[int, bool]) -> VoteResult:
     """Tally the responses to an election, or to a leader's heartbeats."""
     configuration = raft.configuration
-    return joint_vote_result(
-        configuration.voters, configuration.outgoing, votes, quorum_function(raft)
-    )
+    if exercise := raft.config.parts.quorum:
+        return joint_vote_result(configuration.voters, configuration.outgoing, votes, exercise)
+    return joint_vote_result(configuration.voters, configuration.outgoing, votes)
 
 
 # -- campaigning -------------------------------------------------------------------------------
@@ -92,7 +88,7 @@ def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
         return
     if not raft.promotable:
         raft.trace(ElectionNotStarted("it is not a voter, or is installing a snapshot"))
-    elif has_unapplied_change(raft):
+    elif membership.has_unapplied_change(raft):
         # etcd #7280: a member that has not applied a committed change counts a wrong quorum.
         raft.trace(ElectionNotStarted("it has not applied a committed membership change"))
     elif raft.config.pre_vote and not transfer:
@@ -101,15 +97,6 @@ def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
     else:
         become_candidate(raft)
         campaign(raft, reason, raft.term, transfer)
-
-
-def has_unapplied_change(raft: Raft) -> bool:
-    """Whether this member has a membership change that is committed but not yet applied."""
-    log = raft.log
-    if log.commit_index <= log.applied_index:
-        return False
-    unapplied = log.entries(max(log.applied_index + 1, log.first_index), log.commit_index)
-    return any(isinstance(entry.payload, ConfigChange) for entry in unapplied)
 
 
 def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
@@ -168,8 +155,8 @@ def handle_vote_request(raft: Raft, request: RequestVote | RequestPreVote) -> No
     pre_vote = isinstance(request, RequestPreVote)
     reply_type = RequestPreVoteReply if pre_vote else RequestVoteReply
     rule = raft.config.rules.grant_vote
-    if not pre_vote:
-        rule = raft.config.parts.grant_vote or rule
+    if (exercise := raft.config.parts.grant_vote) and not pre_vote:
+        rule = exercise
     verdict = rule.verdict(vote_facts(raft, request))
     if not verdict.allowed:
         raft.trace(VoteRefused(request.sender, request.term, pre_vote, verdict))

@@ -17,6 +17,8 @@ Read next: `rules`.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from learnetcd.core.raft.configuration import ConfigChange, Configuration
 from learnetcd.fast_dataclass import fast_dataclass
 
@@ -56,6 +58,16 @@ class Entry:
     def __str__(self) -> str:
         """Return the short form: `3@2` is the entry with index 3 and term 2."""
         return f"{self.index}@{self.term}"
+
+
+def count_within(entries: Sequence[Entry], max_bytes: int) -> int:
+    """Count the entries that fit into `max_bytes` when encoded. The first always fits."""
+    total = 0
+    for count, entry in enumerate(entries):
+        total += entry.wire_size
+        if total > max_bytes and count:
+            return count
+    return len(entries)
 
 
 def varint_size(number: int) -> int:

@@ -28,7 +28,7 @@ from collections.abc import Sequence
 
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.raft.config import UNLIMITED
-from learnetcd.core.raft.entry import Entry, Snapshot, StoredState
+from learnetcd.core.raft.entry import Entry, Snapshot, StoredState, count_within
 
 
 class RaftLog:
@@ -209,13 +209,3 @@ class RaftLog:
             setattr(copy, name, getattr(self, name))
         copy._entries = self._entries.fork()
         return copy
-
-
-def count_within(entries: Sequence[Entry], max_bytes: int) -> int:
-    """Count the entries that fit into `max_bytes` when encoded. The first always fits."""
-    total = 0
-    for count, entry in enumerate(entries):
-        total += entry.wire_size
-        if total > max_bytes and count:
-            return count
-    return len(entries)

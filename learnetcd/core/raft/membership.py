@@ -28,8 +28,8 @@ from learnetcd.core.raft.configuration import (
     describe_members,
 )
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.raft.feature_rules import ChangeFacts
 from learnetcd.core.raft.roles import Leader
-from learnetcd.core.raft.rules import ChangeFacts
 from learnetcd.core.tracing.membership import (
     ChangeProposed,
     ChangeRefused,
@@ -131,3 +131,33 @@ def leave_joint_when_applied(raft: Raft, leader: Leader) -> None:
     except replication.ProposalDroppedError:
         return  # retried when the next entry is applied
     raft.trace(JointLeft(describe_members(raft.configuration)))
+
+
+def has_unapplied_change(raft: Raft) -> bool:
+    """Whether this member has a membership change that is committed but not yet applied."""
+    log = raft.log
+    if log.commit_index <= log.applied_index:
+        return False
+    unapplied = log.entries(max(log.applied_index + 1, log.first_index), log.commit_index)
+    return any(isinstance(entry.payload, ConfigChange) for entry in unapplied)
+
+
+def commit_index_to_persist(raft: Raft) -> int:
+    """Return the commit index to store in the hard state.
+
+    In the paper, the commit index is volatile and a membership change takes effect when it is
+    appended. Here it takes effect when it is applied, so a member that forgot that a change was
+    committed could restart and be elected by a majority of long-removed members. Every profile
+    therefore persists the commit index at least up to the last committed change. It also covers the
+    last snapshot, because recovery uses it to decide which snapshots are valid
+    (`learnetcd.etcd.disk.recovery`).
+    """
+    log = raft.log
+    if raft.config.remember_commit_index:
+        return log.commit_index
+    first = max(raft.looked_to + 1, log.first_index)
+    for entry in log.entries(first, log.commit_index) if first <= log.commit_index else ():
+        if isinstance(entry.payload, ConfigChange):
+            raft.last_change_index = entry.index
+    raft.looked_to = log.commit_index
+    return max(raft.last_change_index, log.snapshot.index)

@@ -5,7 +5,7 @@
 
 A member receives them in its configuration. `learnetcd.student_code` builds them from the
 plain functions that a student writes. A member that serves real clients has none, unless it was
-started with `learnetcd serve --own`.
+started with `learnetcd serve --own`, so it takes no branch that begins with `if exercise :=`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,8 @@ from dataclasses import fields
 from typing import TYPE_CHECKING, Any
 
 from learnetcd.core.raft.entry import Entry, StoredState
-from learnetcd.core.raft.rules import ChangeFacts, ReadFacts, VoteFacts
+from learnetcd.core.raft.feature_rules import ChangeFacts, ReadFacts
+from learnetcd.core.raft.rules import VoteFacts
 from learnetcd.core.tracing import Rule
 from learnetcd.fast_dataclass import fast_dataclass
 

@@ -9,7 +9,7 @@
 The core has no thread, clock, socket, disk or random source, so the same calls always produce the
 same work. This module holds the state common to all roles and checks each message's term
 (Raft §5.1). The rest of the protocol is in the modules that it calls: `send_after_sync`,
-`election`, `replication`, `compaction`, `membership`, `transfer` and `reads`.
+`election`, `replication`, `flow_control`, `compaction`, `membership`, `transfer` and `reads`.
 
 Time is measured in ticks. `elapse_to(now)` advances the clock without firing timers, `deadline()`
 returns when the next timer is due, and `fire_timer()` fires the due timers. A host can also call
@@ -25,6 +25,7 @@ from dataclasses import replace
 from learnetcd.core.raft import (
     compaction,
     election,
+    flow_control,
     membership,
     reads,
     replication,
@@ -230,7 +231,7 @@ class Raft:
 
     def unreachable(self, member: int) -> None:
         """Report that the transport failed to deliver a message to `member`."""
-        replication.handle_unreachable(self, member)
+        flow_control.slow_down(self, member, "a message to it was lost")
 
     def snapshot_reported(self, member: int, delivered: bool) -> None:
         """Report whether a snapshot reached `member`.
@@ -250,7 +251,10 @@ class Raft:
             f"entries up to {index} would be compacted, but the last snapshot is at "
             f"{self.log.snapshot.index}"
         )
-        (self.config.parts.compact or RaftLog.compact)(self.log, index)
+        if exercise := self.config.parts.compact:
+            exercise(self.log, index)
+        else:
+            self.log.compact(index)
 
     def set_election_timer(self, ticks: int) -> None:
         """Make the election timer fire `ticks` ticks from now. Used by lessons."""

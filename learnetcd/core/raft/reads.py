@@ -30,11 +30,11 @@ from typing import TYPE_CHECKING
 from learnetcd.core.raft import election, replication
 from learnetcd.core.raft.config import ReadOption
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.messages import ForwardRead, ForwardReadReply
 from learnetcd.core.raft.quorum import VoteResult
 from learnetcd.core.raft.ready import ReadReady
 from learnetcd.core.raft.roles import Follower, Leader, PendingRead
-from learnetcd.core.raft.rules import ReadFacts
 from learnetcd.core.tracing import Rule, Verdict
 from learnetcd.core.tracing.membership import ReadDropped, ReadForwarded, ReadIndexGiven, ReadWaits
 
@@ -83,10 +83,9 @@ def handle_read_request(raft: Raft, requester: int, context: int) -> None:
 
 def select_read_rule(raft: Raft) -> Rule[ReadFacts]:
     """Return the rule for serving reads. A student's rule does not handle joint configurations."""
-    default_rule = raft.config.rules.serve_read
-    return (
-        default_rule if raft.configuration.joint else raft.config.parts.serve_read or default_rule
-    )
+    if (exercise := raft.config.parts.serve_read) and not raft.configuration.joint:
+        return exercise
+    return raft.config.rules.serve_read
 
 
 def collect_read_facts(raft: Raft, responders: tuple[int, ...], lease: bool = False) -> ReadFacts:

@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft import compaction, membership, reads, transfer
+from learnetcd.core.raft import compaction, flow_control, membership, reads, transfer
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.raft.messages import (
@@ -32,7 +32,7 @@ from learnetcd.core.raft.messages import (
     HeartbeatReply,
 )
 from learnetcd.core.raft.progress import Mode, Progress
-from learnetcd.core.raft.quorum import committed_index, joint_committed_index, majority
+from learnetcd.core.raft.quorum import joint_committed_index, majority
 from learnetcd.core.raft.roles import Follower, Leader
 from learnetcd.core.raft.rules import AppendFacts, CommitFacts, CountSelfFacts, TruncateFacts
 from learnetcd.core.tracing import Verdict
@@ -49,7 +49,6 @@ from learnetcd.core.tracing.replication import (
     HeartbeatsSent,
     LeaderAppended,
     MatchAdvanced,
-    ModeChanged,
     NextIndexMovedBack,
     ProposalDropped,
     ProposalForwarded,
@@ -155,9 +154,7 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
     previous_term = log.term_at(previous_index)
     if previous_term is None:
         return compaction.send_snapshot(raft, member, progress)
-    entries: tuple[Entry, ...] = ()
-    if progress.mode is not Mode.REPLICATE or not progress.inflight.full:
-        entries = next_entries(raft, progress)
+    entries = flow_control.next_entries(raft, progress)
     if not entries and not even_if_empty:
         return False
     raft.send(
@@ -173,17 +170,6 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
     )
     progress.record_sent(entries, log.commit_index)
     return True
-
-
-def next_entries(raft: Raft, progress: Progress) -> tuple[Entry, ...]:
-    """Return the entries that fit into the next message to a member."""
-    last_index, max_bytes = raft.log.last_index, raft.config.max_append_bytes
-    if progress.next_index > last_index:
-        return ()
-    # Consider at most 1,024 entries, so that the cost does not grow with the log.
-    return raft.log.entries(
-        progress.next_index, min(last_index, progress.next_index + 1023), max_bytes
-    )
 
 
 def broadcast_heartbeat(raft: Raft) -> None:
@@ -210,11 +196,14 @@ def handle_append(raft: Raft, append: AppendEntries) -> None:
         raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, log.commit_index))
         raft.trace(AppendNotNeeded(leader, log.commit_index))
         return
-    (raft.config.parts.append_entries or append_entries)(raft, append)
+    append_entries(raft, append)
 
 
 def append_entries(raft: Raft, append: AppendEntries) -> None:
     """Append the entries if the consistency check passes, and reject them otherwise."""
+    if exercise := raft.config.parts.append_entries:
+        exercise(raft, append)
+        return
     log, leader = raft.log, append.sender
     verdict = raft.config.rules.accept_append.verdict(collect_append_facts(raft, append))
     if not verdict.allowed:
@@ -333,44 +322,21 @@ def handle_append_rejection(raft: Raft, reply: AppendEntriesReply, progress: Pro
     if not progress.handle_rejection(reply.index, hint_index):
         return
     raft.trace(NextIndexMovedBack(reply.sender, reply.index, progress.next_index))
-    if progress.mode is Mode.REPLICATE:
-        change_mode(raft, reply.sender, progress, Mode.PROBE, "it rejected AppendEntries")
+    flow_control.slow_down(raft, reply.sender, "it rejected AppendEntries")
     send_append(raft, reply.sender)
 
 
 def handle_append_success(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
     """Act on an acknowledgment: speed up replication, commit, and continue any transfer."""
     member = reply.sender
-    if progress.mode is Mode.PROBE:
-        change_mode(
-            raft, member, progress, Mode.REPLICATE, f"their logs match at index {reply.index}"
-        )
-    elif progress.mode is Mode.REPLICATE:
-        progress.inflight.free_to(reply.index)
-    elif progress.match_index + 1 >= raft.log.first_index:
-        # Any acknowledgment that reaches the leader's log will do, not just the snapshot's.
-        change_mode(raft, member, progress, Mode.REPLICATE, "it no longer needs a snapshot")
-    if not commit_and_broadcast(raft) and member != raft.id and can_bump_commit(raft, progress):
-        send_append(raft, member)
+    flow_control.speed_up(raft, member, progress, reply.index)
+    has_committed = commit_and_broadcast(raft)
     if member != raft.id:
+        if not has_committed and flow_control.can_bump_commit(raft, progress):
+            send_append(raft, member)
         while send_append(raft, member, even_if_empty=False):
             pass
         transfer.continue_transfer(raft, member, progress)
-
-
-def can_bump_commit(raft: Raft, progress: Progress) -> bool:
-    """Whether a member has not been sent the latest commit index that it could use."""
-    return raft.log.commit_index > progress.sent_commit < progress.next_index - 1
-
-
-def change_mode(raft: Raft, member: int, progress: Progress, mode: Mode, reason: str) -> None:
-    """Switch a member between probing and pipelined replication."""
-    if mode is Mode.PROBE:
-        progress.become_probe()
-    else:
-        progress.become_replicate()
-    if member != raft.id:
-        raft.trace(ModeChanged(member, mode.value, reason))
 
 
 def handle_heartbeat_response(raft: Raft, reply: HeartbeatReply) -> None:
@@ -385,24 +351,17 @@ def handle_heartbeat_response(raft: Raft, reply: HeartbeatReply) -> None:
     reads.record_confirmation(raft, reply.sender, reply.read_round)
 
 
-def handle_unreachable(raft: Raft, member: int) -> None:
-    """Fall back to one append at a time after a message to a member was lost."""
-    if isinstance(raft.role, Leader) and member in raft.role.progress:
-        progress = raft.role.progress[member]
-        if progress.mode is Mode.REPLICATE:
-            change_mode(raft, member, progress, Mode.PROBE, "a message to it was lost")
-
-
 # -- commit ------------------------------------------------------------------------------------
 
 
 def quorum_index(raft: Raft) -> int:
     """Return the highest index that the leader knows to be durable on a quorum."""
     assert isinstance(raft.role, Leader), "only a leader tracks match indexes"
-    configuration = raft.configuration
+    voters, outgoing = raft.configuration.voters, raft.configuration.outgoing
     acknowledged = {member: progress.match_index for member, progress in raft.role.progress.items()}
-    count = raft.config.parts.commit_index or committed_index
-    return joint_committed_index(configuration.voters, configuration.outgoing, acknowledged, count)
+    if exercise := raft.config.parts.commit_index:
+        return joint_committed_index(voters, outgoing, acknowledged, exercise)
+    return joint_committed_index(voters, outgoing, acknowledged)
 
 
 def collect_commit_facts(raft: Raft, index: int) -> CommitFacts:
@@ -426,7 +385,7 @@ def collect_commit_facts(raft: Raft, index: int) -> CommitFacts:
 
 def commit_and_broadcast(raft: Raft) -> bool:
     """Advance and broadcast the commit index. Return False if it did not change."""
-    if not (raft.config.parts.advance_commit or advance_commit)(raft):
+    if not advance_commit(raft):
         return False
     reads.release_early_reads(raft)
     broadcast_append(raft)
@@ -435,6 +394,8 @@ def commit_and_broadcast(raft: Raft) -> bool:
 
 def advance_commit(raft: Raft) -> bool:
     """Commit the highest entry on a quorum, if it is from this term (Raft §5.4.2, Figure 8)."""
+    if (exercise := raft.config.parts.advance_commit) and not raft.configuration.joint:
+        return exercise(raft)
     reached = quorum_index(raft)
     committed = raft.log.commit_index
     if reached <= committed:

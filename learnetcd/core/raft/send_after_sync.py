@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.raft.configuration import ConfigChange
+from learnetcd.core.raft import membership
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.raft.overrides import State
@@ -51,7 +51,7 @@ class Batch:
 def build_next_save(raft: Raft) -> Save | None:
     """Assemble the next batch of writes, and attach the waiting promises to it."""
     log = raft.log
-    hard_state = (raft.term, raft.vote, commit_index_to_persist(raft))
+    hard_state = (raft.term, raft.vote, membership.commit_index_to_persist(raft))
     changed = hard_state != raft.handed_out
     entries = log.unsaved()
     snapshot = log.pending_snapshot
@@ -59,9 +59,10 @@ def build_next_save(raft: Raft) -> Save | None:
         snapshot = None  # it is already being saved
     if not (changed or entries or snapshot or raft.promises):
         return None
-    wal = raft.config.parts.wal
-    needs_sync = wal.must_sync if wal else must_sync
-    requires_sync = snapshot is not None or needs_sync(raft.handed_out, hard_state, entries)
+    if exercise := raft.config.parts.wal:
+        requires_sync = bool(snapshot) or exercise.must_sync(raft.handed_out, hard_state, entries)
+    else:
+        requires_sync = bool(snapshot) or must_sync(raft.handed_out, hard_state, entries)
     raft.handed_out = hard_state
     log.saving_index = log.last_index
     raft.last_batch += 1
@@ -87,27 +88,6 @@ def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
     because it can always be relearned (etcd/raft MustSync).
     """
     return bool(entries) or before[:2] != after[:2]
-
-
-def commit_index_to_persist(raft: Raft) -> int:
-    """Return the commit index to store in the hard state.
-
-    In the paper, the commit index is volatile and a membership change takes effect when it is
-    appended. Here it takes effect when it is applied, so a member that forgot that a change was
-    committed could restart and be elected by a majority of long-removed members. Every profile
-    therefore persists the commit index at least up to the last committed change. It also covers the
-    last snapshot, because recovery uses it to decide which snapshots are valid
-    (`learnetcd.etcd.disk.recovery`).
-    """
-    log = raft.log
-    if raft.config.remember_commit_index:
-        return log.commit_index
-    first = max(raft.looked_to + 1, log.first_index)
-    for entry in log.entries(first, log.commit_index) if first <= log.commit_index else ():
-        if isinstance(entry.payload, ConfigChange):
-            raft.last_change_index = entry.index
-    raft.looked_to = log.commit_index
-    return max(raft.last_change_index, log.snapshot.index)
 
 
 def handle_saved(raft: Raft, batch: int) -> None:

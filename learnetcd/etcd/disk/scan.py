@@ -26,7 +26,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import field
 
-from learnetcd.core.raft.rules import DEFAULT_RULES, RecordFacts, Rules
+from learnetcd.core.raft.feature_rules import RecordFacts
+from learnetcd.core.raft.rules import DEFAULT_RULES, Rules
 from learnetcd.core.wire import etcdserverpb
 from learnetcd.core.wire.protobuf import MalformedMessageError
 from learnetcd.etcd.disk import tail

@@ -127,7 +127,7 @@ ELECTIONS = (
         "starts an election before applying a committed membership change",
         ELECTION_SAFETY,
         module="core.raft.election",
-        old="    elif has_unapplied_change(raft):\n"
+        old="    elif membership.has_unapplied_change(raft):\n"
         "        # etcd #7280: a member that has not applied a committed change counts a "
         "wrong quorum.\n"
         '        raft.trace(ElectionNotStarted("it has not applied a committed '
@@ -432,7 +432,7 @@ QUORUMS = (
         "two-changes",
         "as leader, starts a membership change before the last one is applied",
         f"{ELECTION_SAFETY}, {STATE_MACHINE_SAFETY}",
-        module="core.raft.rules",
+        module="core.raft.feature_rules",
         old="lambda facts: facts.pending_index <= facts.applied_index,",
         new="lambda facts: True,",
         hint="members",
@@ -474,10 +474,8 @@ QUORUMS = (
         "counts learners toward a commit as if they were voters",
         DURABILITY,
         module="core.raft.replication",
-        old="return joint_committed_index(configuration.voters, configuration.outgoing, "
-        "acknowledged, count)",
-        new="return joint_committed_index(configuration.members, configuration.outgoing, "
-        "acknowledged, count)",
+        old="voters, outgoing = raft.configuration.voters,",
+        new="voters, outgoing = raft.configuration.members,",
         hint="members",
     ),
 )
@@ -489,7 +487,7 @@ READS = (
         "read-too-early",
         "as a new leader, serves reads before committing an entry in its own term",
         LINEARIZABILITY,
-        module="core.raft.rules",
+        module="core.raft.feature_rules",
         old="lambda facts: facts.commit_term == facts.current_term,",
         new="lambda facts: True,",
         hint="reads",
@@ -500,7 +498,7 @@ READS = (
         "read-without-quorum",
         "as leader, serves reads without confirming its leadership",
         LINEARIZABILITY,
-        module="core.raft.rules",
+        module="core.raft.feature_rules",
         old="lambda facts: facts.confirmed,",
         new="lambda facts: True,",
         hint="reads",

@@ -135,7 +135,7 @@ CLUSTERS = (
         "hung-disk",
         "as leader, sends only entries that are on its own disk, so a hung disk blocks all",
         LIVENESS,
-        module="core.raft.replication",
+        module="core.raft.flow_control",
         old="last_index, max_bytes = raft.log.last_index,",
         new="last_index, max_bytes = raft.log.durable_index,",
         hint=NO_RUN,

@@ -104,8 +104,8 @@ STORE_MUTANTS = (
         "starts a TTL when the entry is applied, which differs on each member",
         STATE_MACHINE_SAFETY,
         module="core.member.apply",
-        old="expires_ns=command.expires_ns, now_ns=now_ns",
-        new="expires_ns=command.expires_ns and now_ns + 10**9, now_ns=now_ns",
+        old="result_of(store, request, expires_ns=command.expires_ns,",
+        new="result_of(store, request, expires_ns=command.expires_ns and now_ns + 10**9,",
         hint="keys",
     ),
     Mutant(

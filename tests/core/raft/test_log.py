@@ -5,7 +5,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from learnetcd.core.raft import Configuration, Entry, HardState, RaftLog, Snapshot, StoredState
-from learnetcd.core.raft.log import count_within
+from learnetcd.core.raft.entry import count_within
 from tests.core.raft.network import make_entries, stored_state
 
 MEMBERS = Configuration((1, 2, 3))

@@ -5,28 +5,30 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.core.raft import BROKEN_RULES, DEFAULT_RULES
+from learnetcd.core.raft.feature_rules import (
+    LET_EXPIRE,
+    READ_RECORD,
+    SERVE_READ,
+    START_CHANGE,
+    ChangeFacts,
+    ExpiryFacts,
+    ReadFacts,
+    RecordFacts,
+)
 from learnetcd.core.raft.messages import AppendEntriesReply, Heartbeat, RequestVoteReply
 from learnetcd.core.raft.rules import (
     ACCEPT_APPEND,
     COMMIT,
     COUNT_SELF,
     GRANT_VOTE,
-    LET_EXPIRE,
     PROMISE,
-    READ_RECORD,
     REMEMBER_VOTE,
-    SERVE_READ,
-    START_CHANGE,
     TRUNCATE,
     AppendFacts,
-    ChangeFacts,
     CommitFacts,
     CountSelfFacts,
-    ExpiryFacts,
     MemoryFacts,
     PromiseFacts,
-    ReadFacts,
-    RecordFacts,
     TruncateFacts,
     VoteFacts,
 )

@@ -159,7 +159,7 @@ invalid.
     ),
     part="start_change",
     reference_symbols=(
-        "learnetcd.core.raft.rules:START_CHANGE",
+        "learnetcd.core.raft.feature_rules:START_CHANGE",
         "learnetcd.core.raft.membership:check_change",
     ),
 )
