@@ -14,6 +14,9 @@ In the Raft picture, the IDs are:
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from itertools import groupby
 from string import Formatter
 from typing import Literal, Self
 
@@ -48,6 +51,17 @@ class Sentence(str):
         self = super().__new__(cls, "".join(p.text if isinstance(p, Noun) else p for p in flat))
         self.parts = tuple(part for part in flat if part)
         return self
+
+    def split_into(self, rows: Iterable[str]) -> Iterator[list[str | Noun]]:
+        """The parts of each row, given the single-spaced rows into which it was wrapped."""
+        nouns: list[Noun | None] = []
+        for part in self.parts:
+            nouns += [part] * len(part.text) if isinstance(part, Noun) else [None] * len(part)
+        at = -1
+        for row in rows:
+            cells = [(c, nouns[at := at + 1 if c == " " else self.index(c, at + 1)]) for c in row]
+            runs = (("".join(c for c, _ in run), n) for n, run in groupby(cells, lambda c: c[1]))
+            yield [replace(noun, text=text) if noun else text for text, noun in runs]
 
     @property
     def elements(self) -> tuple[str, ...]:

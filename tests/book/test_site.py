@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from learnetcd.figures.stage.stage_sprites import CANDIDATE
+from learnetcd.figures.stage.colors import VOTE
 from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.share import make_share_code
@@ -149,7 +149,7 @@ def test_each_scene_page_has_its_hint_claim_and_stage():
     path = "_static/thumbnails/split.svg"
     picture = source_files.build_scene("split", has_python=True)[f"source/{path}"]
     assert f'src="../{path}"' in pages["scenes/index.md"]
-    assert len(re.findall(f'<circle [^>]*fill="{CANDIDATE}"', picture)) == 3
+    assert len(re.findall(f'<circle [^>]*fill="{VOTE}"', picture)) == 3
 
 
 def test_wrong_code_comes_with_its_run_at_the_step_before_the_mistake(lessons_dir: Path):

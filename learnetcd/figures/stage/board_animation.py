@@ -27,7 +27,7 @@ class BoardAnimationBuilder(KeyframeAnimation):
         self._boards = [beat.board for beat in beats if beat.board]
         self._layouts = lay_out_boards(self._boards, width)
         self._sprites = [
-            board_sprites(board, layout, beat.after)
+            board_sprites(board, layout, beat.after, beat.subjects)
             for beat, board, layout in zip(beats, self._boards, self._layouts, strict=True)
         ]
         self.layout = self._layouts[0]

@@ -16,7 +16,7 @@ from itertools import accumulate
 from typing import NamedTuple
 from unicodedata import east_asian_width
 
-from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box
+from learnetcd.figures.stage.stage_layout import CHARACTER_WIDTH, Box, prose_width
 from learnetcd.stage.board import Board, Row, Text, Tile
 from learnetcd.text import shorten
 
@@ -33,16 +33,18 @@ def short_label(text: str) -> str:
 
 
 def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
-    """An upper estimate of the width of a line, since an image cannot measure its fonts."""
+    """The width of a label. Prose is measured as if it were bold."""
+    if not is_code:
+        return prose_width(short_label(text), size, is_bold=True)
     cells = sum(1 + (east_asian_width(character) in "WF") for character in short_label(text))
-    return cells * size / 13 * (CHARACTER_WIDTH if is_code else 7.0)
+    return cells * size / 13 * CHARACTER_WIDTH
 
 
 def line_width(line: Text) -> float:
-    """The width of a line on a card or in a note. A warning is bold."""
-    if line.style != "prose":
-        return text_width(line.text)
-    return text_width(line.text, 14, is_code=False) * (1.08 if line.tone == "bad" else 1)
+    """The width of a line on a card or in a note."""
+    return (
+        text_width(line.text, 14, is_code=False) if line.style == "prose" else text_width(line.text)
+    )
 
 
 def between(left: float, top: float, right: float, bottom: float) -> Box:
@@ -161,7 +163,8 @@ def _column_widths(board: Board) -> list[float]:
     widths = [text_width(label, 14, is_code=False) + 12 for label in board.columns]
     for tile in sorted(board.tiles, key=lambda tile: tile.last - tile.first):
         columns = range(max(0, tile.first), min(len(widths), tile.last + 1))
-        missing = max(text_width(tile.text), 16) + 14 + TILE_GAP - sum(widths[n] for n in columns)
+        missing = max(text_width(tile.text), text_width(tile.was, 11), 16) + 14 + TILE_GAP
+        missing -= sum(widths[n] for n in columns)
         for column in columns:
             widths[column] += max(0, missing) / len(columns)
     return widths

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum
 from itertools import groupby
 
 from learnetcd.figures.geometry import interpolate
+from learnetcd.figures.stage import colors
 from learnetcd.figures.stage.board_layout import (
     AXIS_Y,
     GROUP_TITLE,
@@ -20,41 +21,22 @@ from learnetcd.figures.stage.board_layout import (
     short_label,
 )
 from learnetcd.figures.stage.board_routes import Point, Route, marker_x, place_labels, route_arrows
+from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
 from learnetcd.figures.stage.stage_layout import Box
 from learnetcd.figures.stage.stage_sprites import (
-    CANDIDATE,
-    COMMITTED,
-    DIM,
-    ENTRY,
-    FAULT,
-    FOLLOWER,
-    GROUND,
-    INK,
-    LEADER,
     MONO,
-    RULE,
-    WHITE,
-    WIRE,
     Sprite,
     cross,
     draw_rectangle,
+    fitted_text,
     text,
+    value,
 )
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Frame
-from learnetcd.stage.board import (
-    Board,
-    ColumnBand,
-    CountdownRing,
-    Line,
-    Marker,
-    Row,
-    Text,
-    Tile,
-)
+from learnetcd.stage.board import Board, ColumnBand, CountdownRing, Line, Marker, Row, Text, Tile
 
-PRESENT, GONE = "#e2f1e6", "#eeeee8"
-TONES = {"plain": INK, "muted": DIM, "good": COMMITTED, "active": ENTRY, "bad": FAULT}
+TONES = {"plain": INK, "muted": DIM, "good": colors.COMMITTED, "active": ENTRY, "bad": colors.FAULT}
 
 
 class Level(IntEnum):
@@ -63,7 +45,9 @@ class Level(IntEnum):
     GROUP, BAND, AXIS, LINE, ARROW, ROW, TILE, MARKER, LABEL = range(9)
 
 
-def board_sprites(board: Board, layout: BoardLayout, frame: Frame | None) -> dict[str, Sprite]:
+def board_sprites(
+    board: Board, layout: BoardLayout, frame: Frame | None, subjects: Collection[str] = ()
+) -> dict[str, Sprite]:
     """The shapes by ID, from back to front. The frame is for the badge of the cluster."""
     routes = route_arrows(board, layout)
     labels = place_labels(board, layout, routes)
@@ -93,6 +77,10 @@ def board_sprites(board: Board, layout: BoardLayout, frame: Frame | None) -> dic
         shapes[marker.id] = Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
+    parts = (*board.rows, *board.tiles, *board.lines, *board.markers, *board.arrows)
+    for part in (part.id for part in (*parts, *(b for b in board.bands if b.style != "tinted"))):
+        for key in shapes.keys() & {part, label_id(part), f"notes of {part}"}:
+            shapes[key] = shapes[key]._replace(markup=in_focus(shapes[key].markup, part, subjects))
     return shapes
 
 
@@ -137,7 +125,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
 def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Markup]]:
     for band in board.bands:
         if band.label:
-            color = {"tinted": COMMITTED, "hatched": DIM, "framed": ENTRY}[band.style]
+            color = {"tinted": colors.COMMITTED, "hatched": DIM, "framed": ENTRY}[band.style]
             yield band.id, text(0, 0, short_label(band.label), color, font_weight=700)
     for marker in board.markers:
         if marker.label:
@@ -163,7 +151,7 @@ def draw_cluster_badge(frame: Frame) -> Markup:
         if link.a_to_b and link.b_to_a
     ]
     for member in frame.members:
-        fill = {"leader": LEADER, "candidate": CANDIDATE}.get(member.role, FOLLOWER)
+        fill = {"leader": colors.LEADER, "candidate": colors.VOTE}.get(member.role, colors.FOLLOWER)
         x, y = at[member.id][:2]
         dot = element("circle", cx=x, cy=y, r=6 if count <= 4 else 4.5, fill=fill, stroke=INK)
         parts.append(dot if member.up else cross(at[member.id], 4))
@@ -173,7 +161,7 @@ def draw_cluster_badge(frame: Frame) -> Markup:
 def draw_band(band: ColumnBand, box: Box) -> Markup:
     """A tinted, hatched or framed range of columns."""
     if band.style == "tinted":
-        return draw_rectangle(box._replace(width=box.width - 2), 8, PRESENT)
+        return draw_rectangle(box._replace(width=box.width - 2), 8, colors.PRESENT)
     if band.style == "framed":
         frame = draw_rectangle(box._replace(width=box.width - 4), 8, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
@@ -184,7 +172,9 @@ def draw_band(band: ColumnBand, box: Box) -> Markup:
             f"M{x - width / 2:.0f},{offset - x - height / 2:.0f}"
             f"L{offset - y - width / 2:.0f},{y - height / 2:.0f}"
         )
-    return Markup(draw_rectangle(box, 0, GONE) + element("path", d="".join(strokes), stroke=RULE))
+    return Markup(
+        draw_rectangle(box, 0, colors.GONE) + element("path", d="".join(strokes), stroke=RULE)
+    )
 
 
 def draw_line(line: Line, layout: BoardLayout) -> Markup:
@@ -241,12 +231,15 @@ def draw_row_header(row: Row, box: Box) -> Markup:
 
 def draw_countdown_ring(ring: CountdownRing) -> Markup:
     """A countdown."""
-    color, length = CANDIDATE if ring.fraction > 0 else FAULT, 2 * math.pi * 22
+    color, length = colors.VOTE if ring.fraction > 0 else colors.FAULT, 2 * math.pi * 22
     arc = element(
         "circle", r=22, fill="none", stroke=color, stroke_width=5, transform="rotate(-90)",
         stroke_dasharray=f"{length * max(0, ring.fraction):.1f} {length:.1f}",
     )  # fmt: skip
     track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)
+    if ring.was is not None:  # a notch where it was before it was refilled
+        turn = f"rotate({360 * ring.was:.0f})"
+        arc = Markup(arc + element("path", d="M0,-16v-12", stroke=DIM, transform=turn))
     return Markup(track + arc + text(0, 0, short_label(ring.text), color, font_weight=700))
 
 
@@ -266,17 +259,14 @@ def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
     """Lines of text below each other."""
     parts = []
     for number, line in enumerate(lines):
-        font: dict[str, str | float] = {"text_anchor": "start"}
+        y, words, color = top + LINE_HEIGHT * number, short_label(line.text), TONES[line.tone]
         if line.style == "prose":
-            font["font_size"] = 14
+            parts.append(fitted_text(left, y, words, color, 14, is_bold=line.tone == "bad"))
         else:
-            font |= {"font_family": MONO, "xml:space": "preserve"}
-        if line.style == "struck":
-            font["text_decoration"] = "line-through"
-        if line.tone == "bad":
-            font["font_weight"] = 700
-        y = top + LINE_HEIGHT * number
-        parts.append(text(left, y, short_label(line.text), TONES[line.tone], **font))
+            font = {"font_family": MONO, "text_anchor": "start", "xml:space": "preserve"}
+            font |= {"text_decoration": "line-through"} if line.style == "struck" else {}
+            font |= {"font_weight": "700"} if line.tone == "bad" else {}
+            parts.append(text(left, y, words, color, **font))
     return Markup("".join(parts))
 
 
@@ -288,9 +278,7 @@ def draw_tile(tile: Tile, box: Box) -> Markup:
     frame = element(
         "g", draw_rectangle(box, 7, fill, color), stroke_width=2, stroke_dasharray=dashes
     )
-    return Markup(
-        frame + text(0, 0, short_label(tile.text), ink, font_family=MONO, font_weight=700)
-    )
+    return Markup(frame + value(Box(0, 0), short_label(tile.text), short_label(tile.was), ink))
 
 
 def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
@@ -299,5 +287,5 @@ def draw_marker(marker: Marker, *, is_on_tile: bool) -> Markup:
     if marker.style == "divider":
         return element("path", d="M0,-25V19", stroke=color, stroke_width=3.5)
     if marker.style == "cross":
-        return Markup(element("circle", cy=y, r=8, fill=WHITE) + cross(Box(0, y), 3.5))
+        return Markup(element("circle", cy=y, r=8, fill=WHITE) + cross(Box(0, y), 3.5, color))
     return element("circle", cy=y, r=6.5, fill=color, stroke=WHITE, stroke_width=2)

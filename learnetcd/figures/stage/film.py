@@ -6,9 +6,9 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from learnetcd.figures.stage.board_layout import BoardLayout
+from learnetcd.figures.stage.caption import caption
 from learnetcd.figures.stage.stage_layout import Box, Layout
 from learnetcd.figures.stage.stage_sprites import Layer, Sprite
-from learnetcd.figures.stage.stage_still import caption
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Beat
 
@@ -58,7 +58,7 @@ class KeyframeAnimation:
 
     def _show_caption(self, beat: Beat, layout: Layout | BoardLayout, ends: float) -> None:
         """Show the caption from the start of its beat until there has been time to read it."""
-        sprite = Sprite(Layer.CAPTION, caption(beat.caption, layout, 19))
+        sprite = Sprite(Layer.CAPTION, caption(beat.caption, layout, 19)[0])
         self._fade(sprite, self.now and self.now + FADE_MS, sprite.at, 1)
         self.now = ends + LAND_MS + READING_MS + READING_MS_PER_WORD * len(beat.caption.split())
         self._fade(sprite, self.now, sprite.at, 0)

@@ -13,9 +13,9 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from learnetcd.errors import UserError
-from learnetcd.figures.stage import stage_sprites as colors
 from learnetcd.figures.stage.board_animation import BoardAnimationBuilder
-from learnetcd.figures.stage.board_sprites import GONE, PRESENT
+from learnetcd.figures.stage.caption import caption
+from learnetcd.figures.stage.colors import DARK
 from learnetcd.figures.stage.film import (
     FADE_MS,
     FLIGHT_MS,
@@ -36,7 +36,6 @@ from learnetcd.figures.stage.stage_sprites import (
 )
 from learnetcd.figures.stage.stage_still import (
     KIND_PRIORITY,
-    caption,
     image,
     longest_timeout,
     picture,
@@ -49,14 +48,6 @@ from learnetcd.stage import Beat, Flight, Stage
 WIDTH = 800
 MAX_BEATS = 60
 DRAIN_MS, HOLD_MS = 1800, 600
-
-DARK = {
-    colors.GROUND: "#10151c", colors.WHITE: "#19202a", colors.INK: "#e4e9f1",
-    colors.DIM: "#a0abbb", colors.RULE: "#323c4b", colors.FOLLOWER: "#2d3848",
-    colors.CANDIDATE: "#b39bfa", colors.ENTRY: "#7db1f7", colors.COMMITTED: "#6fd08c",
-    colors.FAULT: "#f58f84",
-}  # fmt: skip
-DARK_BOARD = DARK | {PRESENT: "#173324", GONE: "#1b212b"}
 
 
 def animation(
@@ -99,13 +90,13 @@ def animate_beats(
         poster = poster or min(
             reversed(beats), key=lambda beat: (*KIND_PRIORITY, beat.kind).index(beat.kind)
         )
-        frame = picture(poster.after, film.layout)
+        frame = picture(poster.after, film.layout, poster.subjects)
     layout = film.layout
-    still = frame, caption(poster.caption, layout, 19)
+    still = frame, caption(poster.caption, layout, 19)[0]
     rules, shapes = film.finish()
     dark = "".join(
         f'[{part}="{color}"]{{{part}:{other}}}'
-        for color, other in (DARK_BOARD if poster.board else DARK).items()
+        for color, other in DARK.items()
         for part in ("fill", "stroke")
     )
     style = (
@@ -114,7 +105,7 @@ def animate_beats(
         + ("" if light else f"@media(prefers-color-scheme:dark){{{dark}}}")
     )
     return image(
-        layout.width, layout.height + 64, " ".join(beat.caption for beat in beats),
+        layout.width, layout.height + 68, " ".join(beat.caption for beat in beats),
         element("style", Markup(style)), element("g", *still, class_="still"),
         element("g", *shapes, class_="film", display="none"),
     )  # fmt: skip
@@ -205,7 +196,7 @@ class AnimationBuilder(KeyframeAnimation):
 
     def _swap_sprites(self, beat: Beat, arrivals: dict[int, float], begins: float) -> float:
         """Replace the sprites that differ after a beat, and return when the last one has."""
-        after = list(build_sprites(beat.after, self.layout))
+        after = list(build_sprites(beat.after, self.layout, beat.subjects))
         latest = begins
         for sprite in [*sorted(self.visible - set(after)), *after]:
             ms = begins if sprite.depth is Layer.BACKDROP else arrivals.get(sprite.owner, begins)

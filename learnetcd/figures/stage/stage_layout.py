@@ -12,14 +12,19 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import product
+from textwrap import wrap
 from typing import NamedTuple
+from unicodedata import east_asian_width
 
 from learnetcd.stage import CLIENT, Frame, Message
 from learnetcd.text import shorten
 
 CHARACTER_WIDTH = 7.9
 """The width of one character at 13 px."""
-METER_HEIGHT = 62
+LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 0.5, "mwMW": 0.83}
+"""The letters of Arial that are not of the usual width, in em."""
+METER_HEIGHT, NOTE_HEIGHT = 62, 15
 DOT = 10
 
 
@@ -62,11 +67,39 @@ class Layout:
         row = list(self.positions).index(member)
         return Box(x + column * (width + 6), y + row * (height + 5), width, height)
 
+    def notes(self, frame: Frame) -> dict[int, tuple[Box, list[str]]]:
+        """The place and the rows of each member's notes: next to it, where they cover nothing."""
+        taken, found = list(self.positions.values()), {}
+        right = self.width if self.width < 600 else self.meters.x - self.meters.width / 2
+        bottom = self.height if self.width >= 600 else 270
+        ends = ((self.positions[link.a], self.positions[link.b]) for link in frame.links)
+        wires = [Box(*a.toward(b, n / 12)[:2], 4, 4) for a, b in ends for n in range(12)]
+
+        def cost(box: Box) -> tuple[bool, int, int]:
+            is_inside = box.width / 2 <= box.x <= right - box.width / 2
+            is_inside &= box.height / 2 <= box.y <= bottom - box.height / 2
+            return not is_inside, sum(map(box.overlaps, taken)), sum(map(box.overlaps, wires))
+
+        for member in (member for member in frame.members if member.notes):
+            own, places = self.positions[member.id], []
+            for length, (dx, dy) in product((30, 18, 12), ((0, 1), (1, 0), (-1, 0), (0, -1))):
+                rows = [row for note in member.notes for row in wrap(note, length)] or [""]
+                width, height = max(map(prose_width, rows)) + 10, NOTE_HEIGHT * len(rows)
+                x = own.x + dx * ((own.width + width) / 2 + 3)
+                x = x if dx else max(width / 2, min(x, right - width / 2))
+                y = own.y + dy * ((own.height + height) / 2 + 3) - 14 * (dy < 0)  # above a crown
+                places.append((Box(x, y, width, height), rows))
+            found[member.id] = min(places, key=lambda place: cost(place[0]))
+            taken.append(found[member.id][0])
+        return found
+
     def resting_positions(self, frame: Frame) -> dict[str, Box]:
         """Where each message rests on its link. One for which there is no room is left out."""
-        taken = list(self.positions.values())
+        taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
         found: dict[str, Box] = {}
-        for message in sorted(frame.messages, key=lambda message: not message.label):
+        for message in sorted(
+            (*frame.lost, *frame.messages), key=lambda message: not message.label
+        ):
             if not {message.sender, message.receiver} <= self.positions.keys():
                 continue
             start, goal = self.position_on_link(message, 0), self.positions[message.receiver]
@@ -113,6 +146,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
     below = top + 20 + row * len(ids) if texts else top if width < 600 else 0
     first_tile = Box(left + 34 + column / 2, top + 20 + row / 2, column - 6, row - 5)
     meters = Box(left + side / 2, (below + height) / 2, side, height - below)
+    height += 20 * (width >= 600 and any(m.notes for frame in frames for m in frame.members))
     return Layout(width, height, radius, positions, first_tile, columns, meters)
 
 
@@ -137,6 +171,16 @@ def message_label(message: Message) -> str:
     """The text on a message; empty for a dot."""
     suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
     return shorten_to_width(message.label + suffix, 112)
+
+
+def prose_width(text: str, size: float = 13, *, is_bold: bool = False) -> float:
+    """An estimate of the width of a line in Arial, since an image cannot measure its fonts."""
+
+    def width(letter: str) -> float:
+        usual = 1 if east_asian_width(letter) in "WF" else 0.68 if letter.isupper() else 0.56
+        return next((em for letters, em in LETTER_WIDTHS.items() if letter in letters), usual)
+
+    return sum(map(width, text)) * size * (1.07 if is_bold else 1)
 
 
 def shorten_to_width(text: str, width: float) -> str:

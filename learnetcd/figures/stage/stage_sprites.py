@@ -2,43 +2,30 @@
 
 A sprite is drawn around the origin and has a place. A still puts each sprite in its place; an
 animation compares the sprites of two frames, and moves or fades those that differ.
-
-The colors and signs are those of `stage/stage.css`. They are attributes here, so that any program
-can display the image.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from enum import IntEnum
 from textwrap import wrap
 from typing import NamedTuple
 
-from learnetcd.figures.stage.stage_layout import (
-    CHARACTER_WIDTH,
-    DOT,
-    METER_HEIGHT,
-    Box,
-    Layout,
-    message_label,
-    shorten_to_width,
-)
+from learnetcd.figures.stage import colors, stage_layout
+from learnetcd.figures.stage.colors import DIM, FAULT, GROUND, INK, RULE, WHITE, WIRE, in_focus
+from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width, shorten_to_width
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
 
-GROUND, WHITE, INK, DIM, RULE, WIRE = "#fbfaf6", "#fff", "#1f2733", "#566070", "#dcdcd6", "#7a8494"
-FOLLOWER, CANDIDATE, LEADER, ON_LEADER = "#dde3ea", "#6b3fd4", "#f2b134", "#1f2734"
-ENTRY, COMMITTED, FAULT = "#1d5fbf", "#1a7f37", "#b3261e"
-BANDS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
-SANS = "system-ui, Arial, sans-serif"
+SANS = "Arial, Helvetica, sans-serif"
 MONO = "ui-monospace, Menlo, Consolas, monospace"
 
+ROLE_COLORS = {"leader": (colors.LEADER, colors.ON_LEADER), "candidate": (colors.VOTE, WHITE)}
 MESSAGE_COLORS = {
-    **dict.fromkeys(("vote-request", "ballot"), CANDIDATE),
-    **dict.fromkeys(("entry", "ack", "request", "snapshot"), ENTRY),
-    **dict.fromkeys(("crossed-ballot", "reject"), FAULT),
+    **dict.fromkeys(("vote-request", "ballot", "crossed-ballot"), colors.VOTE),
+    **dict.fromkeys(("entry", "ack", "reject", "request", "snapshot"), colors.ENTRY),
     **dict.fromkeys(("response", "other"), INK),
 }
 OUTLINED = ("vote-request", "ack", "crossed-ballot", "reject", "other", "heartbeat-reply")
@@ -59,21 +46,23 @@ class Sprite(NamedTuple):
     owner: int = CLIENT
 
 
-def build_sprites(frame: Frame, layout: Layout) -> Iterator[Sprite]:
+def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
     """Everything but the messages and the timers' arcs, which move continuously."""
     for link in frame.links:
-        yield Sprite(Layer.BACKDROP, draw_link(link, layout))
+        markup = in_focus(draw_link(link, layout), f"link-{link.a}-{link.b}", subjects)
+        yield Sprite(Layer.BACKDROP, markup)
     for member in frame.members:
-        yield Sprite(
-            Layer.MEMBER, draw_member(member, layout), layout.positions[member.id], member.id
-        )
-        if member.notes:
-            yield draw_notes(member, layout)
+        markup = in_focus(draw_member(member, frame, layout), f"member-{member.id}", subjects)
+        yield Sprite(Layer.MEMBER, markup, layout.positions[member.id], member.id)
+    for owner, (box, rows) in layout.notes(frame).items():
+        markup = in_focus(draw_notes(rows, box), f"member-{owner}", subjects)
+        yield Sprite(Layer.NOTE, markup, box, owner)
     if CLIENT in layout.positions:
         latest = frame.clients[-1] if frame.clients else None
-        yield Sprite(Layer.CLIENT, client(latest, layout), layout.positions[CLIENT])
+        markup = in_focus(client(latest, layout), f"client-{latest and latest.id}", subjects)
+        yield Sprite(Layer.CLIENT, markup, layout.positions[CLIENT])
     if layout.columns:
-        yield from logs(frame, layout)
+        yield from logs(frame, layout, subjects)
     terms = {member.id: member.term for member in frame.members}
     # If only one meter of a joint configuration fits, it is the one that lacks a majority.
     ranked = sorted(
@@ -83,11 +72,15 @@ def build_sprites(frame: Frame, layout: Layout) -> Iterator[Sprite]:
             bool(count.group) and len(count.yes) >= count.needed,
         ),
     )
-    fitting = ranked[: max(1, int(layout.meters.height // (METER_HEIGHT - 8)))]
+    pitch = stage_layout.METER_HEIGHT - 8
+    fitting = ranked[: max(1, int(layout.meters.height // pitch))]
     meters = sorted(fitting, key=lambda count: count.group == "new")
     for row, count in enumerate(meters):
-        y = layout.meters.y + (METER_HEIGHT - 8) * (row - (len(meters) - 1) / 2) + 6
-        yield Sprite(Layer.METER, meter(count, frame, layout), Box(layout.meters.x, y), count.owner)
+        at = Box(layout.meters.x, layout.meters.y + pitch * (row - (len(meters) - 1) / 2) + 6)
+        name = f"meter-{count.kind}-{count.owner}"
+        yield Sprite(
+            Layer.METER, in_focus(meter(count, frame, layout), name, subjects), at, count.owner
+        )
 
 
 def draw_link(link: Link, layout: Layout) -> Markup:
@@ -107,56 +100,57 @@ def draw_link(link: Link, layout: Layout) -> Markup:
         x, y, *_ = a.toward(b, 0.5)
         y += 22 * (abs(a.y - b.y) < 1)  # below a horizontal link, clear of its messages
         marks.append(draw_rectangle(Box(0, 0, 62, 16), 4, GROUND, "none", Box(x, y)))
-        marks.append(text(x, y, "one way", FAULT, stroke="none", font_weight=600))
+        marks.append(text(x, y, "one way", FAULT, stroke="none", font_weight=700))
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 
-def draw_member(member: Member, layout: Layout) -> Markup:
-    """A member in the color of its role. A small disc has no room for the role's name."""
+def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
+    """A member in the color of its role. A small disc has room for only one line."""
     radius, role = layout.radius, member.role if member.up and not member.paused else ""
-    colors = {"leader": (LEADER, ON_LEADER), "candidate": (CANDIDATE, WHITE)}
-    fill, ink = colors.get(role, (FOLLOWER, INK) if member.up else (GROUND, FAULT))
-    outline, dashes = (INK, None) if member.up else (FAULT, "6 5")
-    if member.membership:
-        fill, dashes = GROUND if fill == FOLLOWER else fill, "6 5"
+    is_crashed = not (member.up or member.membership)
+    plain = (
+        (GROUND, FAULT) if is_crashed else (GROUND if member.membership else colors.FOLLOWER, INK)
+    )
+    fill, ink = ROLE_COLORS.get(role, plain)
+    outline, dashes = (FAULT, "6 5") if is_crashed else (INK, "2 4" if member.membership else None)
     parts = [element("circle", r=radius, fill=fill, stroke=outline, stroke_dasharray=dashes)]
     if member.timer is not None:
-        parts.append(element("circle", r=radius + 6, fill="none", stroke=RULE, stroke_width=6))
-    name, term = shorten_to_width(member.name, radius * 1.1), f"term {member.term}"
-    rows = [(member.status, 3), (term, radius * 0.4 + 3)]
-    if not member.has_started:
-        rows.pop()
+        parts.append(element("circle", r=radius + 6, fill="none", stroke=RULE, stroke_width=5))
+    was = f"{struck(str(member.was_term))} " * bool(member.was_term)
+    rows = [
+        member.status,
+        *[Markup(f"term {was}{member.term}")] * (frame.shows_terms and member.has_started),
+    ]
     if radius <= 30:
-        rows = [(member.membership or term, 8)]
-    parts.append(text(0, -radius * 0.38, name, ink, font_size=radius / 4 + 11, font_weight=700))
-    parts += [text(0, y, label, ink) for label, y in rows]
+        rows = [member.membership or rows[-1]]
+    name, top = shorten_to_width(member.name, radius * 1.1), 3 if len(rows) > 1 else radius * 0.3
+    parts.append(
+        text(0, top - 3 - radius * 0.38, name, ink, font_size=radius / 4 + 11, font_weight=700)
+    )
+    parts += [text(0, top + radius * 0.4 * n, row, ink) for n, row in enumerate(rows)]
     if role == "leader":
         above = f"translate(0 {3 - radius}) scale({min(1, radius / 40):g})"
-        parts.append(element("path", d=CROWN, transform=above, fill=LEADER, stroke=INK))
-    if not member.up and member.has_started:
+        parts.append(element("path", d=CROWN, transform=above, fill=fill, stroke=INK))
+    if is_crashed:
         parts.append(cross(Box(radius * 0.8, -radius * 0.8), 7))
     return Markup("".join(parts))
 
 
-def draw_notes(member: Member, layout: Layout) -> Sprite:
-    """What a member wrongly believes or has just lost, below its disc."""
-    box = Box(0, 0, max(map(len, member.notes)) * CHARACTER_WIDTH + 12, len(member.notes) * 15 + 6)
-    rows = (
-        text(0, 15 * row + 10 - box.height / 2, note, FAULT, font_weight=600)
-        for row, note in enumerate(member.notes)
+def draw_notes(rows: list[str], box: Box) -> Markup:
+    """What a member wrongly believes or has just lost."""
+    pitch = stage_layout.NOTE_HEIGHT
+    lines = (
+        fitted_text(-prose_width(row) / 2, pitch * (n + 0.5) - box.height / 2, row, INK, 13)
+        for n, row in enumerate(rows)
     )
-    x, y, *_ = layout.positions[member.id]
-    right = layout.width if layout.width < 600 else layout.meters.x - layout.meters.width / 2
-    x = max(box.width / 2 + 2, min(x, right - box.width / 2 - 2))
-    markup = Markup(draw_rectangle(box, 7, WHITE, FAULT) + "".join(rows))
-    return Sprite(Layer.NOTE, markup, Box(x, y + layout.radius - 11 + box.height / 2), member.id)
+    return Markup(draw_rectangle(box, 4, GROUND) + "".join(lines))
 
 
 def draw_timer_arc(layout: Layout, left: float) -> Markup:
     """What is left of an election timer, as a fraction of the ring."""
     circumference = 2 * math.pi * (layout.radius + 6)
     return element(
-        "circle", r=layout.radius + 6, fill="none", stroke=WIRE, stroke_width=6,
+        "circle", r=layout.radius + 6, fill="none", stroke=WIRE, stroke_width=5,
         stroke_dasharray=circumference, stroke_dashoffset=circumference * (1 - left),
         transform="rotate(-90)",
     )  # fmt: skip
@@ -167,10 +161,10 @@ def client(request: Client | None, layout: Layout) -> Markup:
     box = layout.positions[CLIENT]
     if request is None:
         return Markup(draw_rectangle(box, 10, WHITE, INK) + text(0, 0, "client", font_weight=700))
-    color = {"ok": COMMITTED, "failed": FAULT, "unknown": FAULT}.get(request.state, DIM)
+    color = {"ok": colors.COMMITTED, "failed": FAULT, "unknown": FAULT}.get(request.state, DIM)
     parts = (request.name, INK, SANS), (request.request, INK, MONO), (request.status, color, SANS)
     rows = [(row, *look) for words, *look in parts for row in wrap(words, 16, max_lines=5)]
-    width = max(box.width, *(len(row[0]) * CHARACTER_WIDTH + 6 for row in rows))
+    width = max(box.width, *(len(row[0]) * stage_layout.CHARACTER_WIDTH + 6 for row in rows))
     grown = Box((width - box.width) / 2, 8 * (len(rows) - 3), width, 16 * len(rows) + 8)
     lines = (
         text(grown.x, 16 * n - 16, row, ink, font_family=font, font_weight=400 if n else 700)
@@ -186,16 +180,17 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     color = MESSAGE_COLORS.get(message.kind, WIRE)
     fill, ink = (WHITE, color) if message.kind in OUTLINED else (color, WHITE)
     body = draw_rectangle(box, 5 if message.kind == "entry" else box.height / 2, fill, color)
-    if box.height == DOT:
+    if box.height == stage_layout.DOT:
         return body
     angle = math.atan2(goal.y - box.y, goal.x - box.x)
     edge = 0.5 / max(abs(math.cos(angle)) / box.width, abs(math.sin(angle)) / box.height)
     heading = f"rotate({math.degrees(angle):.0f}) translate({edge + 3:.0f})"
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
-    return Markup(arrow + body + text(0, 0, message_label(message), ink, font_weight=700))
+    label = text(0, 0, stage_layout.message_label(message), ink, font_weight=700)
+    return Markup(arrow + body + label)
 
 
-def logs(frame: Frame, layout: Layout) -> Iterator[Sprite]:
+def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
     """Some entries of each log, in a grid below their indexes."""
     indexes, cell = frame.columns(layout.columns), layout.first_tile
     for column, index in enumerate(indexes):
@@ -214,26 +209,26 @@ def logs(frame: Frame, layout: Layout) -> Iterator[Sprite]:
         for entry in member.log:
             if entry.index in indexes:
                 box = boxes[indexes.index(entry.index)]
-                yield Sprite(Layer.TILE, tile(entry, cell), box, member.id)
+                markup = tile(entry, cell, shows_term=frame.shows_terms)
+                markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
+                yield Sprite(Layer.TILE, markup, box, member.id)
 
 
-def tile(entry: Tile, box: Box) -> Markup:
+def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
     """An entry: outlined in memory, filled on disk, and with a check mark once committed."""
-    color = COMMITTED if entry.state == "committed" else ENTRY
+    color = colors.COMMITTED if entry.state == "committed" else colors.ENTRY
     fill, ink = (WHITE, color) if entry.state == "memory" else (color, WHITE)
-    if box.height >= 38:
-        band, term = Box(0, box.height / 2 - 10, box.width - 4, 16), f"term {entry.term}"
-        label_box = Box(0, -8, box.width - 4)
-    else:
+    parts, inside = [draw_rectangle(box, 6, fill, color)], Box(0, 0, box.width - 4)
+    if shows_term:
         band, term = Box(10 - box.width / 2, 0, 16, box.height - 4), str(entry.term)
-        label_box = Box(8, 0, box.width - 20)
-    label = shorten_to_width(entry.text, label_box.width)
-    parts = [
-        draw_rectangle(box, 6, fill, color),
-        text(label_box.x, label_box.y, label, ink, font_family=MONO, font_weight=700),
-        draw_rectangle(band, 4, BANDS[entry.term % 4], at=band),
-        text(band.x, band.y, term, ON_LEADER),
-    ]
+        inside = Box(8, 0, box.width - 20)
+        if box.height >= 38 and not entry.was:
+            band, term = Box(0, box.height / 2 - 10, box.width - 4, 16), f"term {entry.term}"
+            inside = Box(0, -8, box.width - 4)
+        parts.append(draw_rectangle(band, 4, colors.BANDS[entry.term % 4], at=band))
+        parts.append(text(band.x, band.y, term, colors.ON_LEADER))
+    label, was = (shorten_to_width(words, inside.width) for words in (entry.text, entry.was))
+    parts.append(value(inside, label, was * (box.height >= 30), ink))
     if entry.state == "committed":
         x, y = box.width / 2 - 4, 4 - box.height / 2
         parts.append(element("circle", cx=x, cy=y, r=7, fill=WHITE, stroke=color))
@@ -244,7 +239,8 @@ def tile(entry: Tile, box: Box) -> Markup:
 
 def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
     """A slot for each member, and a mark at the majority."""
-    color = CANDIDATE if count.kind == "votes" else COMMITTED if count.reached else ENTRY
+    color = colors.COMMITTED if count.reached else colors.ENTRY
+    color = colors.VOTE if count.kind == "votes" else color
     label = count.wording(layout.meters.width / 7.6)
     pitch = min(48, (layout.meters.width - 10) / count.slots)
     left = -(pitch * count.slots + 10) / 2
@@ -260,7 +256,7 @@ def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
             parts += [draw_rectangle(box, 6, color, at=box), text(box.x, 6, name, WHITE)]
         else:
             parts.append(draw_rectangle(box, 6, "none", WIRE, at=box))
-            parts += [cross(box, 5)] * (slot >= count.slots - len(count.no))
+            parts += [cross(box, 5, color)] * (slot >= count.slots - len(count.no))
     return Markup("".join(parts))
 
 
@@ -275,14 +271,35 @@ def draw_rectangle(
     )  # fmt: skip
 
 
-def cross(at: Box, size: float) -> Markup:
-    """The sign of a fault."""
+def cross(at: Box, size: float, color: str = FAULT) -> Markup:
+    """The sign of a fault, or in another color of a refusal."""
     far = 2 * size
     path = f"M{at.x - size:.1f},{at.y - size:.1f}l{far},{far}m0,-{far}l-{far},{far}"
-    return element("path", d=path, stroke=FAULT, stroke_width=3, stroke_linecap="round")
+    return element("path", d=path, stroke=color, stroke_width=3, stroke_linecap="round")
 
 
-def text(x: float, y: float, content: str, fill: str = INK, **font: str | float) -> Markup:
+def value(at: Box, label: str, was: str, ink: str) -> Markup:
+    """The text of a tile, below a trace of the one that it has just replaced."""
+    trace = text(at.x, at.y - 9, struck(was), ink, font_family=MONO, font_size=11) if was else ""
+    y = at.y + 7 * bool(was)
+    return Markup(trace + text(at.x, y, label, ink, font_family=MONO, font_weight=700))
+
+
+def struck(content: str) -> Markup:
+    """A replaced value, as a part of a text."""
+    return element("tspan", content, text_decoration="line-through", fill_opacity=0.8)
+
+
+def fitted_text(
+    left: float, y: float, content: str, fill: str, size: float, *, is_bold: bool = False
+) -> Markup:
+    """Prose that has its estimated width in any font."""
+    fit = {"xml:space": "preserve", "lengthAdjust": "spacingAndGlyphs", "text_anchor": "start"}
+    width, weight = prose_width(content, size, is_bold=is_bold), 700 if is_bold else None
+    return text(left, y, content, fill, font_size=size, font_weight=weight, textLength=width, **fit)
+
+
+def text(x: float, y: float, content: str, fill: str = INK, **font: str | float | None) -> Markup:
     """Text, centered on a point."""
-    baseline = y + 0.35 * float(font.get("font_size", 13))
+    baseline = y + 0.35 * float(font.get("font_size") or 13)
     return element("text", content, x=x or None, y=baseline, fill=fill, **font)

@@ -6,23 +6,16 @@ film_strip(stage)                   up to three frames with their captions, for 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
-from textwrap import wrap
 
+from learnetcd.figures.stage import stage_sprites as sprites
 from learnetcd.figures.stage.board_layout import BoardLayout, lay_out_boards
 from learnetcd.figures.stage.board_sprites import board_sprites
+from learnetcd.figures.stage.caption import caption
+from learnetcd.figures.stage.colors import GROUND, RULE, in_focus
 from learnetcd.figures.stage.stage_layout import Box, Layout, lay_out
-from learnetcd.figures.stage.stage_sprites import (
-    GROUND,
-    RULE,
-    Layer,
-    Sprite,
-    build_sprites,
-    draw_message,
-    draw_timer_arc,
-    text,
-)
+from learnetcd.figures.stage.stage_sprites import Layer, Sprite
 from learnetcd.figures.svg import Markup, element
 from learnetcd.stage import Beat, Frame, Stage
 
@@ -55,8 +48,7 @@ def thumbnail(stage: Stage) -> Markup:
 def captioned_frame(beat: Beat, width: float) -> Markup:
     """The end of a beat above its caption, for print."""
     markup, layout = draw_beat(beat, width)
-    below = caption(beat.caption, layout, 15)
-    height = layout.height + 20 * below.count("<text") + 14
+    below, height = caption(beat.caption, layout, 15)
     return image(layout.width, height, beat.caption, markup, below)
 
 
@@ -68,9 +60,8 @@ def still_image(frame: Frame, sentence: str) -> Markup:
             f"{member.name} {member.timer_ms:,} ms" for member in frame.members if member.timer_ms
         ]
         sentence = f"Election timers: {', '.join(left)}. {sentence}" if left else sentence
-    below = caption(sentence, layout, 16)
-    height = layout.height + 22 * below.count("<text") + 18
-    return image(WIDE, height, sentence, picture(frame, layout), below)
+    below, height = caption(sentence, layout, 16)
+    return image(WIDE, height, sentence, picture(frame, layout, ()), below)
 
 
 def film_strip(stage: Stage) -> Markup:
@@ -79,10 +70,11 @@ def film_strip(stage: Stage) -> Markup:
     if beats[0].board:
         return board_strip(beats)
     layout = lay_out([beat.after for beat in beats], NARROW)
-    height, panels = layout.height + 76, []
+    height, panels = layout.height + 80, []
     for index, beat in enumerate(beats):
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
-        parts = divider, picture(beat.after, layout), caption(beat.caption, layout, 14)
+        below, _ = caption(beat.caption, layout, 14)
+        parts = divider, picture(beat.after, layout, beat.subjects), below
         panels.append(element("g", *parts, transform=f"translate({index * NARROW})"))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
@@ -94,11 +86,13 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
     for beat, board, shared in zip(beats, boards, layouts, strict=True):
         bottom = max((row.bottom for row in shared.rows.values()), default=shared.height)
         layout = replace(shared, height=bottom + 4)
-        below = caption(beat.caption, layout, 16)
+        below, height = caption(beat.caption, layout, 16)
         divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
-        parts = divider, assemble(board_sprites(board, layout, beat.after).values()), below
-        panels.append(element("g", *parts, transform=translate_transform(Box(0, top))))
-        top += layout.height + 22 * below.count("<text") + 16
+        shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
+        panels.append(
+            element("g", divider, shapes, below, transform=translate_transform(Box(0, top)))
+        )
+        top += height
     return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
 
 
@@ -124,17 +118,20 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     return [stage.beats(number, number)[0] for number in sorted(numbers)]
 
 
-def picture(frame: Frame, layout: Layout) -> Markup:
+def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     """A frame at rest."""
-    shapes, resting = list(build_sprites(frame, layout)), layout.resting_positions(frame)
-    for message in frame.messages:
-        if message.id in resting:
-            shapes.append(Sprite(Layer.MESSAGE, draw_message(message, layout), resting[message.id]))
+    shapes = list(sprites.build_sprites(frame, layout, subjects))
+    resting = layout.resting_positions(frame)
+    for message in (one for one in (*frame.messages, *frame.lost) if one.id in resting):
+        markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
+        shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
+        if message in frame.lost:
+            end = resting[message.id].toward(layout.positions[message.receiver], 0.5)
+            shapes.append(Sprite(Layer.NOTE, sprites.cross(Box(0, 0), 8), end))
     for member, left in timers(frame, longest_timeout([frame])).items():
         if left:
-            shapes.append(
-                Sprite(Layer.TIMER, draw_timer_arc(layout, left), layout.positions[member])
-            )
+            arc = in_focus(sprites.draw_timer_arc(layout, left), f"member-{member}", subjects)
+            shapes.append(Sprite(Layer.TIMER, arc, layout.positions[member]))
     return assemble(shapes)
 
 
@@ -142,9 +139,10 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout]:
     """The end of a beat in its own picture. A board can be wider than `width`."""
     if beat.board is None:
         layout = lay_out([beat.after], width)
-        return picture(beat.after, layout), layout
+        return picture(beat.after, layout, beat.subjects), layout
     (board_layout,) = lay_out_boards([beat.board], width)
-    return assemble(board_sprites(beat.board, board_layout, beat.after).values()), board_layout
+    shapes = board_sprites(beat.board, board_layout, beat.after, beat.subjects)
+    return assemble(shapes.values()), board_layout
 
 
 def assemble(shapes: Iterable[Sprite]) -> Markup:
@@ -167,16 +165,6 @@ def longest_timeout(frames: Sequence[Frame]) -> int:
     return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
 
 
-def caption(sentence: str, layout: Layout | BoardLayout, size: int) -> Markup:
-    """A sentence below the picture."""
-    lines = wrap(sentence, int((layout.width - 24) / (0.54 * size)))
-    top, middle = layout.height + 1.2 * size, layout.width / 2
-    rows = (
-        text(middle, top + 1.3 * size * n, line, font_size=size) for n, line in enumerate(lines)
-    )
-    return Markup("".join(rows))
-
-
 def translate_transform(at: Box) -> str | None:
     """The transform that puts a sprite in its place."""
     return f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
@@ -188,6 +176,6 @@ def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
     return element(
         "svg", element("title", title), background, *parts, xmlns="http://www.w3.org/2000/svg",
         viewBox=f"0 0 {width:.0f} {height:.0f}", width=width, height=height, role="img",
-        font_family="system-ui, Arial, sans-serif", font_size=13, text_anchor="middle",
+        font_family=sprites.SANS, font_size=13, text_anchor="middle",
         stroke_width=1.5,
     )  # fmt: skip

@@ -1,0 +1,55 @@
+"""The caption below a picture. Each noun is a chip in the colors of the object that it names."""
+
+from __future__ import annotations
+
+from textwrap import wrap
+
+from learnetcd.figures.stage import colors
+from learnetcd.figures.stage.board_layout import BoardLayout
+from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width
+from learnetcd.figures.stage.stage_sprites import draw_rectangle, fitted_text, text
+from learnetcd.figures.svg import Markup, element
+from learnetcd.stage.sentence import Noun, Sentence
+
+LINE_SPACING, PADDING = 1.45, 4
+CHIPS = {
+    "plain": (colors.WHITE, colors.INK),
+    "member": (colors.FOLLOWER, colors.INK),
+    "leader": (colors.LEADER, colors.ON_LEADER),
+    "vote": (colors.VOTE, colors.WHITE),
+    "entry": (colors.ENTRY, colors.WHITE),
+    "committed": (colors.COMMITTED, colors.WHITE),
+    "fault": (colors.WHITE, colors.FAULT),
+}
+"""By the look of a noun: its fill and its text. An empty chip is outlined like its text."""
+
+
+def caption(sentence: str, layout: Layout | BoardLayout, size: int) -> tuple[Markup, float]:
+    """A sentence below the picture, and the height of both together."""
+    texts = wrap(" ".join(sentence.split()), int((layout.width - 24) / (0.56 * size)))
+    rows = (
+        _draw_row(parts, layout.width / 2, layout.height + size * (1.1 + LINE_SPACING * n), size)
+        for n, parts in enumerate(Sentence(sentence).split_into(texts))
+    )
+    return Markup("".join(rows)), layout.height + size * (0.9 + LINE_SPACING * len(texts))
+
+
+def _draw_row(parts: list[str | Noun], middle: float, y: float, size: int) -> Markup:
+    if len(parts) == 1 and isinstance(parts[0], str):
+        return text(middle, y, parts[0], font_size=size)
+    widths = [
+        prose_width(part.text, size, is_bold=True) + 2 * PADDING
+        if isinstance(part, Noun)
+        else prose_width(part, size)
+        for part in parts
+    ]
+    left, shapes = middle - sum(widths) / 2, []
+    for part, width in zip(parts, widths, strict=True):
+        if isinstance(part, Noun):
+            (fill, ink), chip = CHIPS[part.look], Box(left + width / 2, y, width, 1.3 * size)
+            shapes.append(draw_rectangle(chip, 5, fill, ink * (fill == colors.WHITE), chip))
+            shapes.append(fitted_text(left + PADDING, y, part.text, ink, size, is_bold=True))
+        else:
+            shapes.append(fitted_text(left, y, part, colors.INK, size))
+        left += width
+    return element("g", *shapes, stroke_width=1)

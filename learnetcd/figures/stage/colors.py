@@ -1,0 +1,53 @@
+"""The palette as SVG attributes, which any program can display, and how a shape recedes.
+
+An image is drawn in the light colors at full strength. Receding and the dark theme both replace
+one value of `fill` or `stroke` with another.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+
+from learnetcd.figures.svg import Markup
+from learnetcd.stage import palette
+from learnetcd.stage.palette import PALETTE
+
+LIGHT = {name: color.light for name, color in PALETTE.items()}
+GROUND, WHITE, INK, DIM = LIGHT["ground"], LIGHT["surface"], LIGHT["ink"], LIGHT["dim"]
+RULE, WIRE, FOLLOWER, LEADER = LIGHT["rule"], LIGHT["wire"], LIGHT["follower"], LIGHT["leader"]
+VOTE, ENTRY, COMMITTED, FAULT = LIGHT["vote"], LIGHT["entry"], LIGHT["commit"], LIGHT["fault"]
+PRESENT, GONE = LIGHT["commit-receded"], LIGHT["follower-receded"]
+ON_LEADER = LIGHT["on-leader"].upper()
+"""Spelled differently from `INK`, so that the dark theme does not replace it."""
+
+BANDS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
+"""The backgrounds that tell an entry's term from its neighbor's."""
+
+OUTLINES = {
+    color.light: palette.recede(color, 0.35)
+    for name, color in PALETTE.items()
+    if name in ("ink", "dim", "wire", "leader", "vote", "entry", "commit", "fault")
+}
+"""A line needs more strength than an area to stay visible."""
+AREAS = OUTLINES | {
+    LIGHT[name]: PALETTE[f"{name}-receded"] for name in LIGHT if f"{name}-receded" in LIGHT
+}
+DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["surface"]])
+
+
+def in_focus(markup: Markup, element: str, subjects: Collection[str]) -> Markup:
+    """The markup of an element, which recedes if the beat is about other elements."""
+    if not subjects or element in subjects:
+        return markup
+    return Markup(re.sub(r"<(\w+) [^>]*>", _recede_tag, markup))  # user text has no `<` or `"`
+
+
+def _recede_tag(tag: re.Match[str]) -> str:
+    def recede_color(paint: re.Match[str]) -> str:
+        attribute, color = paint.groups()
+        table = AREAS if attribute == "fill" and tag[1] in ("rect", "circle") else OUTLINES
+        faint = table[color].light if color in table else "none" if color in BANDS else color
+        return f'{attribute}="{DIM if tag[1] == "text" else faint}"'
+
+    return re.sub(r'(fill|stroke)="(#\w+)"', recede_color, tag[0]).replace(' font-weight="700"', "")
