@@ -31,7 +31,7 @@ def decisive(name, chapter=1):
 def test_a_member_says_what_is_wrong_with_it(scene, member, note):
     beat = decisive(scene)
     assert note in beat.after.members[member - 1].notes
-    assert note.split("'")[0] in draw_beat(beat, 720)[0]
+    assert f"{note.split()[-1]}<" in draw_beat(beat, 720)[0]
 
 
 def test_a_healthy_cluster_has_no_notes():

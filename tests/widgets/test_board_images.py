@@ -84,11 +84,9 @@ def test_a_strip_leads_up_to_the_decisive_frame(stage: Stage):
 
 def test_an_animation_plays_every_board_and_rests_on_the_decisive_one(stage: Stage):
     root = ElementTree.fromstring(animation(stage.session.full()))
-    still, film = (
-        {node.text for node in group.iter(f"{SVG}text")} for group in root.findall(f"{SVG}g")
-    )
+    still, film = ("".join(group.itertext()) for group in root.findall(f"{SVG}g"))
     assert "Bob overwrites b." in still
     assert "a+d" not in still
     for beat in stage.beats():
         assert beat.board is not None
-        assert {beat.caption, *texts_on(beat.board)} <= film
+        assert [text for text in (beat.caption, *texts_on(beat.board)) if text not in film] == []
