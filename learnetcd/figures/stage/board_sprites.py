@@ -77,8 +77,9 @@ def board_sprites(
         shapes[marker.id] = Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
-    parts = (*board.rows, *board.tiles, *board.lines, *board.markers, *board.arrows)
-    for part in (part.id for part in (*parts, *(b for b in board.bands if b.style != "tinted"))):
+    parts = board.rows + board.tiles + board.lines + board.markers + board.arrows
+    bands = [band.id for band in board.bands if band.style != "tinted"]
+    for part in [one.id for one in parts] + bands:
         for key in shapes.keys() & {part, label_id(part), f"notes of {part}"}:
             shapes[key] = shapes[key]._replace(markup=in_focus(shapes[key].markup, part, subjects))
     return shapes
