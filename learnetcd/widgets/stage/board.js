@@ -122,14 +122,17 @@ function pairs(before, after) {
 
 /** @type {(item: Block, opacity: number, scale?: number) => Shape} */
 function blockShape(item, opacity, scale = 1) {
-  const { id, look, spans, width, height, indent, ring } = item;
+  const { id, element, look, spans, width, height, indent, ring } = item;
   const x = indent === undefined ? 0 : indent - width / 2;
   const step = look.startsWith("card") ? Math.min(LINE + 3, (height - 6) / spans.length) : LINE;
   const lines = spans.map((span, index) =>
     text(x, (index - (spans.length - 1) / 2) * step, span.text, span.look),
   );
-  const classes = `part ${look}${indent === undefined ? "" : " flush"}`;
-  return shape("g", { key: id, class: classes, transform: place(item, scale), opacity }, [
+  const attributes = {
+    class: `part ${look}${indent === undefined ? "" : " flush"}`,
+    "data-element": element,
+  };
+  return shape("g", { key: id, ...attributes, transform: place(item, scale), opacity }, [
     rectangle(width, height, Math.min(look.startsWith("pill") ? 10 : 7, width / 2)),
     look.startsWith("hatched") && hatching(width, height),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
@@ -139,17 +142,18 @@ function blockShape(item, opacity, scale = 1) {
 }
 
 /** @type {(ring: BoardRing, x: number) => Shape} */
-function ringShape({ fraction, text: label }, x) {
+function ringShape({ fraction, was, text: label }, x) {
   const r = RING / 2 - 4;
   return group({ x, y: 0 }, `ring ${fraction > 0 ? "active" : "bad"}`, [
     shape("circle", { r, class: "spent" }),
     shape("circle", { r, ...arc(fraction) }),
+    was != null && shape("circle", { r, class: "was", ...arc(Math.min(was, fraction)) }),
     text(0, 0, label, "bold"),
   ]);
 }
 
 /** A line with round corners. @type {(stroke: Stroke, corners: Point[], opacity: number) => Shape} */
-function strokeShape({ id, look, isArrow }, corners, opacity) {
+function strokeShape({ id, element, look, isArrow }, corners, opacity) {
   const points = corners.filter((point, index) => !index || distance(point, corners[index - 1]) > 0.5);
   const [tip, previous = tip] = points.toReversed();
   /** @param {Point} point */
@@ -161,7 +165,7 @@ function strokeShape({ id, look, isArrow }, corners, opacity) {
   });
   const end = isArrow ? toward(tip, previous, Math.min(6, distance(tip, previous))) : tip;
   const angle = degrees(previous, tip);
-  return shape("g", { key: id, class: `stroke ${look}`, opacity }, [
+  return shape("g", { key: id, class: `stroke ${look}`, "data-element": element, opacity }, [
     shape("path", { d: `M${at(points[0])}${bends.join("")}L${at(end)}` }),
     isArrow &&
       shape("polygon", { points: "0,0 -10,-5.5 -10,5.5", transform: `${place(tip)} rotate(${angle})` }),

@@ -27,7 +27,7 @@ export function gridOf(board, width, isNarrow) {
       .filter(({ card }) => !card)
       .map(({ id, label, is_code }) => {
         const spans = wrap(label, is_code ? "code title" : "title", isNarrow ? width - 40 : 200);
-        return [id, block(`head ${id}`, "label", spans)];
+        return [id, { ...block(`head ${id}`, "label", spans), element: id }];
       }),
   );
   const axis = block("axis", "label", wrap(board.axis, "muted", width));
@@ -84,12 +84,12 @@ export function gridOf(board, width, isNarrow) {
         ? margin + (cards.get(row) ?? labels.get(row) ?? axis).width
         : margin + headWidth,
     /** @param {BoardTile} tile */
-    tile({ id, first, last, text, tone, style }) {
+    tile({ id, first, last, text, tone, style, was = "" }) {
       const span = edge(last + 1) - edge(first);
       const gap = clamp((widths[first] ?? 0) - (needs[first] ?? 0) + 4, 4, 18);
-      const spans = wrap(text, TILE_TEXT, span - gap - 6);
+      const spans = [...wrap(was, "code was", span - gap - 6), ...wrap(text, TILE_TEXT, span - gap - 6)];
       const x = edge(first) + span / 2;
-      return { ...block(`tile ${id}`, `value ${tone} ${style}`, spans), x, width: span - gap };
+      return { ...block(`tile ${id}`, `value ${tone} ${style}`, spans), element: id, x, width: span - gap };
     },
   };
 }
@@ -105,7 +105,7 @@ function cardsOf(board, limit) {
     const height = Math.max(spans.length * LINE + 12, card.ring ? RING + 6 : 44);
     width = Math.max(width, widest(spans) + padding);
     const head = block(`head ${id}`, `card ${card.tone}`, spans);
-    cards.set(id, { ...head, height, indent: 10, ring: card.ring });
+    cards.set(id, { ...head, element: id, height, indent: 10, ring: card.ring });
   }
   for (const card of cards.values()) card.width = width;
   return cards;

@@ -65,7 +65,7 @@ function arrange(board, grid, air, top) {
   for (const route of detours) route.channel ||= y;
   for (const { id, first, last, style } of board.bands) {
     const bottom = style === "hatched" && !grid.isNarrow ? Math.max(tracksEnd, tilesEnd) : tilesEnd;
-    sheet.areas.push(area(`band ${id}`, style, grid.edge(first), grid.edge(last + 1), axisTop, bottom));
+    sheet.areas.push(area(`band ${id}`, style, grid.edge(first), grid.edge(last + 1), axisTop, bottom, id));
   }
   const labels = routes.flatMap(({ label, lane }) => (label ? [{ ...label, y: lane }] : []));
   return {
@@ -77,10 +77,11 @@ function arrange(board, grid, air, top) {
   };
 }
 
-/** @type {(id: string, look: string, left: number, right: number, top: number, bottom: number) => Block} */
-function area(id, look, left, right, top, bottom) {
+/** @type {(id: string, look: string, left: number, right: number, top: number, bottom: number,
+ *   element?: string) => Block} */
+function area(id, look, left, right, top, bottom, element) {
   const center = { x: (left + right) / 2, y: (top + bottom) / 2 };
-  return { id, look, spans: [], ...center, width: right - left, height: bottom - top };
+  return { id, element, look, spans: [], ...center, width: right - left, height: bottom - top };
 }
 
 /** A line that runs vertically from `start` to `y`, and then horizontally to `end`.
@@ -93,10 +94,10 @@ function addHeader({ board, grid, blocks, air }, top) {
   const labels = board.bands
     .filter(({ label }) => label)
     .map(({ id, first, last, style, label }) => {
-      const tone = { tinted: "good", hatched: "muted", framed: "active" }[style];
+      const tone = { tinted: "muted", hatched: "muted", framed: "active" }[style];
       const spans = wrap(label, `${tone} bold`, grid.right - grid.margin - 6);
       const x = (grid.edge(first) + grid.edge(last + 1)) / 2;
-      return { ...block(`band label ${id}`, "label", spans), x };
+      return { ...block(`band label ${id}`, "label", spans), element: id, x };
     });
   const isBelowBadge = grid.isNarrow && labels.length > 0;
   let y = top + (isBelowBadge ? BADGE.height : BADGE.height - LINE - 2);
@@ -191,7 +192,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
     .filter(({ label }) => label)
     .map((marker) => {
       const spans = wrap(marker.label, `${marker.tone} bold`, grid.right - grid.left - 6);
-      return { ...block(`marker label ${marker.id}`, "label", spans), x: xOf(marker) };
+      return { ...block(`marker label ${marker.id}`, "label", spans), element: marker.id, x: xOf(marker) };
     });
   const labelLines = spread(labels, card && grid.isNarrow ? grid.margin + 20 : grid.left, grid.right);
   const tileHeight = Math.max(26 + air * 0.4, ...values.map(({ height }) => height + 4));
@@ -231,8 +232,13 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
         const end = Math.max(x, endOf(line));
         const drop = first < 0 && isAboveCard ? this.height - thickness / 2 + 4 : 0;
         const points = elbow({ x, y: y + drop }, y, end);
-        strokes.push({ id: `line ${id}`, look: `${is_cursor ? "cursor" : "life"} ${tone}`, points });
-        if (is_cursor) blocks.push(area(`bar ${id}`, `bar ${tone}`, end - 2, end + 2, y - 10, y + 10));
+        strokes.push({
+          id: `line ${id}`,
+          element: id,
+          look: `${is_cursor ? "cursor" : "life"} ${tone}`,
+          points,
+        });
+        if (is_cursor) blocks.push(area(`bar ${id}`, `bar ${tone}`, end - 2, end + 2, y - 10, y + 10, id));
       }
       for (const marker of markers) {
         const { id, style, tone } = marker;
@@ -242,7 +248,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
         const [across, down] =
           style === "divider" ? [1.5, thickness / 2 + 4] : style === "dot" ? [5.5, 5.5] : [7, 7];
         const look = `point ${style === "cross" ? "crossed" : style} ${tone}`;
-        blocks.push(area(`marker ${id}`, look, x - across, x + across, level - down, level + down));
+        blocks.push(area(`marker ${id}`, look, x - across, x + across, level - down, level + down, id));
       }
       return labels.length ? stack(labelLines, top + thickness + hang, blocks) : top + thickness;
     },
@@ -298,5 +304,5 @@ function notesOf({ grid, routes }, { id, notes, card, group }, number, start, en
   const text = block(`notes ${id}`, `notes ${isFramed ? "boxed" : group && "grouped"}`, spans, padding);
   const wanted = isBelow && !card ? Math.min(end, grid.right) - text.width / 2 : left;
   const x = freeSpot(text.width, left, grid.right, wanted, crossing(routes, number)) ?? left + text.width / 2;
-  return { ...text, x, indent: padding.x, isBelow };
+  return { ...text, element: id, x, indent: padding.x, isBelow };
 }

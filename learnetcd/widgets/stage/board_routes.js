@@ -90,7 +90,7 @@ function label({ arrow, near, turn }, grid, lines) {
   const spots = places.flatMap(([left, right, wanted]) =>
     [lines, []].map((avoided) => freeSpot(pill.width, left, right, wanted, avoided)),
   );
-  return { ...pill, x: spots.find((x) => x !== undefined) ?? grid.right - pill.width / 2 };
+  return { ...pill, element: arrow.id, x: spots.find((x) => x !== undefined) ?? grid.right - pill.width / 2 };
 }
 
 /** An arrow with other ends is another arrow, and travels again. @type {(arrow: BoardArrow) => string} */
@@ -124,5 +124,5 @@ export function strokeOf(route) {
   const points = isReversed ? corners.toReversed() : corners;
   const look = `route ${arrow.tone}`;
   const isReply = isReversed && !near.tile;
-  return { id: arrowId(arrow), look, points, isArrow: true, isReply, label: label?.id };
+  return { id: arrowId(arrow), element: arrow.id, look, points, isArrow: true, isReply, label: label?.id };
 }

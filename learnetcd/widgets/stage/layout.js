@@ -65,6 +65,9 @@ export function layOut(width, height, ids, layers, longestEntry) {
     client,
     /** A client among the members is drawn only once it has a request. @type {(frame: Frame) => boolean} */
     showsClient: (frame) => layers.includes("client") && (client === corner || frame.clients.length > 0),
+    /** Whether a box is inside the cluster's area. @type {(box: Box) => boolean} */
+    holds: ({ x, y, width: across, height: down }) =>
+      Math.min(x, cluster.width - x) > across / 2 && Math.min(y, cluster.height - y) > down / 2,
     /** With this many members, labels are shorter and unused links are fainter. */
     isLarge: ids.length > 5,
     /** The center of a member or of the client. @type {(id: number) => Point} */

@@ -2,6 +2,7 @@
 // and one with a check mark is committed. A new tile flies in from its member.
 
 import { between, mix } from "./geometry.js";
+import { roleOf } from "./members.js";
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
 import { abridged, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
 
@@ -17,9 +18,9 @@ export function logs(moment) {
   const rows = layout.ids.map((id, number) => {
     const y = top + (number + 0.5) * row;
     const member = find(frameOf(moment, id), id);
-    const look = !member?.up ? "row down" : member.role === "leader" ? "row leads" : "row";
-    return shape("g", { key: id, class: look }, [
-      group({ x: left + 14, y }, "owner", [
+    const look = member && { crashed: "down", leader: "leads" }[member.up ? member.role : roleOf(member)];
+    return shape("g", { key: id, class: `row ${look ?? ""}` }, [
+      shape("g", { class: "owner", transform: place({ x: left + 14, y }), "data-element": `member-${id}` }, [
         rectangle(30, 22, 11),
         text(0, 0, fitted(member?.name ?? "", 30), "strong"),
       ]),
@@ -76,7 +77,8 @@ function cell(moment, id, index, box) {
     find(frame, id)?.log.find((one) => one.index === index),
   );
   const isCompacted = index <= (find(frameOf(moment, id), id)?.snapshot_index ?? 0);
-  const slot = shape("g", { key: `slot ${index}`, class: "slot", transform: place(box) }, [
+  const element = after ? undefined : `entry-${id}-${index}`;
+  const slot = shape("g", { key: index, class: "slot", transform: place(box), "data-element": element }, [
     rectangle(box.width, box.height, 6, isCompacted ? "compacted" : undefined),
     isCompacted && !after && text(0, 0, "snapshot", "dim"),
   ]);
@@ -106,28 +108,39 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
     class: `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`,
     transform: place(box, scale),
     opacity,
+    "data-element": `entry-${id}-${entry.index}`,
     ...button(`entry ${id} ${entry.index}`, label),
   };
   // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
-  // A tall tile with a long entry, such as `create Pod web-x7`, needs both of its lines for the text.
-  const broken =
-    height >= 38 && entry.text.length * CHARACTER > width - 6 && entry.text.match(/^(.+) (\S+)$/);
-  const hasTwoLines = height >= 38 && !broken;
-  const band = hasTwoLines
+  // A tall tile needs both of its lines for a long entry, or for an entry and the one that it replaced.
+  const isTall = height >= 38;
+  const isLong = entry.text.length * CHARACTER > width - 6;
+  const broken = isLong && entry.text.match(/^(.+) (\S+)$/)?.slice(1);
+  const rows = (isTall && (entry.was ? [entry.was, entry.text] : broken)) || [entry.text];
+  const hasBand = beat.after.shows_terms !== false;
+  const isBandBelow = hasBand && isTall && rows.length === 1;
+  const band = isBandBelow
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
-  const room = width - (hasTwoLines ? 6 : 20);
+  const x = hasBand && !isBandBelow ? 8 : 0;
   const corner = { x: width / 2 - 4, y: 4 - height / 2 };
   return shape("g", attributes, [
     shape("title", {}, label),
     rectangle(width, height, 6, "face"),
-    ...(broken
-      ? [text(8, -7, fitted(broken[1], room), "code"), text(8, 9, fitted(broken[2], room), "code")]
-      : [text(hasTwoLines ? 0 : 8, hasTwoLines ? -8 : 0, abridged(entry.text, room), "code")]),
-    group(band, `band band-${entry.term % 4}`, [
-      rectangle(band.width, band.height, 4),
-      text(0, 0, hasTwoLines ? `term ${entry.term}` : String(entry.term)),
-    ]),
+    ...rows.map((words, row) => {
+      const look = entry.was && row < rows.length - 1 ? "code was" : "code";
+      return text(
+        x,
+        16 * row - 8 * (rows.length - Number(!isBandBelow)),
+        abridged(words, width - 6 - 1.75 * x),
+        look,
+      );
+    }),
+    hasBand &&
+      group(band, `band band-${entry.term % 4}`, [
+        rectangle(band.width, band.height, 4),
+        text(0, 0, isBandBelow ? `term ${entry.term}` : String(entry.term)),
+      ]),
     (entry.state === "committed" || entry.conflicts) &&
       group(corner, "badge", [
         shape("circle", { r: 8 }),

@@ -1,7 +1,7 @@
 // Members, the links between them, and the client. Each color has a second sign: a leader wears a
 // crown, a crashed member is hollow and crossed, a cut link has a gap.
 
-import { between, clamp, degrees, mix, toward } from "./geometry.js";
+import { between, degrees, mix, toward } from "./geometry.js";
 import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
 import { arc, CHARACTER, cross, fitted, group, line, place, rectangle, shape, text } from "./shapes.js";
@@ -15,8 +15,9 @@ export const members = (moment) =>
     return member ? [disc(moment, member)] : [];
   });
 
-/** @type {(member: Member) => string} */
-const roleOf = (member) => (!member.up ? "crashed" : member.paused ? "paused" : member.role);
+/** A member that is not part of the cluster has not crashed. @type {(member: Member) => string} */
+export const roleOf = ({ up, paused, role, membership }) =>
+  up ? (paused ? "paused" : role) : membership ? "stopped" : "crashed";
 
 /** @type {(moment: Moment, member: Member) => Shape} */
 function disc(moment, member) {
@@ -42,53 +43,55 @@ function disc(moment, member) {
     key: member.id,
     class: `member ${role}${member.membership ? " absent" : ""}${radius < 44 ? " small" : ""}`,
     transform: place(layout.at(member.id), isNew ? 1 + 0.12 * Math.sin(Math.PI * change) : 1),
+    "data-element": `member-${member.id}`,
     ...moment.button(`member ${member.id}`, label),
   };
+  const showsTerm = beat.after.shows_terms !== false && hasStarted && !(isTiny && member.membership);
   const spacing = radius * 0.4;
   const top = { x: 0, y: 3 - radius };
   return shape("g", attributes, [
     shape("circle", { class: "halo", r: radius + 13 }),
     timer(moment, member),
     shape("circle", { class: "disc", r: radius }),
-    text(0, isTiny ? -8 : -spacing, fitted(member.name, radius * 1.1), "name"),
-    !isTiny && text(0, 3, member.status, "role"),
-    isTiny
-      ? text(0, 9, member.membership || `term ${member.term}`, "term")
-      : hasStarted && text(0, spacing + 3, `term ${member.term}`, "term"),
+    text(0, isTiny ? -8 : showsTerm ? -spacing : -9, fitted(member.name, radius * 1.1), "name"),
+    (!isTiny || !showsTerm) && text(0, showsTerm ? 3 : isTiny ? 9 : 14, member.status, "role"),
+    showsTerm && group({ x: 0, y: isTiny ? 9 : spacing + 3 }, "term", term(member, isTiny)),
     member.up &&
       member.role === "leader" &&
       shape("path", { class: "crown", d: CROWN, transform: place(top, isNew ? change : 1) }),
-    !member.up &&
-      hasStarted &&
+    role === "crashed" &&
       group({ x: radius * 0.72, y: -radius * 0.72 }, "badge", [
         shape("circle", { r: 13 }),
         cross({ x: 0, y: 0 }, 5),
       ]),
-    showsVote && !member.notes.length
+    showsVote
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : milliseconds !== false && tag(milliseconds, radius + 8, "milliseconds"),
   ]);
 }
 
-/** @type {(layout: Layout, member: Member) => Box} */
-export function notesBox({ at, cluster, radius }, { id, notes }) {
-  const [width, height] = [Math.max(0, ...notes.map((one) => one.length)) * 6.8 + 12, notes.length * 15 + 6];
-  const x = clamp(at(id).x, width / 2 + 2, cluster.width - width / 2 - 2);
-  const y = Math.min(at(id).y + radius - 6 + height / 2, cluster.height - height / 2 - 1);
-  return { x, y, width, height };
-}
+/** A member's term, after the one that it has just left. @type {(member: Member, isTiny: boolean) => Shape[]} */
+const term = ({ term: now, was_term: was }, isTiny) =>
+  was && !isTiny
+    ? [text(18, 0, `term ${was}→`, "was"), text(18, 0, `${now}`, "now")]
+    : [text(0, 0, `term ${now}`)];
 
-/** What each member wrongly believes or has just lost. @type {(moment: Moment) => Shape[]} */
-export const notes = (moment) =>
-  moment.layout.ids.flatMap((id) => {
-    const member = find(frameOf(moment, id), id);
-    if (!member?.notes.length) return [];
-    const box = notesBox(moment.layout, member);
-    return shape("g", { key: id, class: "trouble", transform: place(box) }, [
-      rectangle(box.width, box.height, 7),
-      ...member.notes.map((words, row) => text(0, 15 * row + 10.5 - box.height / 2, words)),
-    ]);
-  });
+/** What notes and messages keep clear of, besides the members. @type {(frame: Frame, layout: Layout) => Box[]} */
+export const obstacles = (frame, layout) => [
+  ...(layout.showsClient(frame) ? [clientBox(layout, frame.clients.at(-1)).box] : []),
+  { x: layout.cluster.width - 58, y: 18, width: 116, height: 24 }, // the button for the other picture
+  ...frame.links
+    .filter((link) => !link.a_to_b || !link.b_to_a)
+    .map(({ a, b }) => ({ ...between(layout.at(a), layout.at(b), 0.5), width: 16, height: 16 })),
+  // The crown is above a member, and its vote is below.
+  ...layout.ids.flatMap((id) => {
+    const { x, y } = layout.at(id);
+    return [
+      { x, y: y - layout.radius - 10, width: 40, height: 22 },
+      { x, y: y + layout.radius + 8, width: layout.isLarge ? 56 : 98, height: 22 },
+    ];
+  }),
+];
 
 /** @type {(words: string, y: number, look: string) => Shape} */
 const tag = (words, y, look) =>
@@ -144,7 +147,8 @@ export function links(moment) {
       : [line(from, to)];
     // A link that is cut in one direction has an arrow in the direction that still works.
     const [start, end] = a_to_b ? [from, to] : [to, from];
-    return shape("g", { key: `${a} ${b}`, class: look, ...moment.button(`link ${a} ${b}`, label) }, [
+    const attributes = { key: `${a} ${b}`, class: look, "data-element": `link-${a}-${b}` };
+    return shape("g", { ...attributes, ...moment.button(`link ${a} ${b}`, label) }, [
       line(from, to, "grip"),
       ...parts,
       a_to_b !== b_to_a && arrow(toward(end, start, 10), end),
@@ -187,11 +191,12 @@ export function client(moment) {
   const { rows, box, status } = clientBox(layout, latest && (shown ?? { ...latest, status: "…" }));
   const name = latest?.name ?? "client";
   const attributes = latest && moment.button(`client ${latest.id}`, `${name}, ${latest.request}, ${status}`);
+  const element = { class: `client ${state}`, "data-element": `client-${latest?.id}` };
   return [
     ...[...new Set(clients.map((one) => one.member))]
       .filter((id) => layout.ids.includes(id))
       .map((id) => line(layout.client, toward(layout.at(id), layout.client, layout.reach), "wire")),
-    shape("g", { key: "client", class: `client ${state}`, transform: place(box), ...attributes }, [
+    shape("g", { key: "client", transform: place(box), ...element, ...attributes }, [
       latest && shape("title", {}, `${latest.request}: ${status}`),
       rectangle(box.width, box.height, 10),
       ...rows.map(({ row, look }, index) => text(0, 16 * index - 8 * (rows.length - 1), row, look)),

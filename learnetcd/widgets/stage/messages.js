@@ -2,7 +2,8 @@
 
 import { between, distance, overlap, touches, toward } from "./geometry.js";
 import { CLIENT } from "./layout.js";
-import { arrow, clientBox, notesBox } from "./members.js";
+import { arrow, obstacles } from "./members.js";
+import { noteBoxes } from "./notes.js";
 import { nameOf, progress } from "./schedule.js";
 import { abridged, CHARACTER, cross, place, rectangle, shape, text } from "./shapes.js";
 
@@ -16,14 +17,16 @@ const ALONG = 13;
 export function messages(moment) {
   const { beat, layout, schedule, time } = moment;
   const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout));
-  const moving = new Set(beat.flights.map((flight) => flight.message.id));
-  const resting = (time >= schedule.ready ? beat.after : beat.ready).messages.flatMap((message) => {
+  const moving = new Set(schedule.flights.flatMap(({ message, until }) => (time < until ? message.id : [])));
+  const frame = time >= schedule.ready ? beat.after : beat.ready;
+  const resting = visible(frame).flatMap((message) => {
     const box = after.get(message.id) ?? before.get(message.id);
-    return box && !moving.has(message.id) ? [token(moment, message, box, 1, false)] : [];
+    const fate = frame.lost?.includes(message) ? "stopped" : "resting";
+    return box && !moving.has(message.id) ? [token(moment, message, box, 1, fate)] : [];
   });
   const flying = schedule.flights.flatMap(({ message, from, until, fate, start, end }) => {
     const origin = before.get(message.id);
-    if ((time < from && !origin) || (time >= until && fate !== "travels")) return [];
+    if ((time < from && !origin) || time >= until) return [];
     const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
     const source = origin ?? between(sender, receiver, start);
     const goal =
@@ -32,12 +35,16 @@ export function messages(moment) {
     const stop = fate === "lost" ? from + (until - from) / 2 : until;
     const part = progress(time, from, stop - from);
     const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout);
-    const opacity = fate === "lost" ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
+    const fades = fate === "lost" && !after.has(message.id);
+    const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
     const box = { ...size, ...between(source, goal, part) };
-    return [token(moment, message, box, opacity, fate === "lost" && time >= stop)];
+    return [token(moment, message, box, opacity, fades && time >= stop ? "lost" : "flying")];
   });
   return [...resting, ...flying];
 }
+
+/** The messages in flight, and the lost ones that the beat is about. @param {Frame} frame */
+const visible = ({ lost = [], messages }) => [...lost, ...messages];
 
 /** @type {(message: Message, layout: Layout) => string} */
 function labelOf({ kind, label, held }, { isLarge }) {
@@ -52,17 +59,18 @@ function sizeOf(message, layout) {
   return length ? { width: Math.max(32, length * CHARACTER + 16), height: 28 } : { width: DOT, height: DOT };
 }
 
-/** @type {(moment: Moment, message: Message, box: Box, opacity: number, isLost: boolean) => Shape} */
-function token({ beat, layout, button }, message, box, opacity, isLost) {
+/** @type {(moment: Moment, message: Message, box: Box, opacity: number, state: string) => Shape} */
+function token({ beat, layout, button }, message, box, opacity, state) {
   const { heading, edge } = bearing(message, box, layout);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
-  const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT;
+  const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT && state !== "stopped";
   const attributes = {
     key: message.id,
-    class: `message ${message.kind}${isLost ? " lost" : ""}${box.height === DOT ? " dot" : ""}`,
+    class: `message ${message.kind} ${state}${box.height === DOT ? " dot" : ""}`,
     transform: place(box),
     opacity,
+    "data-element": `message-${message.id}`,
     ...(isPeer && button(`message ${message.id}`, `${message.kind.replace("-", " ")} ${route}`)),
   };
   return shape("g", attributes, [
@@ -70,7 +78,8 @@ function token({ beat, layout, button }, message, box, opacity, isLost) {
     arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
     box.height > DOT && text(0, 0, labelOf(message, layout)),
-    isLost && cross(origin, 14),
+    state === "lost" && cross(origin, 14),
+    state === "stopped" && cross(toward(origin, heading, edge + 27), 8),
   ]);
 }
 
@@ -105,27 +114,10 @@ function restingPlaces(frame, layout) {
   const places = new Map();
   /** @type {Box[]} */
   const taken = [];
-  const fixed = [
-    ...(layout.showsClient(frame) ? [clientBox(layout, frame.clients.at(-1)).box] : []),
-    ...frame.members.filter(({ notes }) => notes.length).map((member) => notesBox(layout, member)),
-    ...frame.links
-      .filter((link) => !link.a_to_b || !link.b_to_a)
-      .map(({ a, b }) => ({ ...between(layout.at(a), layout.at(b), 0.5), width: 16, height: 16 })),
-    // The crown is above a member, and its vote is below.
-    ...layout.ids.flatMap((id) => {
-      const { x, y } = layout.at(id);
-      return [
-        { x, y: y - layout.radius - 10, width: 40, height: 22 },
-        { x, y: y + layout.radius + 8, width: layout.isLarge ? 56 : 98, height: 22 },
-      ];
-    }),
-  ];
+  const fixed = [...obstacles(frame, layout), ...noteBoxes(frame, layout).values()];
   /** @type {(box: Box, gap: number) => boolean} */
   const isFree = (box, gap) =>
-    box.x - box.width / 2 > 0 &&
-    box.x + box.width / 2 < layout.cluster.width &&
-    box.y + box.height / 2 < layout.cluster.height &&
-    box.y - box.height / 2 > 0 &&
+    layout.holds(box) &&
     !layout.ids.some((id) => touches(box, layout.at(id), layout.reach + 3)) &&
     !fixed.some((other) => overlap(box, other)) &&
     !taken.some((other) =>
@@ -133,7 +125,7 @@ function restingPlaces(frame, layout) {
     );
   /** @type {Map<string, Box>} */
   const dots = new Map();
-  const tallestFirst = frame.messages.toSorted((a, b) => sizeOf(b, layout).height - sizeOf(a, layout).height);
+  const tallestFirst = visible(frame).sort((a, b) => sizeOf(b, layout).height - sizeOf(a, layout).height);
   for (const message of tallestFirst) {
     const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */

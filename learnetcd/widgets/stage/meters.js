@@ -67,7 +67,8 @@ function draw(moment, meter, top, room) {
   const words = counted.wordings.find((one) => one.length * 8 <= width) ?? counted.wordings.at(-1) ?? "";
   const mark = start + meter.needed * pitch + 5;
   const look = `meter ${meter.owner ? meter.kind : "unused"}${counted.reached ? " reached" : ""}`;
-  return shape("g", { key: `${meter.kind} ${meter.owner} ${meter.group}`, class: look }, [
+  const element = `meter-${meter.kind}-${meter.owner}`;
+  return shape("g", { key: `${element} ${meter.group}`, class: look, "data-element": element }, [
     isRow
       ? text(left + beside / 2, y, fitted(meter.heading, beside * 1.1), "count small")
       : text(left + width / 2, y - size / 2 - 15, fitted(words, width * 1.1), "count"),

@@ -4,9 +4,10 @@ import { boardSchedule, boardShapes } from "./board.js";
 import { layOutBoard } from "./board_layout.js";
 import { layOut } from "./layout.js";
 import { logs } from "./logs.js";
-import { client, links, members, notes, sides } from "./members.js";
+import { client, links, members, sides } from "./members.js";
 import { messages } from "./messages.js";
 import { meters } from "./meters.js";
+import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
 import { clickable, div, html, patch, shape } from "./shapes.js";
 import { useFonts } from "./typesetting.js";
@@ -48,6 +49,8 @@ export class Picture {
   #laidOut;
   #size = { width: 0, height: 0 };
   #request = 0;
+  /** @type {string[]} */
+  #pointed = [];
   #observer = new ResizeObserver(() => {
     const style = getComputedStyle(this.element);
     const zoom = Number.parseFloat(style.fontSize) / BASE_FONT;
@@ -134,15 +137,29 @@ export class Picture {
       sides(moment),
       links(moment),
       layout.showsClient(after) ? client(moment) : [],
+      notes(moment),
       messages(moment),
       members(moment),
-      notes(moment),
       layout.hasLogs ? logs(moment) : [],
       layout.hasPanel ? meters(moment) : [],
     ];
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };
     const groups = parts.map((shapes) => shape("g", {}, shapes));
     patch(this.#canvas, [shape("svg", attributes, groups)]);
+    this.highlight();
+  }
+
+  /** Mark the beat's subjects, the elements that recede, and those that the reader points at. */
+  highlight(pointed = this.#pointed) {
+    this.#pointed = pointed;
+    const subjects = this.#shown?.beat.subjects ?? [];
+    for (const element of this.#canvas.querySelectorAll("[data-element]")) {
+      const id = element.getAttribute("data-element") ?? "";
+      const isPointed = element.toggleAttribute("data-pointed", pointed.includes(id));
+      const isSubject = element.toggleAttribute("data-subject", subjects.includes(id));
+      const isLoud = isSubject || isPointed || element.matches(".flying, .lost");
+      element.toggleAttribute("data-receded", subjects.length > 0 && !isLoud);
+    }
   }
 
   /** @type {(board: Board, beat: Beat, time: number) => void} */
@@ -163,6 +180,7 @@ export class Picture {
       "aria-label": board.description || `A chart by ${board.axis}`,
     };
     patch(this.#canvas, [shape("svg", attributes, boardShapes(before, after, times, time))]);
+    this.highlight();
   }
 
   /** Choose the zoom for the boards, and report the height that they need. Within a run, the zoom never

@@ -1,4 +1,4 @@
-// Popups: menus, explanations and questions. They lie over the picture, so they never move anything.
+// Popups: menus, explanations and questions. A menu lies over the picture, and the others open below the stage.
 
 import { clamp } from "./geometry.js";
 import { consume, isShortcut } from "./keys.js";
@@ -107,6 +107,11 @@ export class Popup {
     element.replaceChildren(...content, ...(beside ? [] : [closer]));
     Object.assign(element, { hidden: false, ariaLabel: label, className: `popup ${look}` });
     element.removeAttribute("style");
+    const stage = /** @type {HTMLElement} */ (element.closest(".le-stage"));
+    const parent = look === "note" ? stage : stage.querySelector(".scene");
+    if (element.parentElement !== parent) parent?.append(element);
+    stage.style.removeProperty("--note-height");
+    stage.style.setProperty("--note-height", `${element.offsetHeight}px`);
     if (beside && element.parentElement) {
       const [area, thing] = [element.parentElement, beside].map((one) => one.getBoundingClientRect());
       const left = thing.left + thing.width / 2 + Math.min(thing.width, thing.height, 120) / 2 - area.left;
@@ -114,7 +119,8 @@ export class Popup {
       element.style.left = `${clamp(left, 4, area.width - element.offsetWidth - 4)}px`;
       element.style.top = `${clamp(top, 4, area.height - element.offsetHeight - 4)}px`;
     }
-    if (!element.closest(".le-stage")?.contains(document.activeElement)) return;
+    if (!stage.contains(document.activeElement)) return;
+    if (look === "note") element.scrollIntoView({ block: "nearest" });
     ((beside && element.querySelector("button")) || element).focus({ preventScroll: true });
   }
 

@@ -71,7 +71,7 @@ export class Predictions {
     this.#stage.show({
       ...script,
       stops: script.stops.slice(0, 1),
-      beats: [{ ...opening, caption: commands, why: "" }],
+      beats: [{ ...opening, caption: commands, sentence: [commands], subjects: [], why: "" }],
       choices: opening.after.members
         .filter(({ name }) => options.some((option) => option.text === name))
         .map(({ id }) => `member ${id}`),

@@ -7,6 +7,7 @@
 // The stage moves through the beats that it has without waiting for Python, and tells Python where it is.
 
 import { Badge } from "./badge.js";
+import { Caption } from "./caption.js";
 import { CodePane } from "./code.js";
 import { Goals } from "./goals.js";
 import { consume, isShortcut } from "./keys.js";
@@ -71,9 +72,8 @@ export class Stage {
   #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
   #title = html("strong", { className: "heading" });
   #hint = span("hint");
-  #caption = html("p", { ariaHidden: "true" });
-  #reason = html("p", { className: "reason", ariaHidden: "true" });
-  #spoken = html("p", { className: "spoken", role: "status" });
+  #caption = new Caption();
+  #reason = html("p", { className: "reason", ariaLive: "polite" });
   #notice = html("p", { className: "banner", role: "alert" });
   #why = button("Why?", () => this.#explain(), "plain");
   #back = button("Back", () => this.#press(() => this.back()), "back");
@@ -118,7 +118,7 @@ export class Stage {
       this.#invitation,
       this.#popup.element,
     ),
-    div("sentence", this.#caption, this.#reason, this.#why, this.#spoken),
+    div("sentence", this.#caption.element, this.#reason, this.#why),
     div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
     this.#code.element,
@@ -146,6 +146,12 @@ export class Stage {
       this.#header.append(button("Full screen", toggle, "plain enlarge"));
     }
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
+    this.element.onpointerover = ({ target }) => this.#pointAt(target);
+    this.element.onmouseleave = () => this.#pointAt(null);
+    this.element.addEventListener("focusin", () => {
+      const focused = this.element.querySelector(":focus-visible");
+      if (focused) this.#pointAt(focused);
+    });
     this.#picture.element.onclick = ({ target }) => this.#select(/** @type {Element} */ (target));
     this.#picture.element.append(this.#badge.element);
     this.#observer.observe(this.element);
@@ -335,10 +341,11 @@ export class Stage {
     this.#hasEnded = false;
     this.#invitation.hidden = true;
     this.#reason.textContent = this.script?.is_guided ? beat.why : "";
-    this.#spoken.textContent = `${beat.caption} ${this.#reason.textContent}`.trimEnd();
-    this.#caption.className = "past";
+    this.#caption.show(beat);
+    this.#pointAt(null);
+    this.#caption.element.className = "past";
     const onEffect = () => {
-      Object.assign(this.#caption, { textContent: beat.caption, className: "" });
+      this.#caption.element.className = "";
       this.#update();
       this.notify(this.script?.notice ?? "");
     };
@@ -349,6 +356,11 @@ export class Stage {
     this.#settle();
   }
 
+  /** @param {EventTarget | null} target */
+  #pointAt(target) {
+    this.#picture.highlight(this.#caption.pointAt(target instanceof Element ? target : undefined));
+  }
+
   /** Skip what remains to be played of the last command. */
   #catchUp() {
     if (this.#behind || this.#picture.isMoving) this.#enter(this.number + this.#behind, false);
@@ -357,7 +369,8 @@ export class Stage {
   /** The picture has come to rest: decide what follows. */
   #settle() {
     clearTimeout(this.#timer);
-    const reading = READING_MS + READING_MS_PER_WORD * (this.#spoken.textContent ?? "").split(" ").length;
+    const words = `${this.beat?.caption} ${this.#reason.textContent}`.trim().split(" ");
+    const reading = READING_MS + READING_MS_PER_WORD * words.length;
     if (this.#behind) {
       const delay = this.#prompt.hasFocus ? COMMAND_READING_MS : reading;
       this.#timer = setTimeout(() => this.#enter(this.number + 1, true, this.#behind - 1), delay);
@@ -426,7 +439,7 @@ export class Stage {
     this.#why.hidden = !this.beat?.why || Boolean(this.script.is_guided);
     const play = this.#poster ? "Play from the start" : isOver ? "Again" : "Play";
     this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : play;
-    const isPending = this.#caption.className === "past" && this.#seen === this.number;
+    const isPending = this.#caption.element.className === "past" && this.#seen === this.number;
     this.#scrubber.show(this.script, this.number, this.#seen - Number(isPending));
   }
 
@@ -463,7 +476,7 @@ export class Stage {
     const offersCode = this.script?.interactive && this.#code.element.hidden;
     this.#popup.open("Explanation", [
       ...explanation({
-        title: beat.caption,
+        title: "",
         lines: lines.map((line, index) => ["", line, index === lines.length - 1 ? beat.citation : ""]),
       }),
       ...(offersCode ? [button("Show the code", () => this.#showCode(true))] : []),

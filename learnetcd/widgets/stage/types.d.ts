@@ -7,6 +7,7 @@ interface Tile {
   text: string;
   state: "memory" | "disk" | "committed";
   conflicts: boolean;
+  was?: string;
 }
 
 interface Meter {
@@ -31,6 +32,7 @@ interface Member {
   status: string;
   notes: string[];
   term: number;
+  was_term?: number;
   up: boolean;
   paused: boolean;
   voted_for: number;
@@ -81,6 +83,8 @@ interface Frame {
   last_index: number;
   violation: string;
   diverges_at: number;
+  shows_terms?: boolean;
+  lost?: Message[];
 }
 
 interface Flight {
@@ -97,6 +101,8 @@ interface Beat {
   last: number;
   kind: string;
   caption: string;
+  sentence?: (string | { text: string; look: string; elements: string[] })[];
+  subjects?: string[];
   why: string;
   citation: string;
   before: Frame;
@@ -141,6 +147,7 @@ interface BoardText {
 interface BoardRing {
   fraction: number;
   text: string;
+  was?: number | null;
 }
 
 interface BoardRow {
@@ -160,6 +167,7 @@ interface BoardTile {
   text: string;
   tone: Tone;
   style: "filled" | "outline" | "dashed";
+  was?: string;
 }
 
 interface BoardLine {
@@ -368,6 +376,8 @@ interface Span {
 /** A rectangle on a board, with its text. */
 interface Block extends Box {
   id: string;
+  /** The ID of the board's part that it draws. */
+  element?: string;
   look: string;
   spans: Span[];
   /** The distance of the text from the left edge. Without it, the text is centered. */
@@ -377,6 +387,7 @@ interface Block extends Box {
 
 interface Stroke {
   id: string;
+  element?: string;
   look: string;
   points: Point[];
   isArrow?: boolean;

@@ -1,0 +1,36 @@
+// The caption: its nouns look like their objects, and pointing at either highlights the other.
+// A screen reader finds nothing in it but text.
+
+import { html } from "./shapes.js";
+
+export class Caption {
+  element = html("p", { role: "status" });
+  /** Each noun, with the elements of the picture that it names. @type {Map<Element, string[]>} */
+  #nouns = new Map();
+
+  /** @param {Beat} beat */
+  show({ caption, sentence = [caption] }) {
+    if (this.element.contains(document.activeElement))
+      /** @type {HTMLElement} */ (this.element.closest(".le-stage")).focus({ preventScroll: true });
+    this.#nouns.clear();
+    const parts = sentence.map((part) => {
+      if (typeof part === "string") return part;
+      const noun = html("span", { className: `noun is-${part.look}`, tabIndex: 0 }, part.text);
+      this.#nouns.set(noun, part.elements);
+      return noun;
+    });
+    this.element.replaceChildren(...parts);
+  }
+
+  /** Highlight the nouns for what the reader points at, and return the elements to highlight with them.
+   * @param {Element} [target] */
+  pointAt(target) {
+    const id = target?.closest("[data-element]")?.getAttribute("data-element") ?? "";
+    const pointed = [];
+    for (const [noun, elements] of this.#nouns) {
+      if (noun.toggleAttribute("data-pointed", noun === target || elements.includes(id)))
+        pointed.push(...(id ? [id] : elements));
+    }
+    return pointed;
+  }
+}
