@@ -16,8 +16,7 @@ from learnetcd.core.tracing import Rule, member_name
 from learnetcd.figures.svg import element
 from learnetcd.source_lookup import find_module_file
 from learnetcd.stage import Beat, Stage
-from learnetcd.widgets.stage_page import build_film_script
-from learnetcd.widgets.stage_script import heading
+from learnetcd.widgets.stage_script import build_film_script, heading
 from learnetcd_book import frames
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.terminal.pages import played

@@ -7,6 +7,7 @@
 const STEP_MS = 350; // the duration of a step's animation
 const PULSE_MS = 200; // the interval between steps of a running cluster
 const LOOK_MS = 1000; // the interval at which real members are polled for client requests
+const STILLNESS = matchMedia("(prefers-reduced-motion: reduce)");
 
 export default {
   // Once for each cluster on the page, however many views of it there are.
@@ -31,13 +32,12 @@ export default {
     el.appendChild(root);
     const [said, page] = root.children;
 
-    const stopFollowing = followGround(root);
     let before = null;
     const show = () => {
       const shown = model.get("shown");
       root.setAttribute("aria-label", shown.title);
       const way = before && shown.step < before.step ? "back" : "on";
-      const time = !before || quiet() ? 0 : shown.running ? PULSE_MS : STEP_MS;
+      const time = !before || STILLNESS.matches ? 0 : shown.running ? PULSE_MS : STEP_MS;
       for (const pane of shown.panes) fill(bodyOf(page, pane), pane.body, shown.greyed, way, time);
       if (said.textContent !== shown.said) said.textContent = shown.said;
       if (shown.opened) {
@@ -79,10 +79,7 @@ export default {
       if (isPressed && target.matches(IN_PICTURES)) tell(event, { target: target.dataset.target });
       else tell(event, { key });
     });
-    return () => {
-      model.off("change:shown", show);
-      stopFollowing();
-    };
+    return () => model.off("change:shown", show);
   },
 };
 
@@ -174,26 +171,4 @@ function place(node) {
 
 function point(numbers) {
   return numbers ? `translate(${numbers.split(",").map((one) => `${one}px`).join(", ")})` : null;
-}
-
-function quiet() {
-  return matchMedia("(prefers-reduced-motion: reduce)").matches;
-}
-
-// Follows the light or dark theme of the notebook, the book or the system, including later changes.
-function followGround(root) {
-  const system = matchMedia("(prefers-color-scheme: dark)");
-  const follow = () => {
-    const { jpThemeLight, theme } = document.body.dataset;
-    const isDark = jpThemeLight ? jpThemeLight === "false" : theme === "dark" || (theme !== "light" && system.matches);
-    root.dataset.ground = isDark ? "dark" : "light";
-  };
-  follow();
-  const watcher = new MutationObserver(follow);
-  watcher.observe(document.body, { attributes: true });
-  system.addEventListener("change", follow);
-  return () => {
-    watcher.disconnect();
-    system.removeEventListener("change", follow);
-  };
 }

@@ -28,8 +28,7 @@ from learnetcd.errors import UserError
 from learnetcd.session.views import BranchView
 from learnetcd.stage import Stage, scripts
 from learnetcd.widgets.prompt_bridge import PromptBridge
-from learnetcd.widgets.stage_page import build_film_script
-from learnetcd.widgets.stage_script import build_poster, build_script
+from learnetcd.widgets.stage_script import build_film_script, build_poster, build_script
 
 PRELOADED_BEATS = 8
 """The browser gets this many beats on each side, which it can play without waiting for Python."""

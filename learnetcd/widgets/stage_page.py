@@ -13,9 +13,9 @@ import json
 from typing import Any
 
 from learnetcd.session.session import Session
-from learnetcd.stage import Beat, Stage, to_json
+from learnetcd.stage import Beat, Stage
 from learnetcd.widgets import scripts
-from learnetcd.widgets.stage_script import build_switchable_script
+from learnetcd.widgets.stage_script import build_film_script, build_switchable_script
 from learnetcd.widgets.styles import stage_style_sheet
 
 MAX_BEATS = 300
@@ -59,20 +59,6 @@ def render_stage_page(
 def render_beats_page(title: str, beats: list[Beat]) -> str:
     """Build the page for a run that has no session, such as a run of the tiny edition."""
     return render_page(build_film_script(title, beats), light=False)
-
-
-def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
-    """What the browser's stage needs to play beats that have no session."""
-    return {
-        "title": title,
-        "layers": ["timers", "votes", "logs", "disks"],
-        "stops": [{"step": beat.last, "label": beat.label} for beat in beats],
-        "number": 0,
-        "first": 0,
-        "counts_from": 0,  # as the terminal does, so that step 1 is the report's first event
-        "beats": to_json(beats),
-        "is_live": False,
-    }
 
 
 def render_page(script: dict[str, Any], *, light: bool) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from learnetcd.stage import Stage, to_json
+from learnetcd.stage import Beat, Stage, to_json
 
 MAX_OTHER_BEATS = 300
 """Raft needs several beats for each beat of another picture."""
@@ -39,21 +39,27 @@ def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
     }
 
 
+def build_film_script(title: str, beats: list[Beat]) -> dict[str, Any]:
+    """What the browser's stage needs to play beats that have no session."""
+    return {
+        "title": title,
+        "layers": ["timers", "votes", "logs", "disks"],
+        "stops": [{"step": beat.last, "label": beat.label} for beat in beats],
+        "number": 0,
+        "first": 0,
+        "counts_from": 0,  # as the terminal does, so that step 1 is the report's first event
+        "beats": to_json(beats),
+        "is_live": False,
+    }
+
+
 def build_script_since(stage: Stage, step: int, max_beats: int) -> dict[str, Any]:
     """The beats from a step to the current one, and nothing that would give away what follows."""
     view = stage.view()
     missed = sum(stop.step > step for stop in view.stops[: view.number])
-    beats = (*stage.beats(view.number - min(missed, max_beats), view.number - 1), view.beat)
-    return {
-        "title": heading(view.title),
-        "layers": view.layers,
-        "stops": [{"step": beat.last, "label": ""} for beat in beats],
-        "number": len(beats) - 1,
-        "first": 0,
-        "beats": to_json(beats),
-        "is_live": False,
-        "picture": view.picture,
-    }
+    beats = [*stage.beats(view.number - min(missed, max_beats), view.number - 1), view.beat]
+    shown = {"layers": view.layers, "number": len(beats) - 1, "picture": view.picture}
+    return build_film_script(heading(view.title), beats) | shown
 
 
 def build_recorded_script(

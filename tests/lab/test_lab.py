@@ -193,7 +193,7 @@ def test_widget_fits_any_width_and_reports_clicks_and_keys(page: Page, width: in
     page.wait_for_selector(".learnetcd svg")
     save_screenshot(page, f"page {width} {theme}")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
-    assert page.locator(".learnetcd").get_attribute("data-ground") == theme
+    expect(page.locator(".learnetcd")).to_have_css("color-scheme", theme)
 
     page.locator("[data-target='entry 2 1']").first.click()
     assert page.evaluate("window.told") == {"target": "entry 2 1"}

@@ -1,5 +1,8 @@
 // The connection between a widget and its kernel.
 
+/** anywidget's hook, which must not wait for the kernel. @type {(context: {model: Model}) => void} */
+export const initialize = ({ model }) => void connect(model);
+
 /** Adjust Jupyter's own model of a widget. The book has none. @param {Model} model */
 export async function connect(model) {
   const widget = await model.widget_manager?.get_model(model.get("_comm_id"));

@@ -29,20 +29,7 @@ export function logs(moment) {
       ),
     ]);
   });
-  // The column of the entry that a leader's meter counts is tinted.
-  const counted = indexes.filter((index) =>
-    layout.ids.some((id) =>
-      frameOf(moment, id).meters.some((one) => one.owner === id && one.index === index && !one.reached),
-    ),
-  );
-  const height = row * layout.ids.length + 22;
-  const tints = counted.map((index) =>
-    shape("g", { transform: place({ x: x(index), y: top - 21 + height / 2 }) }, [
-      rectangle(column, height, 8, "counted"),
-    ]),
-  );
   return [
-    shape("g", {}, tints),
     text(left + 14, top - 11, "log", "dim"),
     ...indexes.map((index) => text(x(index), top - 11, String(index), "dim")),
     ...indexes

@@ -3,7 +3,7 @@
 import { clamp } from "./geometry.js";
 import { consume, isShortcut } from "./keys.js";
 import { find, nameOf } from "./schedule.js";
-import { button, div, html } from "./shapes.js";
+import { button, div, html, withCode } from "./shapes.js";
 
 /**
  * The menu of a member, a link or a message; nothing for a thing that can only be asked about.
@@ -63,6 +63,13 @@ export const prediction = ({ text, options, verdict }, choose) => [
     ? [html("p", {}, verdict)]
     : options.map((option, index) => button(option, () => choose(index)))),
 ];
+
+/** A button for each answer. @type {(options: string[], choose: (index: number) => void) => HTMLElement[]} */
+export const answers = (options, choose) =>
+  options.map((text, index) => {
+    const letter = html("b", {}, `${String.fromCharCode(65 + index)} `);
+    return html("button", { type: "button", onclick: () => choose(index) }, letter, ...withCode(text));
+  });
 
 /** A learner's decision beside the reference's. @type {(difference: Contrast) => HTMLElement} */
 export const contrast = ({ moment, yours, reference }) =>

@@ -7,8 +7,9 @@
 // Until the learner answers, the stage has only the first beat, so no key or control can reveal the rest.
 // The verdict appears when the run has reached its end.
 
-import { connect } from "./kernel.js";
+import { initialize } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
+import { answers } from "./popups.js";
 import { button, div, html, withCode } from "./shapes.js";
 import { Stage } from "./stage.js";
 
@@ -57,13 +58,8 @@ export class Predictions {
     const [opening] = script.beats;
     [this.#question, this.#pending] = [question, undefined];
     this.#text.replaceChildren(html("strong", {}, `${number} of ${count}`), ...withCode(text));
-    this.#options.replaceChildren(
-      ...options.map((option, index) => {
-        const choice = button("", () => this.#answer(index));
-        choice.append(html("b", {}, `${String.fromCharCode(65 + index)} `), ...withCode(option.text));
-        return choice;
-      }),
-    );
+    const texts = options.map((option) => option.text);
+    this.#options.replaceChildren(...answers(texts, (index) => this.#answer(index)));
     this.#verdict.textContent = "";
     this.#earlier.textContent = question.earlier ?? "";
     [this.#options.hidden, this.#more.hidden] = [false, true];
@@ -73,7 +69,7 @@ export class Predictions {
       stops: script.stops.slice(0, 1),
       beats: [{ ...opening, caption: commands, sentence: [commands], subjects: [], why: "" }],
       choices: opening.after.members
-        .filter(({ name }) => options.some((option) => option.text === name))
+        .filter(({ name }) => texts.includes(name))
         .map(({ id }) => `member ${id}`),
     });
   }
@@ -141,11 +137,6 @@ function render({ model, el }) {
     model.off("change:warning", warn);
     predictions.close();
   };
-}
-
-/** @param {{model: Model}} context */
-function initialize({ model }) {
-  void connect(model);
 }
 
 export default { initialize, render };

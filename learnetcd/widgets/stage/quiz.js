@@ -1,20 +1,17 @@
 // A quiz in a notebook: a question with a button for each answer, in the style of a prediction.
 // Python has the verdicts, and shows the run that refutes a wrong answer in a widget of its own.
 
-import { connect } from "./kernel.js";
+import { initialize } from "./kernel.js";
 import { consume, isShortcut } from "./keys.js";
-import { button, div, html, withCode } from "./shapes.js";
+import { answers } from "./popups.js";
+import { div, html, withCode } from "./shapes.js";
 
 /** @param {{model: Model, el: HTMLElement}} context */
 function render({ model, el }) {
   /** @type {{text: string, state: string, options: string[]}} */
   const { text, state, options } = model.get("question");
   const letters = options.map((_, index) => String.fromCharCode(65 + index));
-  const choices = letters.map((letter, index) => {
-    const choice = button("", () => model.send({ letter }));
-    choice.append(html("b", {}, `${letter} `), ...withCode(options[index]));
-    return choice;
-  });
+  const choices = answers(options, (index) => model.send({ letter: letters[index] }));
   const verdict = html("p", { role: "alert" });
   const feedback = div("feedback", verdict);
   const quiz = div(
@@ -42,11 +39,6 @@ function render({ model, el }) {
   show();
   el.append(quiz);
   return () => model.off("change:reply", show);
-}
-
-/** @param {{model: Model}} context */
-function initialize({ model }) {
-  void connect(model);
 }
 
 export default { initialize, render };

@@ -32,7 +32,7 @@ def beats() -> list[Beat]:
 
 def script() -> dict[str, Any]:
     """Return what the browser's stage needs to play the walk."""
-    from learnetcd.widgets.stage_page import build_film_script
+    from learnetcd.widgets.stage_script import build_film_script
 
     layers = ["timers", "logs", "disks", "client"]
     return build_film_script(TITLE, beats()) | {"layers": layers, "is_guided": True}

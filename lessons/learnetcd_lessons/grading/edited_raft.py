@@ -22,7 +22,7 @@ from learnetcd.raft_lab.guard import Program
 from learnetcd.raft_lab.runner import first_failure
 from learnetcd.raft_lab.stages import STAGES
 from learnetcd.source_lookup import find_module_file
-from learnetcd.widgets.stage_page import build_film_script
+from learnetcd.widgets.stage_script import build_film_script
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.grading import folder
