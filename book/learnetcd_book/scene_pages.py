@@ -82,7 +82,7 @@ def scene_page(scene: Scene) -> str:
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**What to watch for:** {watch_for}",
-            raw_html(stage),
+            raw_html(element("div", stage, class_="scene-page")),
             f"**What it shows:** {scene.claim}",
             next_link(scene.name),
             "",

@@ -19,18 +19,18 @@ function showExcerpt(template) {
     section.remove();
   }
   for (const block of chapter.querySelectorAll("div[data-exercise-name]")) {
-    if (!exercises.includes(block.getAttribute("data-exercise-name") ?? "")) foldExercise(block);
+    if (!exercises.includes(block.getAttribute("data-exercise-name") ?? "")) block.remove();
   }
 
   const listings = chapter.querySelectorAll(".literal-block-wrapper:has(.highlight-python), .listing-run");
   for (const listing of listings) listing.remove();
 
-  // The reader knows the parts of the evening, and not the chapters' numbers.
-  for (const paragraph of chapter.querySelectorAll("section > p")) {
-    for (const text of paragraph.childNodes) {
-      if (!(text instanceof Text)) continue;
-      text.data = text.data.replace(/\s\(chapter\s\d+\)/g, "").replace(/(?<=[Tt]his\s)chapter/g, "part");
-    }
+  // The reader has only this page, and knows neither the chapters' numbers nor the exercises'.
+  for (const paragraph of chapter.querySelectorAll("section > p, .exercise > .admonition-title")) {
+    paragraph.innerHTML = paragraph.innerHTML
+      .replace(/\s\((chapter\s\d+|To use a real server[^)]*)\)/g, "")
+      .replace(/(?<=[Tt]his\s)chapter/g, "part")
+      .replace(/^Exercise [\d.]+:/, "Your turn:");
   }
 
   const [header, footer, sidebar] = template.content.children;
@@ -38,17 +38,6 @@ function showExcerpt(template) {
   chapter.append(footer);
   document.querySelector(".sidebar-tree")?.replaceWith(sidebar);
   document.querySelector(".related-pages")?.remove();
-}
-
-/** @param {Element} block */
-function foldExercise(block) {
-  if (!block.querySelector(".work, .predictions")) return block.remove(); // it needs real servers
-  const details = document.createElement("details");
-  const summary = document.createElement("summary");
-  details.className = "extra-exercise";
-  summary.textContent = `If you have time: ${block.querySelector(".admonition-title")?.textContent}`;
-  block.replaceWith(details);
-  details.append(summary, block);
 }
 
 const excerptTemplate = document.querySelector("template#excerpt");

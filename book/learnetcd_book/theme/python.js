@@ -185,13 +185,9 @@ async function live(details) {
   return model;
 }
 
-// A chapter's transcript becomes a stage with a prompt, and its printed form stays below it.
+// A chapter's transcript becomes a stage, whose terminal takes the place of the printed form.
 for (const transcript of document.querySelectorAll(".transcript")) {
-  const summary = (textContent) => Object.assign(document.createElement("summary"), { textContent });
-  const stage = Object.assign(document.createElement("details"), { className: "frames stage", open: true });
-  const whole = Object.assign(document.createElement("details"), { className: "whole", open: true });
-  stage.dataset.run = transcript.dataset.name;
-  stage.append(summary("Run these commands"));
-  whole.append(summary("All commands and their output"), ...transcript.childNodes);
-  transcript.append(stage, whole);
+  const stage = element("details", { className: "frames stage", open: true }, element("summary", {}, "Run these commands"));
+  Object.assign(stage.dataset, { run: transcript.dataset.name, printed: transcript.querySelector("pre").textContent });
+  transcript.prepend(stage);
 }

@@ -71,7 +71,7 @@ export class OnCall {
   show(script, incident) {
     const { is_solved: isSolved, film, following } = incident;
     this.element.classList.toggle("solved", isSolved);
-    this.#heading.textContent = this.element.ariaLabel = incident.heading;
+    [this.#heading.textContent, this.element.ariaLabel] = [incident.heading, incident.title];
     this.#clock.textContent = incident.clock;
     fill(this.#alert, [html("strong", {}, incident.title), html("p", {}, ...withCode(incident.text))]);
     const notes = incident.notes.map(([kind, label, words]) => note(label, words, kind));

@@ -21,6 +21,7 @@ const EXERCISE_INVITATION = "Type a command from the task";
 const EMPTY_LINE = "(an empty line)";
 /** The start of a line that is typed in a named terminal, such as `Ann$ `. */
 const TERMINAL = /^[A-Za-z][\w-]*\$ /;
+const BEFORE_STEP = /^(?=(?:[A-Za-z][\w-]*)?\$ |>(?: |$))/m;
 
 /** @type {PromptState} */
 const EMPTY = { lines: [], ps1: "$ ", history: [], received: 0, commands: [], position: 0, completions: [] };
@@ -38,6 +39,8 @@ function drawLine({ text, label = "" }) {
 }
 
 export class Prompt {
+  /** A chapter's transcript, with its output. What has not been run yet is shown below the prompt. */
+  printed = "";
   #state = EMPTY;
   /** The lines that Python has not run yet. @type {string[]} */
   #pending = [];
@@ -68,13 +71,14 @@ export class Prompt {
   #overlay = html("div", { ariaHidden: "true" }, this.#typed, this.#ghost, "\u200b");
   #line = div("command-line", this.#ps1, div("field", this.#overlay, this.#input), this.#run);
   #editor = new FileEditor({ send: (command) => this.#send(command), leave: () => this.focus() });
+  #upcoming = div("upcoming");
   element = html("div", { className: "prompt", hidden: true }, this.#output, this.#options, this.#line);
 
   /** @param {{send: (command: Command) => void, leave: () => void}} stage */
   constructor({ send, leave }) {
     this.#send = send;
     this.#leave = leave;
-    this.element.append(this.#editor.element);
+    this.element.append(this.#upcoming, this.#editor.element);
     this.#input.setAttribute("autocorrect", "off");
     this.element.dataset.lmSuppressShortcuts = "true"; // JupyterLab takes letters for its commands otherwise
     this.#input.oninput = () => this.#setText(this.#input.value);
@@ -184,6 +188,9 @@ export class Prompt {
         ? "Run"
         : `Run ${this.#position + 1} of ${commands.length}`;
     this.#run.classList.toggle("ready", Boolean(text) || next !== undefined);
+    const steps = this.printed.replace(/ +\\\n */g, " ").split(BEFORE_STEP);
+    const rest = steps.slice(this.#position).join("").trimEnd();
+    this.#upcoming.textContent = text || next === undefined ? rest : rest.replace(/.*\n?/, "");
     this.#drawOptions();
   }
 

@@ -131,15 +131,16 @@ export class Stage {
   );
 
   /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void, following?: string,
-   *   hostStartsOver?: boolean}} host
+   *   hostStartsOver?: boolean, printed?: string}} host
    * `following` is the address of the next scene's page. With `hostStartsOver`, the page has its own "Start over". */
-  constructor({ send, inspect, onRest, following, hostStartsOver } = {}) {
+  constructor({ send, inspect, onRest, following, hostStartsOver, printed = "" } = {}) {
+    this.#prompt.printed = printed;
     this.#hostStartsOver = hostStartsOver;
     this.#following = following;
     this.#onRest = onRest;
     this.#send = send;
     this.#undo.hidden = this.#startOver.hidden = this.#promptOffer.hidden = true;
-    if (inspect) this.#header.append(button("Inspect", () => this.#press(inspect), "plain"));
+    if (inspect) this.#header.append(button("Inspect", () => this.#press(inspect), "plain inspect"));
     if (document.fullscreenEnabled) {
       const toggle = () =>
         document.fullscreenElement ? document.exitFullscreen() : this.element.requestFullscreen();

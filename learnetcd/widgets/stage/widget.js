@@ -51,11 +51,12 @@ function render({ model, el }) {
     const shown = isInspecting ? details.lastElementChild : stage.element;
     /** @type {HTMLElement} */ (shown).focus({ preventScroll: true });
   };
-  const { following } = el.dataset;
+  const { following, printed } = el.dataset;
   const stage = new Stage({
     send: (command) => send({ stage: command }),
     inspect: () => turn(true),
     following,
+    printed,
     hostStartsOver: "startsOver" in el.dataset,
   });
   const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");

@@ -22,7 +22,7 @@ class Excerpt:
     headings: tuple[str, ...]
     """The headings of the selected sections."""
     exercise_names: tuple[str, ...] = ()
-    """The exercises of those sections that belong to the path. The others are extras."""
+    """The exercises of those sections that belong to the path. The others are left out."""
     preview: str = ""
     """Replaces the introduction's last paragraph, if that announces sections that are left out."""
 
