@@ -100,12 +100,12 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
   };
   // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
   // A tall tile needs both of its lines for a long entry, or for an entry and the one that it replaced.
-  const isTall = height >= 38;
+  const hasTwoLines = height >= 38;
   const isLong = entry.text.length * CHARACTER > width - 6;
   const broken = isLong && entry.text.match(/^(.+) (\S+)$/)?.slice(1);
-  const rows = (isTall && (entry.was ? [entry.was, entry.text] : broken)) || [entry.text];
+  const rows = (hasTwoLines && (entry.was ? [entry.was, entry.text] : broken)) || [entry.text];
   const hasBand = beat.after.shows_terms !== false;
-  const isBandBelow = hasBand && isTall && rows.length === 1;
+  const isBandBelow = hasBand && hasTwoLines && rows.length === 1;
   const band = isBandBelow
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
