@@ -1,6 +1,5 @@
-"""Answers: validate a function's result, describe it, and explain why the reference differs.
+"""Answers: describe a function's result, and explain why the reference differs.
 
-    is_append_result(answer)           whether every field has the right type
     describe_append(answer, other)     "returned the log 1@1 2@1"
     why_append(question, yours, ours)  the clause of the rule that determined the result
 
@@ -27,7 +26,6 @@ from learnetcd.student_code.values import (
     Key,
     Leader,
     ReadLog,
-    Record,
     Refuse,
     Remove,
     ShortLog,
@@ -69,29 +67,6 @@ def vote_facts(voter: Voter, request: VoteRequest) -> VoteFacts:
 
 
 # -- the log -------------------------------------------------------------------------------------
-
-
-def is_append_result(result: object) -> bool:
-    """Whether every field has its declared type, which Python doesn't enforce."""
-    if not isinstance(result, AppendAnswer):
-        return False
-    numbers = is_number(result.commit_index) and is_number(result.match_index)
-    return numbers and is_bool(result.success) and is_tuple_of(Entry, result.log)
-
-
-def is_tuple_of(kind: type, result: object) -> bool:
-    """Whether `result` is a tuple containing only instances of `kind`."""
-    return isinstance(result, tuple) and all(isinstance(item, kind) for item in result)
-
-
-def is_bool(result: object) -> bool:
-    """Whether `result` is an actual bool, rather than merely truthy or falsy."""
-    return isinstance(result, bool)
-
-
-def is_number(result: object) -> bool:
-    """Whether `result` is an integer and not a bool."""
-    return isinstance(result, int) and not isinstance(result, bool)
 
 
 def describe_append(result: AppendAnswer, other: AppendAnswer) -> str:
@@ -231,26 +206,7 @@ def entries_text(log: tuple[Entry, ...]) -> str:
     return f"the entries {log_text(log)}" if log else "no entries"
 
 
-def is_short_log(result: object) -> bool:
-    """Whether every field has its declared type."""
-    if not isinstance(result, ShortLog):
-        return False
-    numbers = is_number(result.snapshot_index) and is_number(result.snapshot_term)
-    return numbers and is_tuple_of(Entry, result.entries)
-
-
 # -- the store -----------------------------------------------------------------------------------
-
-
-def is_outcome(result: object) -> bool:
-    """Whether `result` is a well-formed `Write`, `Remove` or `Refuse`."""
-    match result:
-        case Write(value):
-            return isinstance(value, str)
-        case Refuse(code):
-            return is_number(code)
-        case _:
-            return isinstance(result, Remove)
 
 
 def describe_outcome(result: Write | Remove | Refuse, other: object) -> str:
@@ -347,15 +303,3 @@ def why_read_log(args: CallArguments, yours: ReadLog, ours: ReadLog) -> str:
         return f"a length of 0 at byte {ours.end} marks the end of the log"
     description = "a corrupt record" if ours.broken else "not a record"
     return f"the bytes at {ours.end} ({rest.hex(' ')} ...) are {description}"
-
-
-def is_read_log(result: object) -> bool:
-    """Whether every field has its declared type."""
-    if not isinstance(result, ReadLog):
-        return False
-    if not (is_tuple_of(Record, result.records) and is_number(result.end)):
-        return False
-    are_valid = all(
-        is_number(record.type) and isinstance(record.data, bytes) for record in result.records
-    )
-    return are_valid and is_bool(result.broken)

@@ -20,10 +20,16 @@ between it and yours.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cache, partial
+from types import UnionType
+from typing import Any, get_args, get_origin, get_type_hints
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.student_code import feedback, reference
+from learnetcd.student_code import feedback, reference, values
 from learnetcd.student_code.feedback import CallArguments, CallResult
+
+Describe = Callable[[CallResult, CallResult], str]
+Why = Callable[[CallArguments, CallResult, CallResult], str]
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -35,9 +41,9 @@ class Function:
     expected: str
     """A description of the expected return type."""
     is_valid_result: Callable[[object], bool]
-    describe: Callable[[CallResult, CallResult], str]
+    describe: Describe
     """Describes an answer in the past tense ("granted"), given it and the other answer."""
-    why: Callable[[CallArguments, CallResult, CallResult], str]
+    why: Why
     """Describes the deciding clause, given the arguments, your answer and the reference's."""
 
     def validation_error(self, answer: object) -> str:
@@ -66,35 +72,37 @@ def short_repr(value: object) -> str:
     return text if len(text) <= 80 else f"{text[:77]}..."
 
 
-def bool_function(
-    reference: Callable[..., bool],
-    yes: str,
-    no: str,
-    why: Callable[[CallArguments, bool, bool], str],
+field_types: Callable[[Any], dict[str, Any]] = cache(get_type_hints)
+
+
+def has_type(hint: Any, value: object) -> bool:  # noqa: ANN401 (an annotation)
+    """Whether a result, with all its fields, has its declared type. A bool is not an integer."""
+    if isinstance(hint, UnionType):
+        return any(has_type(option, value) for option in get_args(hint))
+    if get_origin(hint) is tuple:
+        return isinstance(value, tuple) and all(map(partial(has_type, get_args(hint)[0]), value))
+    if not isinstance(value, hint) or (hint is int and isinstance(value, bool)):
+        return False
+    fields = field_types(hint) if hint.__module__ == values.__name__ else {}
+    return all(has_type(kind, getattr(value, name)) for name, kind in fields.items())
+
+
+def define(
+    reference: Callable[..., CallResult], expected: str, describe: Describe, why: Why
 ) -> Function:
+    """Define a function with the name and the return type of its reference."""
+    is_valid = partial(has_type, field_types(reference)["return"])
+    return Function(reference.__name__, reference, expected, is_valid, describe, why)
+
+
+def bool_function(reference: Callable[..., bool], yes: str, no: str, why: Why) -> Function:
     """Define a function that returns a bool; `yes` and `no` describe its two results."""
-    return Function(
-        reference.__name__,
-        reference,
-        "True or False",
-        feedback.is_bool,
-        lambda result, _: yes if result else no,
-        why,
-    )
+    return define(reference, "True or False", lambda result, _: yes if result else no, why)
 
 
-def int_function(
-    reference: Callable[..., int], prefix: str, why: Callable[[CallArguments, int, int], str]
-) -> Function:
+def int_function(reference: Callable[..., int], prefix: str, why: Why) -> Function:
     """Define a function that returns a number, described as `prefix` followed by that number."""
-    return Function(
-        reference.__name__,
-        reference,
-        "an integer",
-        feedback.is_number,
-        lambda result, _: f"{prefix} {result}",
-        why,
-    )
+    return define(reference, "an integer", lambda result, _: f"{prefix} {result}", why)
 
 
 PARTS = {
@@ -124,11 +132,9 @@ PARTS = {
             "append_entries",
             "accepts or rejects entries from the leader",
             (
-                Function(
-                    "append_entries",
+                define(
                     reference.append_entries,
                     "an AppendAnswer (a bool, a tuple of entries and two integers)",
-                    feedback.is_append_result,
                     feedback.describe_append,
                     feedback.why_append,
                 ),
@@ -152,11 +158,9 @@ PARTS = {
             "apply",
             "applies a client's command to one key",
             (
-                Function(
-                    "apply",
+                define(
                     reference.apply,
                     "Write(value), Remove() or Refuse(code)",
-                    feedback.is_outcome,
                     feedback.describe_outcome,
                     feedback.why_outcome,
                 ),
@@ -166,11 +170,9 @@ PARTS = {
             "compact",
             "discards the entries that a snapshot covers",
             (
-                Function(
-                    "compact",
+                define(
                     reference.compact,
                     "a ShortLog (two integers and a tuple of entries)",
-                    feedback.is_short_log,
                     feedback.describe_compacted_log,
                     feedback.why_compact,
                 ),
@@ -189,13 +191,8 @@ PARTS = {
             "wal",
             "writes the write-ahead log, and reads it back after a crash",
             (
-                Function(
-                    "write_record",
-                    reference.write_record,
-                    "bytes",
-                    lambda result: isinstance(result, bytes),
-                    feedback.describe_bytes,
-                    feedback.why_bytes,
+                define(
+                    reference.write_record, "bytes", feedback.describe_bytes, feedback.why_bytes
                 ),
                 bool_function(
                     reference.must_sync,
@@ -203,11 +200,9 @@ PARTS = {
                     "did not wait for fsync",
                     feedback.why_sync,
                 ),
-                Function(
-                    "read_log",
+                define(
                     reference.read_log,
                     "a ReadLog (a tuple of records whose data is bytes, an integer and a bool)",
-                    feedback.is_read_log,
                     feedback.describe_read_log,
                     feedback.why_read_log,
                 ),

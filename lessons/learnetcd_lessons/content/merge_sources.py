@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError
+from learnetcd.source_lookup import defined_names
 from learnetcd.student_code.parts import PARTS
 
 WIDTH = 100
@@ -105,16 +106,6 @@ def is_duplicate(
                 "one of them."
             )
     return False
-
-
-def defined_names(definition: Definition) -> list[str]:
-    """Return the names that a definition binds."""
-    if isinstance(definition, ast.FunctionDef | ast.ClassDef):
-        return [definition.name]
-    targets = definition.targets if isinstance(definition, ast.Assign) else [definition.target]
-    return [
-        name.id for target in targets for name in ast.walk(target) if isinstance(name, ast.Name)
-    ]
 
 
 # --- the text -------------------------------------------------------------------------------------
