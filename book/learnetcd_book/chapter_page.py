@@ -32,17 +32,14 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Wrong,
 )
-from learnetcd_lessons.content import editor, lesson, v2_appendix, walk, worked
+from learnetcd_lessons.content import editor, lesson, v2_appendix, worked
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, label_of
 from learnetcd_lessons.content.transcripts import transcript_number, transcripts
-from learnetcd_lessons.grading import answer_sheet, explanations
+from learnetcd_lessons.grading import answer_sheet, edited_raft, explanations
 from learnetcd_lessons.grading.folder import open_scene_command
 from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, outputs
-
-RAFT_EDITOR = '<details class="work raft-editor"><summary>Edit the code</summary></details>'
-"""Where `theme/work.js` opens a chapter's editor."""
 
 
 def chapter_page(chapter: Chapter) -> str:
@@ -87,8 +84,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.TerminalPart():
             return terminal_block(chapter, part)
         case lesson.EditorPart():
-            opening = raw_html(f'{RAFT_EDITOR}<div class="in-terminal">')
-            return f"{opening}\n\n{editor.edits_list()}\n\n{raw_html('</div>')}"
+            return editor.edits_list()
         case lesson.FormPart(name):
             return configurations.examples_table(name)
         case lesson.Source(symbol):
@@ -126,7 +122,8 @@ def spoiler(summary: str, markdown: str) -> str:
 
 def walk_block() -> str:
     """Return the stage that plays the guided walk, with no need for Python (`theme/book.js`)."""
-    return raw_html(f'<div class="walk" data-script="{frames.pack_run(walk.script())}"></div>')
+    script = frames.pack_run(edited_raft.editable_walk())
+    return raw_html(f'<div class="walk" data-script="{script}"></div>')
 
 
 def terminal_block(chapter: Chapter, part: lesson.TerminalPart) -> str:

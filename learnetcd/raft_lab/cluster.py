@@ -32,10 +32,10 @@ class Packet(NamedTuple):
 
 
 class Event(NamedTuple):
-    """One input for one member. A `timeout` ticks it until it acts."""
+    """One input for one member. A `timeout` ticks it until it acts, and a `crash` is its last."""
 
     id: int
-    kind: Literal["tick", "timeout", "deliver", "propose", "restart", "compact"]
+    kind: Literal["tick", "timeout", "deliver", "propose", "restart", "compact", "crash"]
     member: str
     packet: Packet | None = None
     command: str = ""
@@ -70,6 +70,9 @@ class Setup(NamedTuple):
     has_log: bool
     max_entries: int
     """The value of the student's `MAX_ENTRIES`."""
+    prefix: str = "m"
+    checks_completeness: bool = True
+    """Without this check, a stale leader stays until it overwrites a committed entry."""
 
 
 class Cluster:
@@ -77,19 +80,19 @@ class Cluster:
 
     def __init__(self, program: Program, setup: Setup) -> None:
         self.program, self.setup = program, setup
-        self.names = [f"m{number}" for number in range(1, setup.size + 1)]
+        self.names = [f"{setup.prefix}{number}" for number in range(1, setup.size + 1)]
         self.members = {
             name: Member(program, name, [n for n in self.names if n != name], setup.has_log)
             for name in self.names
         }
-        self.properties = Properties(self.members)
+        self.properties = Properties(self.members, setup.checks_completeness)
         self.messages: dict[Packet, Message] = {}
         """All that were ever sent."""
         self.in_flight: list[Packet] = []
         self.steps: list[Step] = []
         self.next_id = 0
         self.on_step: Callable[[Step], None] | None = None
-        self._randoms = {name: Random(f"{setup.seed} {name}") for name in self.names}
+        self._randoms = {name: Random(f"{setup.seed} m{name[1:]}") for name in self.names}
         self._promised = {name: state_of(member) for name, member in self.members.items()}
 
     def start(self) -> None:
@@ -130,7 +133,7 @@ class Cluster:
             self._handle(member, step, "step", detach(self.messages[event.packet]))
         elif event.kind == "propose":
             self._handle(member, step, "propose", event.command)
-        else:
+        elif event.kind != "crash":
             for _ in range(MAX_TIMEOUT_TICKS if event.kind == "timeout" else 1):
                 self._handle(member, step, "tick")
                 step.is_idle = not step.sent and (member.role, member.term) == step.before[:2]

@@ -149,6 +149,7 @@ class Camera:
         if self.is_full or (step.is_idle and step.event.kind == "tick"):
             return
         member, packet = self.cluster.members[step.event.member], step.event.packet
+        self.absent += [member.name] * (step.event.kind == "crash")
         has_won = member.role == "leader" != step.before.role
         label = f"{member.name} leads" if has_won else ""
         caption = (
@@ -246,6 +247,7 @@ class Camera:
         return {
             "propose": f"is given the command {event.command}",
             "restart": "crashes and restarts",
+            "crash": "loses power",
             "compact": "takes a snapshot",
         }[event.kind]
 

@@ -40,7 +40,8 @@ class Commit:
 class Properties:
     """The history of one run. Its checks raise `PropertyError`."""
 
-    def __init__(self, members: dict[str, Member]) -> None:
+    def __init__(self, members: dict[str, Member], checks_completeness: bool = True) -> None:
+        self.checks_completeness = checks_completeness
         self.members, self.quorum = members, len(members) // 2 + 1
         self.leaders: dict[int, str] = {}
         self.commits: list[Commit] = []
@@ -145,7 +146,7 @@ class Properties:
         self._check_completeness(member, self.commits)
 
     def _check_completeness(self, leader: Member, commits: list[Commit]) -> None:
-        for commit in commits:
+        for commit in commits if self.checks_completeness else ():
             if commit.term < leader.term and not leader.holds(commit.entry):
                 raise PropertyError(
                     "Leader Completeness",

@@ -15,11 +15,12 @@ from learnetcd.bench import site as bench
 from learnetcd.playground.sandbox import Sandbox
 from learnetcd.session.session import Session
 from learnetcd_book import frames, listing_runs, notebook_lab, python_runtime
-from learnetcd_book.chapter_page import RAFT_EDITOR, work_area_block
+from learnetcd_book.chapter_page import walk_block, work_area_block
 from learnetcd_book.playground_page import playground_element
 from learnetcd_book.scene_pages import SHARED_RUN_STEPPER
 from learnetcd_book.workspace import build_version
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.jupyter.notebook import code_cell
 from tests.lab import play_everything
@@ -63,7 +64,7 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
         "start.html": frames.stage_element("first-leader", "Crash the leader"),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
-        "editor.html": RAFT_EDITOR,
+        "editor.html": walk_block().split("\n")[1],
         "incident.html": frames.stage_element(INCIDENT),
         "node.html": frames.stage_element(NODE_INCIDENT),
         "run.html": SHARED_RUN_STEPPER,
@@ -115,21 +116,24 @@ def test_time_to_the_first_picture_of_a_page_is_measured(folder: Path, browser: 
 
 def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: str, page: Page):
     page.goto(f"{site}/editor.html")
-    page.get_by_text("Edit the code").click()
     outcome, editor = page.locator(".outcome"), page.locator(".editor")
-    page.get_by_role("button", name="Vote twice in a term").click()
-    page.get_by_role("button", name="Run the tests").click()
-    expect(outcome).to_contain_text("Election Safety is violated", timeout=PYTHON_MS)
+    edit, run = (page.get_by_role("button", name=name, exact=True) for name in ("Edit", "Run"))
+    edit.click()
+    editor.wait_for(timeout=PYTHON_MS)
+    editor.evaluate(SET_TEXT, editor.evaluate(GET_TEXT).replace(EDITS[1].old, EDITS[1].new))
+    run.click()
+    expect(page.locator(".reason")).to_contain_text("first mistake", timeout=PYTHON_MS)
     page.locator(".le-stage").press("End")
     expect(page.locator(".code-line.decisive")).to_contain_text("can_vote = True")
     expect(page.locator(".member.leader")).to_have_count(2)
 
+    edit.click()
     endless = editor.evaluate(GET_TEXT).replace("can_vote = True", "while True: pass")
     editor.evaluate(SET_TEXT, endless)
-    page.get_by_role("button", name="Run the tests").click()
+    run.click()
     expect(outcome).to_contain_text("this loop never ends", timeout=PYTHON_MS)
     page.reload()
-    page.get_by_text("Edit the code").click()
+    edit.click()
     assert editor.evaluate(GET_TEXT) == endless
     assert PAGE_ERRORS == []
 

@@ -20,4 +20,13 @@ def test_each_step_shows_its_line_and_its_reason(width, page, tmp_path):
         expect(page.locator(".decisive")).to_contain_text(step["line"])
         expect(page.locator(".decisive")).to_be_in_viewport()
         page.locator(".le-stage").press("ArrowRight")
+    for _ in range(6):
+        page.locator(".le-stage").press("ArrowLeft")
+    step = page.locator(".position").inner_text()
+    page.get_by_role("button", name="Remove this line").click()
+    expect(page.locator(".decisive")).to_contain_text("up_to_date = True")
+    page.locator(".le-stage").press("End")
+    expect(page.locator(".spoken[role=status]")).to_contain_text("S2 removed entry 2 (x=1")
+    page.get_by_role("button", name="Back to the walk").click()
+    expect(page.locator(".position")).to_have_text(step)
     assert PAGE_ERRORS == []

@@ -12,7 +12,7 @@ from tests.paths import ROOT
 
 ORIGINAL = (ROOT / "learnetcd/tiny/raft.py").read_text("utf-8")
 VOTE = "granted = can_vote and up_to_date"
-BROKEN = ("Leader Completeness", *["Election Safety"] * 2, "Leader Completeness", "Progress")
+BROKEN = ("Durability", *["Election Safety"] * 2, "Leader Completeness", "Durability", "Progress")
 
 
 def run(text, number=0):
@@ -29,7 +29,12 @@ def test_each_suggested_edit_fails_in_the_first_round(edit, broken):
     reply = run(edited)
     assert reply["outcome"] == "broken"
     assert reply["message"].startswith(f"{broken} is violated")
-    assert reply["script"]["beats"][-1]["kind"] == "violation"
+    beats = reply["script"]["beats"]
+    assert beats[-1]["kind"] == "violation"
+    assert [member["name"] for member in beats[0]["after"]["members"]] == ["S1", "S2", "S3"]
+    for beat in beats[reply["script"]["number"]], beats[-1]:  # it opens and ends on the edit
+        assert beat["code"]["function"] == edit.function
+        assert edit.new in decisive_lines(beat)
 
 
 def test_a_harmless_edit_passes_every_round():
@@ -64,13 +69,6 @@ def test_the_text_is_kept(tmp_path):
 
 def decisive_lines(beat):
     return "\n".join(line["text"] for line in beat["code"]["lines"] if line["is_decisive"])
-
-
-@pytest.mark.parametrize("edit", EDITS)
-def test_the_film_ends_on_the_edited_line(edit):
-    *_, last = run(ORIGINAL.replace(edit.old, edit.new))["script"]["beats"]
-    assert last["code"]["function"] == edit.function
-    assert edit.new in decisive_lines(last)
 
 
 @pytest.mark.parametrize("line", ["granted = can_vot", "while True: pass"])

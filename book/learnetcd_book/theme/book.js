@@ -122,9 +122,7 @@ async function predict(place) {
 for (const place of document.querySelectorAll(".predictions")) predict(place);
 
 for (const place of document.querySelectorAll(".walk")) {
-  const stage = new Stage();
-  place.append(stage.element);
-  unpack(place.dataset.script).then((script) => stage.show(script));
+  unpack(place.dataset.script).then((script) => openWalk(place, script, HAS_PYTHON ? walkHost : undefined));
 }
 
 // A listing or table that is wider than the page takes focus, so that the keyboard can scroll it.

@@ -162,14 +162,11 @@ for (const details of document.querySelectorAll("details[data-writes]")) {
   details.addEventListener("toggle", () => writeHere(details), { once: true });
 }
 
-for (const details of document.querySelectorAll("details.raft-editor")) {
-  const host = {
-    ask: (request) => ask(request, request.raft === "run" ? LONGEST_MS : Infinity),
-    makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, { fontSize: 13 }),
-    onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(details) : unsaved.delete(details)),
-  };
-  details.addEventListener("toggle", () => openRaftEditor(details, host), { once: true });
-}
+const walkHost = {
+  ask: (request) => ask(request, request.raft === "run" ? LONGEST_MS : Infinity),
+  makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, { fontSize: 13 }),
+  onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(walkHost) : unsaved.delete(walkHost)),
+};
 
 // Only the first answer to a quiz counts. A `toggle` event does not bubble, so it is captured.
 for (const group of document.querySelectorAll("[data-answers]")) {

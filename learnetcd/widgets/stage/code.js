@@ -29,6 +29,7 @@ export class CodePane {
     this.#closer.hidden = !sent;
     this.element.ariaBusy = String(Boolean(sent && sent.step !== beat.last));
     this.draw(beat.code ?? sent?.view);
+    this.element.dispatchEvent(new Event("beat"));
   }
 
   /** @param {CodeView} [view] */

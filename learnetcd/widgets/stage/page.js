@@ -2,7 +2,7 @@
 
 import { drawClientGraph, duration } from "./client_graph.js";
 import { Predictions } from "./prediction.js";
-import { openRaftEditor } from "./raft_editor.js";
+import { openWalk } from "./raft_editor.js";
 import { Sandbox } from "./sandbox.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
@@ -13,7 +13,7 @@ export default {
   Predictions,
   Stage,
   makeTextArea,
-  openRaftEditor,
+  openWalk,
   Sandbox,
   drawClientGraph,
   duration,

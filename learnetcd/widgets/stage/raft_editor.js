@@ -1,4 +1,4 @@
-// Edit and run again: the tiny edition's Raft in an editor, and the shortest run that an edit breaks.
+// The guided walk, which a reader can break in place: remove a line or edit `raft.py`, and see a run fail.
 // `learnetcd_lessons/grading/edited_raft.py` answers its requests, in the site's worker or a notebook's kernel.
 
 import { connect } from "./kernel.js";
@@ -6,128 +6,131 @@ import { button, div, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 
-/** The text is saved after this pause in typing. */
-const DRAFT_MS = 400;
-const LABEL = "The code of raft.py";
+/** Without a host, there is no Python, and only the recorded edits are offered.
+ * @param {HTMLElement} parent @param {Script & {edits?: Edit[]}} walk @param {EditorHost} [host] */
+export function openWalk(parent, walk, host) {
+  const stage = new Stage();
+  const pane = /** @type {HTMLElement} */ (stage.element.querySelector(".le-code"));
+  const status = html("p", { className: "outcome", role: "status" });
+  /** @type {Editor} */
+  let editor;
+  /** The suggested edit whose run is shown. @type {Edit | undefined} */
+  let removed;
+  /** `left` is the step of the walk to return to. Each run and each edit ends the run before it. */
+  let [original, left, runs] = ["", 0, 0];
 
-/** @param {HTMLElement} parent @param {EditorHost} host */
-export async function openRaftEditor(parent, { ask, makeEditor, onUnsaved }) {
-  const status = html("p", { className: "outcome", role: "status" }, "Loading the code…");
-  const warning = html("p", { role: "alert" });
-  const film = html("div", {});
-  const element = div("le-raft-editor", status, film);
-  parent.append(element);
-  /** @type {(message: string, outcome?: string) => void} */
+  /** @type {(message: string | Node, outcome?: string) => void} */
   const say = (message, outcome = "") => {
-    status.textContent = message;
+    status.replaceChildren(message);
     status.dataset.outcome = outcome;
   };
-  const opened = await ask({ raft: "open" }).catch(({ message }) => say(message, "broken"));
-  if (!opened) return;
-  const { original, edits } = opened;
-  /** @type {Stage | undefined} */
-  let stage;
-  let timer = 0;
-  /** Each run and each edit ends the run before it. */
-  let runs = 0;
+  const markedLine = (beat = stage.beat) => beat?.code?.lines.find((line) => line.is_decisive);
+  const suggestion = () => walk.edits?.find(({ old }) => markedLine()?.text.includes(old));
 
-  const save = async () => {
-    const text = editor.get();
+  /** @type {(script: Script, isEditing?: boolean) => void} */
+  const show = (script, isEditing = false) => {
+    if (stage.script?.beats === walk.beats) left = stage.number;
+    stage.pause();
+    stage.show(script);
+    if (isEditing) return;
+    closeEditor();
+    stage.element.scrollIntoView({ block: stage.element.offsetHeight > innerHeight ? "start" : "nearest" });
+  };
+  const closeEditor = () => {
+    runs += 1;
+    pane.classList.remove("is-editing");
+    say(removed ? html("del", {}, removed.old) : "");
+    stage.element.focus({ preventScroll: true });
+  };
+
+  const save = async (/** @type {EditorHost} */ { ask, onUnsaved }) => {
+    const request = { raft: "save", text: editor.get() };
     try {
       // The first attempt fails if it was waiting for a Python that had to be stopped.
-      await ask({ raft: "save", text }).catch(() => ask({ raft: "save", text }));
-      warning.textContent = "";
-      onUnsaved?.(editor.get() !== text);
+      await ask(request).catch(() => ask(request));
+      onUnsaved?.(editor.get() !== request.text);
     } catch (error) {
-      warning.textContent = `Your edit is not saved. ${/** @type {Error} */ (error).message}`;
+      say(`Your edit is not saved. ${/** @type {Error} */ (error).message}`, "broken");
     }
   };
-  const markSuggestions = () => {
-    for (const [index, edit] of edits.entries())
-      suggestions[index].ariaPressed = String(editor.get().includes(edit.new));
-  };
-  const onEdit = () => {
-    if (!editor.element.isConnected) return;
-    runs += 1;
-    say(stage ? "The code has changed since the run below." : "");
-    markSuggestions();
-    onUnsaved?.(true);
-    clearTimeout(timer);
-    timer = setTimeout(save, DRAFT_MS);
+
+  const openEditor = async (/** @type {EditorHost} */ host) => {
+    const onEdit = () => {
+      if (!pane.matches(".is-editing")) return;
+      runs += 1;
+      say("");
+      host.onUnsaved?.(true);
+    };
+    if (!editor) {
+      say("Starting Python. This takes a few seconds.");
+      const opened = await host.ask({ raft: "open" });
+      const made = await host.makeEditor("The code of raft.py", onEdit);
+      if (editor) return; // after a second click
+      [editor, original] = [made, opened.original];
+      editor.set(opened.text);
+      editor.element.addEventListener("keydown", (event) => event.stopPropagation()); // not the stage's keys
+      editor.element.addEventListener("focusout", () => save(host));
+      status.before(editor.element);
+    }
+    const isOwn = walk.edits?.every((edit) => editor.get().replace(edit.new, edit.old) !== original);
+    if (!isOwn && walk.edits) editor.set(removed ? original.replace(removed.old, removed.new) : original);
+    pane.classList.add("is-editing");
+    const beats = stage.script?.beats ?? [];
+    const nearest = [...beats.slice(0, stage.number + 1).reverse(), ...beats];
+    const beat = nearest.find(({ code }) => code?.path.endsWith("raft.py"));
+    editor.showLine((markedLine(beat) ?? beat?.code?.lines[0])?.number ?? 1);
+    const elsewhere = beat === stage.beat ? "" : "Only raft.py, the algorithm, can be edited here. ";
+    say(`${elsewhere}${isOwn ? "It has your earlier changes." : "Change a line, and press Run."}`);
   };
 
-  /** Make a suggested edit in place of the others, or take it back. The reader's own edits stay.
-   * @param {Edit} edit */
-  const toggle = (edit) => {
-    const isMade = editor.get().includes(edit.new);
-    const text = edits.reduce((text, other) => text.replace(other.new, other.old), editor.get());
-    if (!text.includes(edit.old)) return say(`This edit needs code that you have changed: ${edit.old}`);
-    editor.set(isMade ? text : text.replace(edit.old, edit.new));
-    onEdit();
-    editor.showLine(lineOf(text, edit.old));
-    if (!isMade) say(`Before: ${edit.old}\nNow: ${edit.new}\nWhat will go wrong? Run the tests to see.`);
-    status.scrollIntoView({ block: "nearest" });
-  };
-
-  const restore = () => {
-    const own = edits.reduce((text, edit) => text.replace(edit.new, edit.old), editor.get());
-    if (own !== original && !confirm("Discard your own changes to the code?")) return;
-    editor.set(original);
-    onEdit();
-    editor.showLine(lineOf(original, edits[0].old));
-  };
-
-  const run = async () => {
+  const run = async (/** @type {EditorHost} */ host) => {
     const [text, number] = [editor.get(), ++runs];
-    stage?.close();
-    stage = undefined;
-    film.replaceChildren();
+    if (text === original) return say("The code is unchanged. Change a line first.");
     say("Running the tests…", "running");
-    clearTimeout(timer);
-    await save(); // first, because Python may have to be stopped
+    await save(host); // first, because Python may have to be stopped
     for (let round = 0; number === runs && status.dataset.outcome === "running"; round++) {
-      const { message, outcome, script } = await ask({ raft: "run", text, round }).catch((error) => ({
-        message: `The tests did not finish: ${error.message}`,
-        outcome: "broken",
-        script: undefined,
-      }));
+      const { message, outcome, script } = await host.ask({ raft: "run", text, round });
       if (number !== runs) return;
       say(message, outcome);
       const [, line] = message.match(/\.py, line (\d+)/) ?? [];
-      if (line) editor.showLine(Number(line));
-      if (script) play(script, !line);
+      if (line) editor.showLine(Number(line)); // the reader has a line to repair
+      if (script) removed = undefined;
+      if (script) show(script, Boolean(line));
     }
   };
-
-  /** @type {(script: Script, isInFront: boolean) => void} */
-  const play = (script, isInFront) => {
-    stage = new Stage();
-    film.append(stage.element);
-    stage.show(script);
-    if (!isInFront) return; // the reader has a line to repair
-    stage.element.scrollIntoView({ block: "nearest" });
-    stage.element.focus({ preventScroll: true });
-    stage.autoplay();
+  const restore = async (/** @type {EditorHost} */ host) => {
+    if (editor.get() !== original && confirm("Discard your changes to the code?")) editor.set(original);
+    await save(host);
   };
 
-  const editor = await makeEditor(LABEL, onEdit);
-  const suggestions = edits.map((edit) => button(edit.title, () => toggle(edit)));
-  editor.set(opened.text);
-  element.prepend(
-    html("div", { role: "group", ariaLabel: "Suggested edits" }, ...suggestions),
-    editor.element,
-    html("div", {}, button("Run the tests", run, "run"), button("Restore the original", restore)),
-    warning,
-  );
-  say("Choose a suggested edit, or make your own.");
-  markSuggestions();
-  const lines = original.split("\n");
-  const firstEdited = opened.text.split("\n").findIndex((line, index) => line !== lines[index]);
-  editor.showLine(firstEdited + 1 || lineOf(original, edits[0].old));
+  /** @type {(edit?: Edit) => void} */
+  const showEdit = (edit) => {
+    removed = edit;
+    show(edit?.script ?? { ...walk, number: left });
+  };
+  const remove = button("", () => showEdit(suggestion()), "remove");
+  const back = button("Back to the walk", () => showEdit(), "plain");
+  const tools = div("code-tools", remove);
+  const editing = div("code-tools editing");
+  pane.append(status, tools, editing);
+  if (host) {
+    const fail = (/** @type {Error} */ { message }) => say(`This did not work: ${message}`, "broken");
+    tools.append(button("Edit", () => openEditor(host).catch(fail)));
+    editing.append(button("Run", () => run(host).catch(fail), "run"));
+    editing.append(
+      button("Cancel", closeEditor),
+      button("Restore", () => restore(host), "plain"),
+    );
+  }
+  pane.addEventListener("beat", () => {
+    back.hidden = stage.script?.beats === walk.beats;
+    remove.hidden = !back.hidden || !suggestion();
+    remove.textContent = `Remove this ${markedLine()?.text.trim() === suggestion()?.old ? "line" : "condition"}`;
+  });
+  stage.element.querySelector(".hint")?.after(back);
+  parent.append(stage.element);
+  stage.show(walk);
 }
-
-/** @type {(text: string, part: string) => number} */
-const lineOf = (text, part) => text.slice(0, text.indexOf(part)).split("\n").length;
 
 /** The anywidget module. @param {{model: Model, el: HTMLElement}} context */
 async function render({ model, el }) {
@@ -146,7 +149,9 @@ async function render({ model, el }) {
       model.on("msg:custom", receive);
       model.send({ ...request, id });
     });
-  void openRaftEditor(el, { ask, makeEditor: async (label, onEdit) => makeTextArea(label, onEdit) });
+  void ask({ raft: "walk" }).then(
+    ({ script }) => script && openWalk(el, script, { ask, makeEditor: makeTextArea }),
+  );
 }
 
 export default { render };

@@ -466,15 +466,12 @@ interface Editor {
   /** Select a line, and scroll to it. */
   showLine(number: number): void;
 }
-type Edit = Record<"title" | "old" | "new", string>;
+type Edit = Record<"title" | "old" | "new", string> & { script: Script };
 /** The fields of all replies of `learnetcd_lessons/grading/edited_raft.py`. */
-type EditorReply = Record<"text" | "original" | "outcome" | "message", string> & {
-  edits: Edit[];
-  script?: Script;
-};
+type EditorReply = Record<"text" | "original" | "outcome" | "message", string> & { script?: Script };
 interface EditorHost {
   ask(request: object): Promise<EditorReply>;
-  makeEditor(label: string, onEdit: () => void): Promise<Editor>;
+  makeEditor(label: string, onEdit: () => void): Editor | Promise<Editor>;
   onUnsaved?(isUnsaved: boolean): void;
 }
 

@@ -16,8 +16,8 @@ EDITS = (
     Edit(
         "Vote for any log",
         "handle_vote_request",
-        "granted = can_vote and up_to_date",
-        "granted = can_vote  # and up_to_date",
+        "up_to_date = (request.last_term, request.last_index) >= (last.term, last.index)",
+        "up_to_date = True",
     ),
     Edit(
         "Vote twice in a term",
@@ -37,6 +37,7 @@ EDITS = (
         "and self.log.term_at(index) == self.term:",
         "and True:  # an entry of any term",
     ),
+    Edit("Lead without a majority", "count_vote", "if len(self.votes) >= self.quorum:", "if True:"),
     Edit(
         "Use a fixed election timeout",
         "reset_election_timer",
@@ -47,7 +48,7 @@ EDITS = (
 
 
 def edits_list() -> str:
-    """The suggested edits in Markdown, for the formats that have no editor."""
+    """The suggested edits in Markdown."""
     return "\n".join(
         f"- **{edit.title}.** In `{edit.function}`, replace `{edit.old}` with `{edit.new}`."
         for edit in EDITS

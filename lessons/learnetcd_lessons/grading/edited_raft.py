@@ -1,6 +1,7 @@
-"""The `{editor}` of a chapter, in which the reader edits the tiny edition's Raft and runs it again.
+"""Edits of the tiny edition's Raft: the run that an edit breaks, shown like the guided walk.
 
-    {"raft": "open"}                             the reader's text, ours, and the suggested edits
+    {"raft": "walk"}                             the walk, with the runs of its suggested edits
+    {"raft": "open"}                             the reader's text and ours
     {"raft": "save", "text": "..."}              keep the reader's text
     {"raft": "run", "text": "...", "round": 0}   run one round of the lab's tests on it
 
@@ -17,22 +18,28 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from learnetcd.errors import UserError
-from learnetcd.raft_lab.film import record, verdict
+from learnetcd.raft_lab.cluster import Cluster, Event, Packet, Setup
+from learnetcd.raft_lab.film import Film, record, verdict
 from learnetcd.raft_lab.guard import Program
-from learnetcd.raft_lab.runner import first_failure
+from learnetcd.raft_lab.runner import Failure, first_failure, replay
 from learnetcd.raft_lab.stages import STAGES
 from learnetcd.source_lookup import find_module_file
+from learnetcd.tiny.raft import MAX_ENTRIES
 from learnetcd.widgets.stage_script import build_film_script
+from learnetcd_lessons.content import walk
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.editor import EDITS
 from learnetcd_lessons.grading import folder
 
-CHAPTER = 18
 FILE = "edited_raft.py"
 ORIGINAL = find_module_file("learnetcd.tiny.raft").read_text("utf-8")
 TESTS = [test for tests in STAGES.values() for test in tests]
 ROUNDS = [[replace(test, seeds=min(test.seeds, 2)) for test in TESTS], *STAGES.values()]
 """Each takes a few seconds. The first, with two seeds of every test, catches most edits."""
+WALK = """timeout S1; RequestVote S1 S2; RequestVoteReply S2 S1; AppendEntries S1 S3;
+    propose S1; AppendEntries S1 S2; AppendEntriesReply S2 S1; crash S1;
+    timeout S3; RequestVote S3 S2; RequestVoteReply S2 S3; AppendEntries S3 S2"""
+"""The walk's election, write and crash as events of the lab, which needs no trio."""
 HARMLESS = (
     f"All {len(TESTS)} tests pass: no run that they try breaks this code. "
     "That is good evidence that it is correct, but not a proof."
@@ -41,18 +48,34 @@ HARMLESS = (
 
 def handle_request(lessons_dir: Path | None, request: dict[str, Any]) -> dict[str, object]:
     """The reply to one request. Without a lessons folder, the text is kept in the current one."""
-    chapter = chapter_by_number(CHAPTER)
+    chapter = chapter_by_number(walk.CHAPTER)
     path = (folder.chapter_dir(lessons_dir, chapter) if lessons_dir else Path()) / FILE
+    if request["raft"] == "walk":
+        return {"script": editable_walk()}
     if request["raft"] == "run":
         return run(request["text"], request["round"])
     if request["raft"] == "save":
         folder.write(path, request["text"])
         return {"is_saved": True}
     text = path.read_text("utf-8", "replace") if path.is_file() else ORIGINAL
-    return {"text": text, "original": ORIGINAL, "edits": [edit._asdict() for edit in EDITS]}
+    return {"text": text, "original": ORIGINAL}
 
 
-def run(text: str, number: int) -> dict[str, object]:
+def editable_walk() -> dict[str, Any]:
+    """The walk's script, with the run that follows each suggested edit of one of its lines."""
+    lines = "\n".join(step["line"] for step in walk.storyboard()["steps"])
+    edits = [
+        edit._asdict() | run(ORIGINAL.replace(edit.old, edit.new), 0)
+        for edit in EDITS
+        if edit.old in lines
+    ]
+    try:
+        return walk.script() | {"edits": edits}
+    except ImportError:  # in a browser, a notebook begins with an edited run
+        return dict(edits[0]["script"])
+
+
+def run(text: str, number: int) -> dict[str, Any]:
     """Run a round of the tests. The outcome is `broken`, `passed`, or `running` if more follow."""
     with TemporaryDirectory() as name, redirect_stdout(io.StringIO()):
         path = Path(name, FILE)
@@ -61,15 +84,54 @@ def run(text: str, number: int) -> dict[str, object]:
             program = Program.load(path, limits_loops=True)
         except UserError as error:
             return {"outcome": "broken", "message": f"The code does not load. {error}"}
-        if failure := first_failure(program, ROUNDS[number]):
+        if failure := find_failure(program, number):
             ours = {line.strip() for line in ORIGINAL.split("\n")}
             edited = [line.strip() for line in text.split("\n") if line.strip() not in ours]
-            film = record(program, failure, suspects=edited)
-            script = build_film_script("The shortest failing run that the tests found", film.beats)
-            mistake = film.advice.partition("\n")[0]  # the last beat also quotes the rule
-            message = f"{verdict(failure)}\n{mistake}".strip()
-            return {"outcome": "broken", "message": message, "script": script}
+            script = script_of(record(program, failure, suspects=edited))
+            return {"outcome": "broken", "message": verdict(failure), "script": script}
     if number + 1 == len(ROUNDS):
         return {"outcome": "passed", "message": HARMLESS}
     progress = f"{[*STAGES][number]} ({number + 1} of {len(STAGES)})"
     return {"outcome": "running", "message": f"No failure yet. Trying random runs of {progress}…"}
+
+
+def find_failure(program: Program, number: int) -> Failure | None:
+    """The walk's own run if the edit breaks it, or else one of the lab's with the walk's names."""
+    setup = Setup(3, 0, True, MAX_ENTRIES, "S", checks_completeness=False)
+    events = [walk_event(id_, *words.split()) for id_, words in enumerate(WALK.split(";"))]
+    with program.watchdog():
+        error = replay(Cluster(program, setup), events, None)
+    if error and error.is_violation:
+        test = replace(TESTS[0], name="an election, a write and a crash")
+        return Failure(test, setup, events, None, error)
+    if not (failure := first_failure(program, ROUNDS[number])):
+        return None
+    setup, events = failure.setup._replace(prefix="S"), [*map(renamed, failure.events)]
+    goal = failure.goal and replace(failure.goal, absent=failure.goal.absent.replace("m", "S"))
+    with program.watchdog():
+        error = replay(Cluster(program, setup), events, goal)
+    return Failure(failure.test, setup, events, goal, error) if error else failure
+
+
+def walk_event(id_: int, kind: Any, name: str, receiver: str = "") -> Event:  # noqa: ANN401
+    """An input for a member, or the delivery of its latest message of some kind."""
+    if receiver:
+        return Event(id_, "deliver", receiver, Packet(-1, name, receiver, kind, 0))
+    return Event(id_, kind, name, command="x=1")
+
+
+def renamed(event: Event) -> Event:
+    """The same event, with the lab's m1 as S1."""
+    name, packet = f"S{event.member[1:]}", event.packet
+    packet = packet and packet._replace(sender=f"S{packet.sender[1:]}", receiver=name)
+    return event._replace(member=name, packet=packet)
+
+
+def script_of(film: Film) -> dict[str, Any]:
+    """Open on the first mistake, or else on the code that the verdict blames."""
+    number = next(n for n, beat in enumerate(film.beats) if beat.code is film.beats[-1].code)
+    beats = [replace(beat, why="") for beat in film.beats]
+    beats[-1] = replace(beats[-1], why=film.rule and f"The broken rule is in {film.rule}")
+    beats[number] = replace(beats[number], why=film.advice.partition("\nReread")[0])
+    layout = {"number": number, "is_guided": True, "layers": ["timers", "logs", "disks"]}
+    return build_film_script("The edited code", beats) | layout
