@@ -65,7 +65,7 @@ def trip_progress(packet: PacketView) -> float:
 
 def packet_color(packet: PacketView) -> str:
     """Return the color that shows whether a message is blocked, held or moving."""
-    return "fault" if packet.blocked else "leader" if packet.held else "candidate"
+    return "fault" if packet.blocked else "leader" if packet.held else "durable"
 
 
 def draw_packet(view: PacketView, start: Point, end: Point, before: int) -> Markup:

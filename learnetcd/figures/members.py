@@ -173,7 +173,7 @@ class MemberShape:
         tags = []
         for index, (voter, vote) in enumerate(votes):
             x = width * (index + 0.5 - len(votes) / 2)
-            color = "commit" if vote else "dim" if vote is None else "fault"
+            color = "candidate" if vote else "dim" if vote is None else "ink"
             text = f"{member_name(voter)} {VOTES[vote]}" if width > 30 else VOTES[vote]
             tags += draw_tag(x, y, width - 4, text, color, dash="2 3" if vote is None else None)
         return group(*tags, data_target=f"vote {self.view.id}")

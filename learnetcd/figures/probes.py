@@ -169,6 +169,6 @@ def staircase(guesses: Sequence[int], top: float) -> list[Markup]:
         ]
     for at, (x, y) in enumerate(points):
         symbol = response_symbol(guesses, at)
-        color = "commit" if symbol == "✓" else "fault"
+        color = "durable" if symbol == "✓" else "ink"
         parts.append(draw_text(x, y, symbol, color, at="middle", size=18))
     return parts

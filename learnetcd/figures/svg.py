@@ -28,20 +28,19 @@ from functools import cache, lru_cache
 from html import escape
 from math import hypot
 
+from learnetcd.stage.palette import PALETTE, Color
 from learnetcd.text import printable_lines, shorten
 
 COLOURS = {
-    "paper": ("#fbfaf6", "#10151c"),
-    "ink": ("#1f2733", "#d8dee9"),
-    "dim": ("#5f6774", "#8f9aab"),
-    "rule": ("#c3c8d0", "#364152"),
-    "leader": ("#8a5300", "#f2c879"),
-    "candidate": ("#0b6b80", "#7fd1e6"),
-    "follower": ("#39424f", "#b9c4d4"),
-    "down": ("#8b919b", "#6b7280"),
-    "durable": ("#1d4f82", "#8fb8de"),
-    "commit": ("#1c6b2a", "#8ccf8f"),
-    "fault": ("#b3261e", "#f08a7c"),
+    "paper": PALETTE["ground"],
+    **{name: PALETTE[name] for name in ("ink", "dim", "commit", "fault")},
+    "candidate": PALETTE["vote"],
+    "durable": PALETTE["entry"],
+    "down": PALETTE["wire"],
+    # The stage fills areas with these three. As text or a thin line, they need more contrast.
+    "rule": Color("#c3c8d0", "#364152"),
+    "leader": Color("#8a5300", "#f2c879"),
+    "follower": Color("#39424f", "#b9c4d4"),
 }
 """Each color's variants for light and dark backgrounds, with enough contrast to be readable."""
 

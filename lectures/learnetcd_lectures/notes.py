@@ -34,7 +34,7 @@ from learnetcd_lectures.lecture import (
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.terminal_app import TerminalApp
-from learnetcd_tui.theme import style_of
+from learnetcd_tui.theme import COLORS, style_of
 
 POLLS_PER_SECOND = 5
 
@@ -88,7 +88,7 @@ class NotesApp(TerminalApp[int]):
             for span in line.fit(width).spans:
                 text.append(span.text, style_of(span.style, self.light))
             text.append("\n")
-        self.screen.styles.background = "#fbfaf6" if self.light else "#10151c"
+        self.screen.styles.background = COLORS["ground"][not self.light]
         self.text_widget.update(text)
 
     def lines(self, width: int) -> list[Line]:

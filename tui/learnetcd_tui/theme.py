@@ -8,12 +8,17 @@ terminal, each glyph is replaced by a character of the same width, so the layout
     x=1s           x=1d            x=1c              x=1a
 
 Color is never the only cue: roles have a letter and a shape, marks have a glyph, changes have a
-star, and violated invariants are labeled VIOLATED.
+star, and violated invariants are labeled VIOLATED. On the stage, the subjects of a beat are bold,
+and everything else is dim.
 """
 
+from collections.abc import Collection
 from functools import cache
 
 from rich.style import Style
+
+from learnetcd.figures.svg import COLOURS
+from learnetcd.stage.palette import PALETTE, Color
 
 ASCII = str.maketrans(
     {
@@ -33,56 +38,71 @@ ASCII = str.maketrans(
 )  # fmt: skip
 """The ASCII replacement for each glyph."""
 
-FILLS = {
-    "leader-fill": "bold #10151c on #f2b134",
-    "vote-fill": "bold #ffffff on #6b3fd4",
-    "entry-fill": "bold #ffffff on #1d5fbf",
-    "commit-fill": "bold #ffffff on #1a7f37",
+COLORS = PALETTE | {
+    **{f"{name}-text": COLOURS[name] for name in ("rule", "leader", "follower")},
+    "dim-text": Color(PALETTE["dim"].light, PALETTE["wire"].dark),
+    "strong": Color("#000000", "#ffffff"),
+    "title": Color("#1d4f82", "#8fb8de"),
+    "timer": Color("#0b6b80", "#7fd1e6"),
+    "warning": Color("#8a4b00", "#f2a65a"),
+    "changed": Color("#a03d00", "#ffd75f"),
 }
-"""The solid colors of the stage, which are the same in both themes."""
+"""The palette, and the colors of the text around the pictures."""
 
 STYLES = {
-    "": ("#d8dee9 on #10151c", "#1f2733 on #fbfaf6"),
-    "dim": ("#7b8698", "#6a7280"),
-    "strong": ("bold #ffffff", "bold #000000"),
-    "title": ("bold #8fb8de", "bold #1d4f82"),
-    "rule": ("#3a4656", "#b9bfc8"),
-    "focus": ("bold #10151c on #8fb8de", "bold #fbfaf6 on #1d4f82"),
-    "key": ("bold #f2c879", "bold #8a5300"),
-    "leader": ("bold #f2c879", "bold #8a5300"),
-    "candidate": ("bold #7fd1e6", "bold #0b6b80"),
-    "follower": ("#b9c4d4", "#39424f"),
-    "down": ("#6b7280 strike", "#8b919b strike"),
-    "timer": ("#7fd1e6", "#0b6b80"),
-    "stored": ("#9aa5b5", "#6a7280"),
-    "durable": ("#8fb8de", "#1d4f82"),
-    "committed": ("bold #8ccf8f", "bold #1c6b2a"),
-    "applied": ("bold #8ccf8f", "bold #1c6b2a"),
-    "conflict": ("#f08a7c on #3a1f1f", "#8f1d14 on #f6dcd8"),
-    "changed": ("bold #ffd75f", "bold #a03d00"),
-    "chosen": ("reverse", "reverse"),
-    "wall": ("bold #f08a7c", "bold #b3261e"),
-    "good": ("#8ccf8f", "#1c6b2a"),
-    "bad": ("bold #ffffff on #b3261e", "bold #ffffff on #b3261e"),
-    "warn": ("#f2a65a", "#8a4b00"),
-    "comment": ("italic #7b8698", "italic #6a7280"),
-    "word": ("bold #c9a0dc", "bold #6b2f8a"),
-    "here": ("bold #ffffff on #2f3d52", "bold #000000 on #dfe6ee"),
-    "link": ("#8a94a6", "#7a8494"),
-    "cut": ("#8f4a44", "#d58f89"),
-    "vote": ("bold #b79cff", "bold #6b3fd4"),
-    "leader-edge": ("bold #f2b134", "bold #9a6400"),
-    "entry": ("bold #7fb2ff", "bold #1d5fbf"),
-    **{name: (fill, fill) for name, fill in FILLS.items()},
+    "": "ink on ground",
+    **dict.fromkeys(("dim", "stored"), "dim-text"),
+    **dict.fromkeys(("key", "leader"), "bold leader-text"),
+    **dict.fromkeys(("vote", "candidate", "word"), "bold vote"),
+    **dict.fromkeys(("committed", "applied"), "bold commit"),
+    **{name: f"bold {name}" for name in ("strong", "title", "changed", "entry")},
+    **{f"{name}-fill": f"bold on-color on {name}" for name in ("vote", "entry", "commit")},
+    "leader-fill": "bold on-leader on leader",
+    "rule": "rule-text",
+    "focus": "bold ground on title",
+    "follower": "follower-text",
+    "down": "dim-text strike",
+    "timer": "timer",
+    "durable": "entry",
+    "conflict": "fault on fault-receded",
+    "chosen": "reverse",
+    "wall": "bold fault",
+    "cut": "fault",
+    "good": "commit",
+    "bad": "bold on-color on fault",
+    "warn": "warning",
+    "comment": "italic dim-text",
+    "here": "bold strong on follower",
+    "link": "wire",
+    "subject": "bold",
 }
-"""Each style on a dark and on a light background."""
+"""Each style in the syntax of Rich, with the names of `COLORS`."""
+
+RECEDED = {
+    **{f"{name}-fill": f"dim on {name}-receded" for name in ("leader", "vote", "entry", "commit")},
+    **dict.fromkeys(("bad", "conflict"), "dim on fault-receded"),
+    **dict.fromkeys(("link", "cut", "rule"), "rule-text"),
+    **{name: STYLES[name] for name in ("focus", "down")},
+}
+"""What a style becomes when the name "receded" accompanies it. All others become "dim"."""
+
+
+def emphasis(element: str, subjects: Collection[str]) -> str:
+    """The name to append to each style of an element of the stage."""
+    return "" if not subjects else " subject" if element in subjects else " receded"
 
 
 @cache
 def style_of(names: str, light: bool) -> Style:
     """Combine the styles for one or more names, with later names taking precedence."""
-    style = Style()
-    for name in ("", *names.split()):
-        on_dark, on_light = STYLES[name]
-        style += Style.parse(on_light if light else on_dark)
-    return style
+    if "receded" in names.split():
+        definitions = [RECEDED.get(name, STYLES["dim"]) for name in reversed(names.split())]
+    else:
+        definitions = [STYLES[name] for name in names.split()]
+    colors = {name: color.light if light else color.dark for name, color in COLORS.items()}
+    return Style.chain(
+        *(
+            Style.parse(" ".join(colors.get(word, word) for word in definition.split()))
+            for definition in (STYLES[""], *definitions)
+        )
+    )

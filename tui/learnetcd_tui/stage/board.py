@@ -10,9 +10,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from itertools import groupby
+from math import ceil
 
 from learnetcd.stage import Frame
 from learnetcd.stage.board import (
@@ -47,11 +48,16 @@ FILLS = {
 BAND_STYLES = {"tinted": "committed", "hatched": "dim", "framed": "entry"}
 BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "dashed": "╭╮╰╯╌╎"}
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
-ROLE_STYLES = {"leader": "leader-edge", "candidate": "vote"}
+ROLE_STYLES = {"leader": "leader", "candidate": "vote"}
 
 
 def draw_board(
-    board: Board, width: int, height: int, before: Board | None = None, progress: float = 1
+    board: Board,
+    width: int,
+    height: int,
+    before: Board | None = None,
+    progress: float = 1,
+    subjects: Collection[str] = (),
 ) -> list[Line]:
     """A board, or the instant at which a part of the way from `before` to it has been traveled."""
     board = fit_board(board, width, height)
@@ -60,24 +66,23 @@ def draw_board(
     traveled: dict[Arrow, float] = {}
     if before and progress < 1:
         board, traveled = _interpolate_arrows(before, board, progress)
-    grid = Grid(width, max(height, layout.height))
+    grid = Grid(width, max(height, layout.height), subjects)
     _draw_backdrop(grid, board, layout)
     for line in board.lines:
         cells, y = layout.span(line.first, line.last), layout.rows[line.row].y
         start = layout.head_width if line.first < 0 else cells.start + 1
         length = max(0, cells.stop - start)
-        grid.put(start, y, "━" * length + "┫" if line.is_cursor else "─" * length, TONES[line.tone])
+        stroke = "━" * length + "┫" if line.is_cursor else "─" * length
+        grid.of(line.id).put(start, y, stroke, TONES[line.tone])
     started = [arrow for arrow in paths if traveled.get(arrow, 1) >= 0]
-    started.sort(key=lambda arrow: arrow.tone != "muted")
-    draw_arrows(
-        grid, ((paths[arrow], TONES[arrow.tone], traveled.get(arrow, 1)) for arrow in started)
-    )
+    started.sort(key=lambda arrow: (arrow.id in subjects, arrow.tone != "muted"))
+    draw_arrows((grid.of(a.id), paths[a], TONES[a.tone], traveled.get(a, 1)) for a in started)
     for row in board.rows:
-        _draw_row(grid, row, layout)
+        _draw_row(grid.of(row.id), row, layout)
     for tile in board.tiles:
-        _draw_tile(grid, tile, layout.tile(tile))
+        _draw_tile(grid.of(tile.id), tile, layout.tile(tile))
     for marker in board.markers:
-        _draw_marker(grid, marker, board, layout)
+        _draw_marker(grid.of(marker.id), marker, board, layout)
     _draw_labels(grid, board, layout, paths, traveled)
     lines = grid.lines()
     if layout.height > height:
@@ -130,7 +135,7 @@ def _interpolate_arrows(
 def _draw_backdrop(grid: Grid, board: Board, layout: BoardLayout) -> None:
     """The bands, the titles of the groups, and the axis."""
     for band in board.bands:
-        _draw_band(grid, band, board, layout)
+        _draw_band(grid.of(band.id), band, board, layout)
     for title, rows in groupby(board.rows, lambda row: row.group):
         first = next(rows)
         y = layout.rows[first.id].top - 1
@@ -182,7 +187,8 @@ def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
     x = grid.put(1, place.top, f" {clip_text(row.label, room)} ", title)
     if ring := row.card.ring:
         full = min(4, max(ring.fraction > 0, round(4 * ring.fraction)))
-        countdown = clip_text(f"{'▇' * full}{'▁' * (4 - full)} {ring.text} ", max(0, width - 1 - x))
+        bar = ("▒" * min(full - 1, ceil(4 * (ring.was or 0)))).ljust(full, "▇").ljust(4, "▁")
+        countdown = clip_text(f"{bar} {ring.text} ", max(0, width - 1 - x))
         grid.put(x, place.top, countdown, "vote" if full else "wall")
     lines = card_lines(row, place.height - 1 - layout.density.has_boxed_cards)
     if not lines and place.is_empty:  # a card of one line continues on its row
@@ -199,6 +205,8 @@ def _line_style(line: Text) -> str:
 def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
     style = FILLS[tile.tone] if tile.style == "filled" else TONES[tile.tone]
     text = center_text(tile.text, max(0, box.width - 2))
+    if tile.was and width_of(change := f"{tile.was}→{tile.text}") <= box.width - 2:
+        text = center_text(change, box.width - 2)
     if box.height == 1:
         left, right = tuple(BRACKETS[tile.style])
         grid.put(box.x, box.y, clip_text(left + text + right, box.width), style)
@@ -246,8 +254,8 @@ def _draw_labels(
     taken += [row.notes for row in layout.rows.values() if row.notes.height]
     taken += [Box(0, 0, layout.head_width, grid.height), Box(0, layout.axis_y, grid.width, 1)]
 
-    def place_label(text: str, style: str, places: Iterable[Box], own: Arrow | None = None) -> None:
-        strokes = {cell for arrow, path in paths.items() if arrow != own for cell in path[1:-1]}
+    def place_label(part: str, text: str, style: str, places: Iterable[Box]) -> None:
+        strokes = {cell for arrow, path in paths.items() if arrow.id != part for cell in path[1:-1]}
 
         def overlap_cost(box: Box) -> tuple[int, int]:
             crossed = sum((x, box.y) in strokes for x in range(box.x, box.x + box.width))
@@ -255,7 +263,7 @@ def _draw_labels(
             return 2 * is_outside + sum(map(box.overlaps, taken)), crossed
 
         if box := min(places, key=overlap_cost, default=None):
-            grid.put(box.x, box.y, text, style)
+            grid.of(part).put(box.x, box.y, text, style)
             taken.append(box._replace(x=box.x - 1, width=box.width + 2))
 
     def horizontal_positions(x: int, y: int, text: str) -> list[Box]:
@@ -268,17 +276,17 @@ def _draw_labels(
         cells, label = layout.span(band.first, band.last), clip_text(band.label, grid.width // 2)
         if label:
             places = horizontal_positions(cells.start + len(cells) // 2, 0, label)
-            place_label(label, BAND_STYLES[band.style], places)
+            place_label(band.id, label, BAND_STYLES[band.style], places)
     for marker in board.markers:
         if label := clip_text(marker.label, grid.width // 2):
             places = horizontal_positions(
                 _marker_x(marker, layout), layout.rows[marker.row].label_y, label
             )
-            place_label(label, TONES[marker.tone] or "strong", places)
+            place_label(marker.id, label, TONES[marker.tone] or "strong", places)
     for arrow, path in paths.items():
         label, progress = f" {clip_text(arrow.label, grid.width // 2)} ", traveled.get(arrow, 1)
         if arrow.label and progress >= 1:
-            place_label(label, TONES[arrow.tone], label_positions(path, label), arrow)
+            place_label(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
         elif arrow.label and progress >= 0:
             x, y = path[arrowhead_index(path, progress)]
             x = max(layout.head_width, min(x - width_of(label) // 2, grid.width - width_of(label)))

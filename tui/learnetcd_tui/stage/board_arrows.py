@@ -114,11 +114,11 @@ def _path_cells(corners: Sequence[Position]) -> Path:
     return path
 
 
-def draw_arrows(grid: Grid, arrows: Iterable[tuple[Path, str, float]]) -> None:
+def draw_arrows(arrows: Iterable[tuple[Grid, Path, str, float]]) -> None:
     """Draw paths in their styles, as far as they have been traveled. Shared parts are joined."""
     sides: dict[Position, frozenset[Position]] = {}
     tips = []
-    for path, style, progress in arrows:
+    for grid, path, style, progress in arrows:
         steps = [(x1 - x0, y1 - y0) for (x0, y0), (x1, y1) in pairwise(path)]
         last = arrowhead_index(path, progress)
         for index, cell in enumerate(path[1 : last + 1], 1):
@@ -128,8 +128,8 @@ def draw_arrows(grid: Grid, arrows: Iterable[tuple[Path, str, float]]) -> None:
             sides[cell] = joined if joined in STROKES else own  # at a crossing, one is in front
             grid.put(*cell, STROKES.get(sides[cell], "─"), style)
             if index == last:
-                tips.append((cell, HEADS[onward], style))
-    for cell, head, style in tips:
+                tips.append((grid, cell, HEADS[onward], style))
+    for grid, cell, head, style in tips:
         grid.put(*cell, head, style)
 
 

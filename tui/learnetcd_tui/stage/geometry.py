@@ -11,6 +11,7 @@ from functools import lru_cache
 from itertools import combinations
 from math import cos, pi, sin
 
+from learnetcd.figures.geometry import interpolate
 from learnetcd.stage import CLIENT
 from learnetcd_tui.stage.grid import Box, Point
 
@@ -39,11 +40,6 @@ def member_boxes(members: tuple[int, ...], width: int, height: int) -> dict[int,
 def route(sender: Box, receiver: Box) -> tuple[Point, Point]:
     """The part of the line between two boxes that is outside of both."""
     return _border_point(sender, receiver.center), _border_point(receiver, sender.center)
-
-
-def interpolate(start: Point, end: Point, fraction: float) -> Point:
-    """A point on a line."""
-    return start[0] + (end[0] - start[0]) * fraction, start[1] + (end[1] - start[1]) * fraction
 
 
 def _lay_out_ring(

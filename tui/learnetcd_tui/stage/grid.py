@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from copy import copy
 from functools import lru_cache
 from itertools import groupby
 from operator import itemgetter
@@ -9,6 +11,7 @@ from typing import NamedTuple
 
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, Target, fit, width_of
+from learnetcd_tui.theme import emphasis
 
 BRAILLE = 0x2800
 DOTS = ((0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80))
@@ -54,13 +57,25 @@ class Box(NamedTuple):
 class Grid:
     """Cells of a fixed width and height. Anything outside is clipped."""
 
-    def __init__(self, width: int, height: int) -> None:
+    def __init__(self, width: int, height: int, subjects: Collection[str] = ()) -> None:
         self.width, self.height = width, height
         self._rows = [[BLANK] * width for _ in range(height)]
+        self._subjects, self._emphasis = subjects, ""
+
+    def of(self, element: str) -> Grid:
+        """The same cells, for drawing an element that stands out or recedes."""
+        grid = copy(self)
+        grid._emphasis = emphasis(element, self._subjects)
+        return grid
+
+    def count_filled(self, box: Box) -> int:
+        """How many cells of a box have been drawn on."""
+        rows = self._rows[box.y : box.y + box.height]
+        return sum(cell.text != " " for row in rows for cell in row[box.x : box.x + box.width])
 
     def put(self, x: int, y: int, text: str, style: str = "", target: Target | None = None) -> int:
         """Write text, and return the column after it."""
-        cells = _text_to_cells(text, style, target)
+        cells = _text_to_cells(text, style + self._emphasis, target)
         first, end = max(0, x), min(self.width, x + len(cells))
         if 0 <= y < self.height and first < end:
             row = self._rows[y]
@@ -84,7 +99,7 @@ class Grid:
         for (column, row), dots in _braille_dots(start, end).items():
             if 0 <= column < self.width and 0 <= row < self.height:
                 glyph = "│" if int(x0) == int(x1) else chr(BRAILLE + dots)
-                self._rows[row][column] = Cell(glyph, style, target)
+                self._rows[row][column] = Cell(glyph, style + self._emphasis, target)
 
     def box(
         self, box: Box, border: str, edge: str, fill: str, target: Target | None = None

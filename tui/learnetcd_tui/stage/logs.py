@@ -11,6 +11,7 @@ x=1 is on 2 of 3: committed
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 from itertools import pairwise
 
@@ -19,6 +20,7 @@ from learnetcd.stage.labels import OBJECT_WRITE, abbreviate
 from learnetcd_tui.canvas import Line, Target, fit, wrap
 from learnetcd_tui.stage.grid import center_text, clip_text
 from learnetcd_tui.stage.state import StageState
+from learnetcd_tui.theme import emphasis
 
 TILE_STYLES = {"memory": "entry", "disk": "entry-fill", "committed": "commit-fill"}
 
@@ -30,8 +32,8 @@ TIMER_LEGEND = "A leader's heartbeat refills it. If it runs out, the member star
 
 def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
     """The logs if the run has any, and the meters; before either, what the timer bars mean."""
-    frame = state.frame
-    lines = _draw_logs(frame, width, height - METER_ROWS) if "logs" in state.view.layers else []
+    frame, subjects, has_logs = state.frame, state.view.beat.subjects, "logs" in state.view.layers
+    lines = _draw_logs(frame, subjects, width, height - METER_ROWS) if has_logs else []
     meters = sorted(frame.meters, key=lambda meter: meter.kind != "votes")
     if not lines and not meters:
         legend = [Line(row, "dim") for row in wrap(TIMER_LEGEND, width)]
@@ -39,14 +41,15 @@ def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
         meters = [frame.empty_meter] if frame.empty_meter and "votes" in state.view.layers else []
     room = (height - len(lines)) // max(1, len(meters))
     for meter in meters:
-        lines += _draw_meter(meter, frame, width, room)
-    if "logs" in state.view.layers:
+        weight = emphasis(f"meter-{meter.kind}-{meter.owner}", subjects)
+        lines += _draw_meter(meter, frame, weight, width, room)
+    if has_logs:
         tallest = 1 + 3 * len(frame.members) + 2 * METER_ROWS  # so that the logs never move
         return [Line()] * ((height - tallest) // 2) + lines
     return [Line()] * ((height - len(lines)) // 2) + lines
 
 
-def _draw_logs(frame: Frame, width: int, height: int) -> list[Line]:
+def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
     names = min(8, max(3, *(len(member.name) for member in frame.members))) + 1
     longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
     tile_width = min(max(7, width // 5 | 1, longest + 4), (width - names) // 2 - 1, 16)
@@ -59,30 +62,41 @@ def _draw_logs(frame: Frame, width: int, height: int) -> list[Line]:
         header.add(center_text(str(index), tile_width) + gap.replace("╎", "…"), "dim")
     lines = [header]
     for member in frame.members:
-        style = "leader-edge" if member.role == "leader" else "strong" if member.up else "dim"
-        top, bottom = Line(fit(member.name, names - 1) + " ", style), Line(" " * names)
+        style = "leader" if member.role == "leader" else "strong" if member.up else "dim"
+        style += emphasis(f"member-{member.id}", subjects)
+        own = [Line(fit(member.name, names - 1) + " ", style), Line(" " * names), Line(" " * names)]
         for index, gap in zip(indexes, gaps, strict=True):
-            text, term, style = _log_cell(member, index, tile_width)
+            cell = _log_cell(member, index, tile_width, shows_term=frame.shows_terms)
             target = Target("entry", member=member.id, index=index) if member.has_started else None
-            top.add(text, style, target).add(gap)
-            bottom.add(center_text(term, tile_width), style if term else "", target).add(gap)
-        lines += [top, bottom, Line()][:rows]
+            weight = emphasis(f"entry-{member.id}-{index}", subjects)
+            for line, (text, style) in zip(own, [*cell, ("", ""), ("", "")], strict=False):
+                line.add(center_text(text, tile_width), style + weight, target).add(gap)
+        lines += own[:rows]
     return lines
 
 
-def _log_cell(member: Member, index: int, width: int) -> tuple[str, str, str]:
-    """The text, the term and the style of one place in a log."""
+def _log_cell(member: Member, index: int, width: int, *, shows_term: bool) -> list[tuple[str, str]]:
+    """The rows of one place in a log, with their styles: the entry, its term, what it replaced."""
     tile = next((tile for tile in member.log if tile.index == index), None)
-    if tile is not None:
-        style = "conflict" if tile.conflicts else TILE_STYLES[tile.state]
-        if OBJECT_WRITE.match(tile.text):  # the object's name takes the place of the term
-            kind, name = abbreviate(tile.text).split(" ", 1)
-            name = name if len(name) <= width else f"…{name[1 - width :]}"
-            return _tile_text(replace(tile, text=kind), width), name, style
-        return _tile_text(tile, width), f"term {tile.term}", style
-    if index <= member.snapshot_index:
-        return center_text("snap", width, "▒"), "", "good"
-    return center_text("╌", width), "", "rule"
+    if tile is None:
+        is_compacted = index <= member.snapshot_index
+        return [(center_text("snap", width, "▒"), "good") if is_compacted else ("╌", "rule")]
+    style, below = (
+        "conflict" if tile.conflicts else TILE_STYLES[tile.state],
+        f"term {tile.term}" * shows_term,
+    )
+    if OBJECT_WRITE.match(tile.text):  # the object's name takes the place of the term
+        kind, name = abbreviate(tile.text).split(" ", 1)
+        tile, below = (
+            replace(tile, text=kind),
+            name if len(name) <= width else f"…{name[1 - width :]}",
+        )
+    rows = (
+        (_tile_text(tile, width), style),
+        (below, style),
+        (tile.was and f"was {tile.was}", "comment"),
+    )
+    return [row for row in rows if row[0]]
 
 
 def _tile_text(tile: Tile, width: int) -> str:
@@ -92,22 +106,25 @@ def _tile_text(tile: Tile, width: int) -> str:
     return f"({inside})" if tile.state == "memory" else f"[{inside}]"
 
 
-def _draw_meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]:
+def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) -> list[Line]:
     """A meter in at most `room` rows."""
     is_vote, gap = meter.kind == "votes", " " if meter.slots * 5 + 2 <= width else ""
     fill = "vote-fill" if is_vote else "commit-fill" if meter.reached else "entry-fill"
     slots = [(name if len(name) == 2 else "✓ ", fill) for name in map(frame.name, meter.yes)]
     slots += [("  ", "dim")] * (meter.slots - len(meter.yes) - len(meter.no))
-    slots += [("✗ ", "wall")] * len(meter.no)
+    slots += [("✗ ", "")] * len(meter.no)
     padding = " " * min(2, max(0, (width // meter.slots - 9) // 2))
     line, mark = Line(), 0
     for position, (text, style) in enumerate(slots, 1):
-        line.add(f"[{padding}{text}{padding}]", style).add(gap)
+        line.add(f"[{padding}{text}{padding}]", style + weight).add(gap)
         if position == meter.needed:
             mark = line.width
-            line.add("┃", "strong").add(gap)
-    heading = Line(meter.heading, "strong")
-    result = Line(meter.wording(width), "committed" if meter.reached else "")
+            line.add("┃", "strong" + weight).add(gap)
+    heading = Line(meter.heading, "strong" + weight)
+    result = Line(
+        meter.wording(width),
+        (("vote" if is_vote else "committed") if meter.reached else "") + weight,
+    )
     majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
     layouts = [[line], [heading, line], [heading, line, result], [heading, majority, line, result]]
     rows = layouts[max(0, min(room, len(layouts)) - 1)]

@@ -19,10 +19,11 @@ from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 ROUND = "╭╮╰╯─│"
 
 ROLE_STYLES = {
-    "leader": ("┏┓┗┛━┃", "★ ", "leader-edge", "leader-fill"),
+    "leader": ("┏┓┗┛━┃", "★ ", "leader", "leader-fill"),
     "candidate": ("╔╗╚╝═║", "", "vote", "vote-fill"),
     "pre-candidate": ("╔╗╚╝═║", "", "vote", "vote"),
     "down": ("┌┐└┘╌╎", "✕ ", "dim", "wall"),
+    "absent": ("╭╮╰╯╌╎", "", "dim", ""),
 }
 """By role: the border, the symbol, and the styles of the border and of the inside."""
 
@@ -34,7 +35,8 @@ CLIENT_STYLES = {"ok": "committed", "failed": "wall", "unknown": "wall"}
 
 def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected: bool) -> None:
     """One member, with as much detail as its box has room for."""
-    border, symbol, edge, fill = ROLE_STYLES.get(member.role, (ROUND, "", "follower", ""))
+    look = "absent" if member.membership and member.role in ("down", "follower") else member.role
+    border, symbol, edge, fill = ROLE_STYLES.get(look, (ROUND, "", "follower", ""))
     symbol = "" if member.membership else "‖ " if member.paused else symbol
     word = member.status.upper() if member.status == "leader" else member.status
     role = symbol + word if len(symbol + word) <= box.width - 2 else word
@@ -48,8 +50,10 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
         return
     grid.box(box, border, edge, fill, target)
     middle, bottom = box.y + box.height // 2, box.y + box.height - 1
+    number = f"{member.was_term}→" * bool(member.was_term) + str(member.term)
+    term = f"term {number}" * (frame.shows_terms and member.has_started)
     if box.height == 3:
-        term = f"term {member.term}" if inner > 10 else f"t{member.term}"
+        term = term if len(term) + 4 < inner else term.replace("term ", "t")
         grid.put(box.x + 1 + inner - len(term), box.y, term, edge, target)
         grid.put(box.x + 1, box.y, clip_text(name, inner), name_style, target)
         grid.put(box.x + 1, middle, center_text(role, inner), fill, target)
@@ -58,7 +62,7 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
     name = clip_text(name, inner)
     grid.put(box.x + (box.width - len(name)) // 2, box.y, name, name_style, target)
     grid.put(box.x + 1, middle - 1, center_text(role, inner), fill, target)
-    grid.put(box.x + 1, middle, center_text(f"term {member.term}", inner), fill, target)
+    grid.put(box.x + 1, middle, center_text(term, inner), fill, target)
     timer_y = middle + 1 + (box.height > 5)
     _draw_timer(grid, Box(box.x + 2, timer_y, inner - 2, 1), member, frame, target)
     if member.voted_for not in (0, member.id):

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from itertools import product
 
+from learnetcd.figures.geometry import interpolate
 from learnetcd.stage import CLIENT, Flight, Frame, Link, Member, Message
 from learnetcd.stage.labels import abbreviate
 from learnetcd_tui.canvas import Line, Target, width_of
-from learnetcd_tui.stage.geometry import interpolate, member_boxes, route
+from learnetcd_tui.stage.geometry import member_boxes, route
 from learnetcd_tui.stage.grid import Box, Grid, Point, clip_text
 from learnetcd_tui.stage.members import draw_client, draw_member
 from learnetcd_tui.stage.state import StageState
@@ -16,14 +17,14 @@ from learnetcd_tui.stage.state import StageState
 CHIPS = {
     "vote-request": (" {} ", "vote-fill"),
     "ballot": (" ✓ {} ", "vote-fill"),
-    "crossed-ballot": (" ✗ {} ", "bad"),
+    "crossed-ballot": ("(✗ {})", "vote"),
     "entry": ("[{}]", "entry-fill"),
     "request": ("[{}]", "entry-fill"),
     "snapshot": ("[{}]", "entry-fill"),
     "ack": (" {} ", "here"),
-    "reject": (" ✗ {} ", "bad"),
-    "response": (" {} ", "commit-fill"),
-    "heartbeat": ("♥", "leader-edge"),
+    "reject": ("(✗ {})", "entry"),
+    "response": (" {} ", "here"),
+    "heartbeat": ("♥", "leader"),
     "heartbeat-reply": ("•", "link"),
     "other": (" {} ", "here"),
 }
@@ -40,7 +41,7 @@ Boxes = Mapping[int, Box]
 
 def draw_network(state: StageState, width: int, height: int) -> list[Line]:
     """The members and everything between them."""
-    frame, grid = state.frame, Grid(width, height)
+    frame, grid = state.frame, Grid(width, height, state.view.beat.subjects)
     boxes = dict(member_boxes(tuple(member.id for member in frame.members), width, height))
     client = frame.clients[-1] if frame.clients else None
     if "client" not in state.view.layers:
@@ -52,16 +53,16 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
         grid.line(boxes[CLIENT].center, boxes[client.member].center, "rule")
     _draw_links(grid, frame, boxes)
     for member in frame.members:
-        if box := _draw_notes(grid, member, boxes):
+        if box := _draw_notes(grid.of(f"member-{member.id}"), member, boxes):
             boxes[-member.id] = box  # messages keep clear of it
     messages = list(_message_positions(state, boxes, grid))
     for point, message, is_lost in messages:
         _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
     for member in frame.members:
         is_selected = state.selected == Target("member", member=member.id)
-        draw_member(grid, boxes[member.id], member, frame, is_selected)
+        draw_member(grid.of(f"member-{member.id}"), boxes[member.id], member, frame, is_selected)
     if CLIENT in boxes:
-        draw_client(grid, boxes[CLIENT], client)
+        draw_client(grid.of(f"client-{client and client.id}"), boxes[CLIENT], client)
     for point, message, is_lost in messages:  # the client's link may be shorter than a label
         if CLIENT in (message.sender, message.receiver):
             _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
@@ -69,41 +70,47 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
-    """Put a member's notes below, above or beside it, wherever there is room."""
+    """Put a member's notes below, above or beside it, where they cover the least."""
     own, height = boxes[member.id], len(member.notes)
     width = max(map(width_of, member.notes), default=0)
     x = max(0, min(own.x + (own.width - width) // 2, grid.width - width))
     beside = (own.x + own.width + 1, own.y), (own.x - width - 1, own.y)
-    for left, top in ((x, own.y + own.height), (x, own.y - height), *beside) if height else ():
-        box = Box(left, top, width, height)
-        is_inside = 0 <= left <= grid.width - width and 0 <= top <= grid.height - height
-        if is_inside and not any(box.overlaps(other) for other in boxes.values()):
-            for row, note in enumerate(member.notes):
-                grid.put(left, top + row, note.center(width), "wall")
-            return box
-    return None
+    places = [
+        Box(left, top, width, height)
+        for left, top in ((x, own.y + own.height), (x, own.y - height), *beside)
+        if height and 0 <= left <= grid.width - width and 0 <= top <= grid.height - height
+    ]
+    free = (box for box in places if not any(map(box.overlaps, boxes.values())))
+    if box := min(free, key=grid.count_filled, default=None):
+        for row, note in enumerate(member.notes):
+            grid.put(box.x, box.y + row, note.center(width))
+    return box
 
 
 def _draw_message(
     grid: Grid, state: StageState, boxes: Boxes, point: Point, message: Message, *, is_lost: bool
 ) -> None:
-    text, style = ("✕ lost", "wall") if is_lost else _message_label(message, boxes)
+    text, style = _message_label(message, boxes)
     target = None if is_lost else Target("flight", name=message.id)
     style = "focus" if target and target == state.selected else style
-    grid.put(round(point[0] - width_of(text) / 2), int(point[1]), text, style, target)
+    grid, x = grid.of(f"message-{message.id}"), round(point[0] - width_of(text) / 2)
+    grid.put(x, int(point[1]), text, style, target)
+    if is_lost:  # the cross takes the place of the arrow
+        is_left = boxes[message.receiver].x < boxes[message.sender].x
+        grid.put(x if is_left else x + width_of(text) - 1, int(point[1]), "✕", "wall")
 
 
 def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
     links = [link for link in frame.links if _should_draw_link(link, frame)]
     for link in links:
         start, end = boxes[link.a].center, boxes[link.b].center
-        target = Target("link", link=(link.a, link.b))
+        target, pen = Target("link", link=(link.a, link.b)), grid.of(f"link-{link.a}-{link.b}")
         if link.a_to_b or link.b_to_a:
-            grid.line(start, end, "link", target)
+            pen.line(start, end, "link", target)
         else:
             near, far = route(boxes[link.a], boxes[link.b])
-            grid.line(start, interpolate(near, far, 0.25), "cut", target)
-            grid.line(interpolate(near, far, 0.75), end, "cut", target)
+            pen.line(start, interpolate(near, far, 0.25), "cut", target)
+            pen.line(interpolate(near, far, 0.75), end, "cut", target)
     for link in links:
         if not (link.a_to_b and link.b_to_a):
             a, b = boxes[link.a], boxes[link.b]
@@ -111,9 +118,8 @@ def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
             arrow = " "
             if link.a_to_b or link.b_to_a:
                 arrow = _direction_arrow(b, a) if link.a_to_b else _direction_arrow(a, b)
-            grid.put(
-                int(x) - 1, int(y), f" ✕{arrow}", "wall", Target("link", link=(link.a, link.b))
-            )
+            target, pen = Target("link", link=(link.a, link.b)), grid.of(f"link-{link.a}-{link.b}")
+            pen.put(int(x) - 1, int(y), f" ✕{arrow}", "wall", target)
 
 
 def _should_draw_link(link: Link, frame: Frame) -> bool:
@@ -136,14 +142,11 @@ def _message_positions(
     beat, time = state.view.beat, state.message_travel_fraction
     flights = [flight for flight in beat.flights if _is_drawable(flight.message, boxes)]
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
-    ends = _find_free_positions([*beat.after.messages, *lost], boxes, grid)
+    evidence = beat.after.lost or lost * (beat.kind == "lost")
+    ends = _find_free_positions([*beat.after.messages, *lost, *evidence], boxes, grid)
     if time is None:
-        yield from (
-            (ends[message.id], message, False)
-            for message in beat.after.messages
-            if message.id in ends
-        )
-        yield from ((ends[message.id], message, True) for message in lost if beat.kind == "lost")
+        resting = (one for one in (*beat.after.messages, *evidence) if one.id in ends)
+        yield from ((ends[message.id], message, message in evidence) for message in resting)
         return
     starts = _find_free_positions(list(beat.before.messages), boxes, grid)
     for flight in flights:

@@ -6,6 +6,7 @@ from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
 from learnetcd.stage import Frame, StageView
+from learnetcd.stage.sentence import Noun, Sentence
 from learnetcd_tui.canvas import Line, Target, fill, width_of, wrap
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
@@ -33,6 +34,16 @@ MIN_NETWORK_ROWS = 12
 MIN_SPLIT_WIDTH = 100
 """A narrower stage has no room for the picture beside the code."""
 
+NOUN_STYLES = {
+    "plain": "strong",
+    "member": "here",
+    "leader": "leader-fill",
+    "vote": "vote-fill",
+    "entry": "entry-fill",
+    "committed": "commit-fill",
+    "fault": "bad",
+}
+
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """All rows of the stage."""
@@ -51,7 +62,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         from learnetcd_tui.stage.console import draw_console  # lazy: it needs `ctl`
 
         text = [*_rows(picture.notice, room, "warn")] if picture.notice else []
-        text = [*(text or _rows(state.view.beat.caption, room, "strong")), Line()][:2]
+        text = [*(text or draw_sentence(state, room)), Line()][:2]
         free = max(3, height - len(top) - len(text) - MIN_PICTURE_ROWS)
         bottom = draw_console(state.console, width, height * 3 // 10, free)
     else:
@@ -73,7 +84,7 @@ def draw_film(state: StageState, width: int, height: int) -> list[Line]:
     title = Line(" learnetcd  ", "dim").add(state.view.title, "strong")
     if beat.after.violation:
         title = Line(" ").add(f" ✗ {beat.after.violation} ", "bad")
-    text = _rows(beat.caption, room, "strong") + _rows(beat.why * state.shows_why, room, "title")
+    text = draw_sentence(state, room) + _rows(beat.why * state.shows_why, room, "title")
     text = text[: max(1, height - 4 - MIN_PICTURE_ROWS)]
     text += [Line()] * (min(TEXT_ROWS - 1, height // (12 if state.shows_code else 4)) - len(text))
     text += _draw_progress_track(state.view, room, hides_future=False)
@@ -163,7 +174,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     if beat.board:
         room = min(width - 2, MAX_TEXT_WIDTH)
         progress = 1 if state.elapsed_s is None else state.elapsed_s / (duration_s(beat) or 1)
-        lines = draw_board(beat.board, room, height, beat.board_before, progress)
+        lines = draw_board(beat.board, room, height, beat.board_before, progress, beat.subjects)
         return [Line(" " * ((width - room) // 2)).append(line) for line in lines]
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
     network_width = width - panel_width - 4
@@ -178,7 +189,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
 def _draw_caption(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
     """The caption, and below it the one thing that matters most right now."""
     beat, is_short = state.view.beat, height < MIN_SCRUBBER_HEIGHT
-    lines = [Line()] * (not is_short) + _rows(beat.caption, width, "strong")
+    lines = [Line()] * (not is_short) + draw_sentence(state, width)
     rows = TEXT_ROWS if not is_short else 2 if beat.board else 3
     if picture.focus == "explain" and picture.explanation:
         lines += _rows(picture.explanation.title, width, "title")
@@ -201,6 +212,22 @@ def _draw_caption(picture: Picture, state: StageState, width: int, height: int) 
             lines += [Line()] * (rows - 2 - len(lines))
             lines += _draw_progress_track(state.view, width, hides_future=state.hides_future)
     return lines + [Line()] * (rows - len(lines))
+
+
+def draw_sentence(state: StageState, width: int) -> list[Line]:
+    """The caption. Its nouns look like their objects, which includes being selected."""
+    caption, selected, lines = Sentence(state.view.beat.caption), state.selected, []
+    chosen = (f"member-{selected.member}",) if selected else None
+    for parts in caption.split_into(
+        row for part in caption.split("\n") for row in wrap(part, width)
+    ):
+        lines.append(line := Line())
+        for part in parts:
+            if isinstance(part, Noun):
+                line.add(part.text, "focus" if part.elements == chosen else NOUN_STYLES[part.look])
+            else:
+                line.add(part, "" if caption.elements else "strong")
+    return lines
 
 
 def _rows(text: str, width: int, style: str) -> list[Line]:
