@@ -13,10 +13,10 @@ from learnetcd.figures.figure import Figure
 from learnetcd.figures.svg import (
     Markup,
     draw_text,
-    element,
     group,
     line,
     picture,
+    tinted_box,
     truncate_to_width,
     value_text,
     width_of,
@@ -81,12 +81,8 @@ def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float)
     """Add a record at `x`, and return the width that it occupies."""
     text = _short_label(record.text)
     width = min(width_of(text, 13) + 12, room)
-    color = "durable" if record.synced else "fault"
-    frame = element(
-        "rect", x=x, y=0, width=width, height=32, rx=4, class_=color, stroke="currentColor",
-        fill="currentColor", fill_opacity=0.12 if record.synced else 0.03, stroke_width=1.6,
-        stroke_dasharray=None if record.synced else "4 3",
-    )  # fmt: skip
+    color, tint, dash = ("durable", 0.12, None) if record.synced else ("fault", 0.03, "4 3")
+    frame = tinted_box(color, tint, x=x, width=width, height=32, rx=4, stroke_dasharray=dash)
     label = draw_text(
         x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13
     )

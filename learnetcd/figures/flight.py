@@ -14,7 +14,7 @@ from learnetcd.figures.geometry import SMALL, interpolate, lane, right_normal
 from learnetcd.figures.svg import (
     Markup,
     Point,
-    draw_text,
+    draw_backed_text,
     element,
     group,
     line,
@@ -123,13 +123,7 @@ def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
     if lies_flat:
         left, farthest = sorted((start[0], end[0]))
         x = min(max(x, left + width / 2), farthest - width / 2)
-    background = element(
-        "rect", x=x - width / 2, y=y - 8, width=width, height=16, rx=4, class_="paper",
-        fill="currentColor", opacity=0.85,
-    )  # fmt: skip
-    return Markup(
-        background + draw_text(x, y, label, packet_color(sent[0]), at="middle", size=SMALL)
-    )
+    return draw_backed_text(x, y, label, packet_color(sent[0]), "middle", SMALL)
 
 
 LABEL_POSITION = 0.35

@@ -157,7 +157,7 @@ def _draw_box(box: Box, centre: Point) -> Markup:
         draw_text(x, top + LINE_HEIGHT * row, text, "ink" if row else box.color, at="middle")
         for row, text in enumerate(box.lines)
     )
-    return Markup(opaque_box(box.color, 3 if box.strong else 1.4, **bounds) + "".join(lines))
+    return Markup(opaque_box(box.color, 3 if box.strong else 1.4, "", **bounds) + "".join(lines))
 
 
 def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:

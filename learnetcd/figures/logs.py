@@ -19,6 +19,7 @@ from learnetcd.figures.svg import (
     element,
     group,
     line,
+    tinted_box,
     truncate_to_width,
     value_text,
     width_of,
@@ -103,14 +104,13 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     }
     cells = []
     for column, index in enumerate(columns):
+        x = column_left_edge(column)
         if entry_view := entries.get(index):
-            cells.append(draw_entry(member, entry_view, column_left_edge(column)))
+            cells.append(draw_entry(member, entry_view, x))
         elif member.first_index > index <= member.snapshot_index:
-            cells.append(
-                draw_text(column_left_edge(column) + CELL / 2 - 3, 16, "≡≡≡", "dim", at="middle")
-            )
+            cells.append(draw_text(x + CELL / 2 - 3, 16, "≡≡≡", "dim", at="middle"))
         else:
-            cells.append(draw_empty_slot(column_left_edge(column)))
+            cells.append(tinted_box("rule", x=x, width=CELL - 6, height=32, rx=5, opacity=0.4))
     return [
         group(name, data_target=f"member {member.id}"),
         *cells,
@@ -118,20 +118,11 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     ]
 
 
-def draw_empty_slot(x: float) -> Markup:
-    """Draw an empty log slot."""
-    return element(
-        "rect", x=x, y=0, width=CELL - 6, height=32, rx=5, class_="rule", fill="none",
-        stroke="currentColor", opacity=0.4,
-    )  # fmt: skip
-
-
 def draw_entry(member: MemberView, entry_view: EntryView, x: float) -> Markup:
     """Draw an entry and its mark in a box, with the term below it."""
     width, color = CELL - 6, "fault" if entry_view.conflicts else MARK_COLORS[entry_view.mark]
-    frame = element(
-        "rect", x=0, y=0, width=width, height=32, rx=5, class_=color, stroke="currentColor",
-        fill="currentColor", fill_opacity=0.28 if entry_view.mark is Mark.APPLIED else 0.06,
+    frame = tinted_box(
+        color, 0.28 if entry_view.mark is Mark.APPLIED else 0.06, width=width, height=32, rx=5,
         stroke_width=1.4 if entry_view.mark in (Mark.STORED, Mark.DURABLE) else 3,
         stroke_dasharray="4 3" if entry_view.mark is Mark.STORED else None,
     )  # fmt: skip

@@ -19,6 +19,7 @@ from learnetcd.figures.svg import (
     draw_text,
     element,
     group,
+    opaque_box,
     polygon,
     value_text,
     width_of,
@@ -146,7 +147,7 @@ class MemberShape:
             return Markup()
         text = f"{self.change_marker('vote')}vote {member_name(self.view.vote)}"
         return group(
-            *draw_tag(0, self.radius, width_of(text, 11) + 12, text, "follower", rim="8"),
+            *draw_tag(0, self.radius, width_of(text, 11) + 12, text, "follower", rim=8),
             data_target=f"vote {self.view.id}",
         )
 
@@ -175,25 +176,14 @@ class MemberShape:
             x = width * (index + 0.5 - len(votes) / 2)
             color = "candidate" if vote else "dim" if vote is None else "ink"
             text = f"{member_name(voter)} {VOTES[vote]}" if width > 30 else VOTES[vote]
-            tags += draw_tag(x, y, width - 4, text, color, dash="2 3" if vote is None else None)
+            tags += draw_tag(x, y, width - 4, text, color, dash="2 3" if vote is None else "")
         return group(*tags, data_target=f"vote {self.view.id}")
 
 
 def draw_tag(
-    x: float, y: float, width: float, text: str, color: str, rim: str = "3", dash: str | None = None
+    x: float, y: float, width: float, text: str, color: str, rim: float = 3, dash: str = ""
 ) -> list[Markup]:
     """Draw text on a small tag."""
     bounds = {"x": x - width / 2, "y": y - 9, "width": width, "height": 18}
-    return [
-        element("rect", **bounds, rx=rim, class_="paper", fill="currentColor"),
-        element(
-            "rect",
-            **bounds,
-            rx=rim,
-            class_=color,
-            fill="none",
-            stroke="currentColor",
-            stroke_dasharray=dash,
-        ),
-        draw_text(x, y, text, color, at="middle", size=11),
-    ]
+    box = opaque_box(color, None, dash, rx=rim, **bounds)
+    return [box, draw_text(x, y, text, color, at="middle", size=11)]

@@ -160,11 +160,15 @@ def arrowhead(start: Point, end: Point, look: str) -> tuple[Point, Markup]:
     return (x, y), polygon(corners, look)
 
 
-def opaque_box(look: str, edge: float | None = None, **bounds: float) -> Markup:
+def tinted_box(look: str, tint: float = 0, **attributes: str | float | None) -> Markup:
+    """Draw an outlined rectangle, whose inside has the same color at an opacity of `tint`."""
+    paint = {"stroke": "currentColor", "fill": "currentColor" if tint else "none"}
+    return element("rect", class_=look, fill_opacity=tint or None, **paint, **attributes)
+
+
+def opaque_box(look: str, edge: float | None = None, dash: str = "", **bounds: float) -> Markup:
     """Draw an outlined rectangle that hides whatever is behind it."""
-    outline = element(
-        "rect", class_=look, fill="none", stroke="currentColor", stroke_width=edge, **bounds
-    )
+    outline = tinted_box(look, stroke_width=edge, stroke_dasharray=dash or None, **bounds)
     return Markup(element("rect", class_="paper", fill="currentColor", **bounds) + outline)
 
 

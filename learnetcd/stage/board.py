@@ -178,6 +178,12 @@ class Board:
         arrows = (arrow for arrow in self.arrows if row.id in (arrow.source, arrow.target))
         return [arrow for arrow in arrows if not self.ends_at_cursor(arrow)]
 
+    def tile_arrows(self, tile: str) -> list[Arrow]:
+        """The arrows of a tile, from left to right. The longest is last, so that none cross."""
+        order = {row.id: number for number, row in enumerate(self.rows)}
+        arrows = (arrow for arrow in self.arrows if tile in (arrow.source, arrow.target))
+        return sorted(arrows, key=lambda a: max(order.get(a.source, -1), order.get(a.target, -1)))
+
     def end_columns(self, row: Row) -> list[int]:
         """The last column of each part on a row, including the events that reach its cursor."""
         events = {a.source for a in self.arrows if a.target == row.id and self.ends_at_cursor(a)}

@@ -13,7 +13,6 @@ import sys
 from collections.abc import Iterable
 
 from textual import events
-from textual.app import ComposeResult
 
 from learnetcd.data_files.browser import Browser
 from learnetcd.data_files.contents import read_data_files
@@ -23,12 +22,13 @@ from learnetcd.data_files.redaction import Redaction
 from learnetcd.errors import UserError
 from learnetcd.progress import show_elapsed
 from learnetcd.text import printable
+from learnetcd_tui.canvas import Line
 from learnetcd_tui.options import flag_for_attribute, reject_conflicting_options
-from learnetcd_tui.pane import Pane, WholeScreenPane
+from learnetcd_tui.pane import Pane
 from learnetcd_tui.recovery import EXIT_CODES
 from learnetcd_tui.stage.data_files import DataFilesScreen
 from learnetcd_tui.terminal import is_ascii_only
-from learnetcd_tui.terminal_app import TerminalApp
+from learnetcd_tui.terminal_app import SinglePaneApp
 
 
 def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
@@ -51,21 +51,16 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     return application.run() or (70 if application.return_code else 0)
 
 
-class DataFilesApplication(TerminalApp[int]):
+class DataFilesApplication(SinglePaneApp):
     """The TUI for a member's files."""
 
-    TITLE = "learnetcd"
-    CSS = "Screen { overflow: hidden; }"
-    ENABLE_COMMAND_PALETTE = False
-
     def __init__(self, screen: DataFilesScreen, *, light: bool, ascii_only: bool) -> None:
-        super().__init__()
+        super().__init__(light=light, ascii_only=ascii_only)
         self._content = screen
-        self._pane = WholeScreenPane(light=light, ascii_only=ascii_only)
 
-    def compose(self) -> ComposeResult:
-        """Mount the pane."""
-        yield self._pane
+    def draw(self, width: int, height: int) -> list[Line]:
+        """All rows."""
+        return self._content.draw(width, height)
 
     def press(self, *keys: str) -> None:
         """Handle keys, and draw the result."""
@@ -73,11 +68,7 @@ class DataFilesApplication(TerminalApp[int]):
             self._content.press(key)
         if self._content.has_quit:
             self.exit(0)
-        self._pane.fill(self._content.draw)
-
-    def on_resize(self) -> None:
-        """Draw for the new size."""
-        self.call_after_refresh(self.press)
+        self.redraw()
 
     def on_mount(self) -> None:
         """Restore the terminal if a signal ends the program. There is nothing to save."""

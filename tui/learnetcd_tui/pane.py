@@ -130,21 +130,6 @@ class Pane(Widget):
         self.post_message(self.Scrolled(self, -1))
 
 
-class WholeScreenPane(Pane):
-    """The only pane of an application that draws its lines itself."""
-
-    def __init__(self, *, light: bool, ascii_only: bool) -> None:
-        super().__init__(PaneSpec("stage", "", "", lambda *_: []), {})
-        self.light, self.ascii = light, ascii_only
-
-    def fill(self, draw: Callable[[int, int], list[Line]]) -> None:
-        """Show the lines that `draw` returns for the terminal's width and height."""
-        width, height = self.app.size
-        self.move(Rect(0, 0, width, height))
-        self.lines = [Line().append(line).fit(width) for line in draw(width, height)]
-        self.refresh()
-
-
 def title_line(
     content: PaneSpec,
     contents: dict[str, PaneSpec],

@@ -1,4 +1,4 @@
-"""The base of all Textual applications, which no input from the terminal can end.
+"""The bases of all Textual applications, which no input from the terminal can end.
 
 Textual's driver raises an exception for a byte that is not UTF-8, which a Latin-1 terminal sends
 for é, and for an escape sequence with an impossible number in it.
@@ -12,9 +12,13 @@ from select import select
 from typing import TypeVar
 
 from textual._xterm_parser import XTermParser
-from textual.app import App
+from textual.app import App, ComposeResult
 from textual.driver import Driver
 from textual.drivers.linux_driver import LinuxDriver
+
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.layout import Rect
+from learnetcd_tui.pane import Pane, PaneSpec
 
 Result = TypeVar("Result")
 
@@ -26,6 +30,38 @@ class TerminalApp(App[Result]):
         """Keep any driver that `TEXTUAL_DRIVER` names, such as the browser's."""
         driver = super().get_driver_class()
         return TolerantDriver if driver is LinuxDriver else driver
+
+
+class SinglePaneApp(TerminalApp[int]):
+    """An application whose only pane fills the terminal."""
+
+    TITLE = "learnetcd"
+    CSS = "Screen { overflow: hidden; }"
+    ENABLE_COMMAND_PALETTE = False
+
+    def __init__(self, *, light: bool, ascii_only: bool) -> None:
+        super().__init__()
+        self.pane = Pane(PaneSpec("stage", "", "", lambda *_: []), {})
+        self.pane.light, self.pane.ascii = light, ascii_only
+
+    def compose(self) -> ComposeResult:
+        """Mount the pane."""
+        yield self.pane
+
+    def draw(self, width: int, height: int) -> list[Line]:
+        """All rows."""
+        raise NotImplementedError
+
+    def redraw(self) -> None:
+        """Show the rows for the terminal's size."""
+        width, height = self.size
+        self.pane.move(Rect(0, 0, width, height))
+        self.pane.lines = [Line().append(line).fit(width) for line in self.draw(width, height)]
+        self.pane.refresh()
+
+    def on_resize(self) -> None:
+        """Draw for the new size."""
+        self.call_after_refresh(self.redraw)
 
 
 class TolerantDriver(LinuxDriver):

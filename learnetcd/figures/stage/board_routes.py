@@ -71,12 +71,7 @@ def _route_tile_to_row(
     tile, row = tiles[tile_id], layout.rows[row_id]
     y = row.lanes.get(arrow.id, row.y)
     down = 1 if y > tile.y else -1
-    # The arrows of one tile lie side by side, with the longest on the right so that none cross.
-    siblings = [other for other in board.arrows if tile_id in (other.source, other.target)]
-    order = list(layout.rows)
-    siblings.sort(key=lambda other: max(
-        order.index(end) if end in order else -1 for end in (other.source, other.target)
-    ))  # fmt: skip
+    siblings = board.tile_arrows(tile_id)
     spacing = min(16, tile.width / len(siblings))
     shift = spacing * (siblings.index(arrow) - (len(siblings) - 1) / 2)
     x, edge = tile.x + shift, tile.y + down * (tile.height / 2 + 2)

@@ -84,7 +84,7 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
 
 
 def draw_link(link: Link, layout: Layout) -> Markup:
-    """A link. A cut one is dashed and crossed, and one that works in one direction is an arrow."""
+    """A link. A cut one is crossed, and dashed or, if one direction works, an arrow."""
     a, b = layout.positions[link.a], layout.positions[link.b]
     gap = (layout.radius + 13) / math.dist(a[:2], b[:2])
     (x1, y1, *_), (x2, y2, *_) = a.toward(b, gap), b.toward(a, gap)
@@ -97,10 +97,7 @@ def draw_link(link: Link, layout: Layout) -> Markup:
         degrees = math.degrees(math.atan2(end.y - start.y, end.x - start.x))
         heading = f"translate({tip.x:.1f} {tip.y:.1f}) rotate({degrees:.0f})"
         marks.append(element("path", d="M0,0L-11,-6V6Z", fill=WIRE, transform=heading))
-        x, y, *_ = a.toward(b, 0.5)
-        y += 22 * (abs(a.y - b.y) < 1)  # below a horizontal link, clear of its messages
-        marks.append(draw_rectangle(Box(0, 0, 62, 16), 4, GROUND, "none", Box(x, y)))
-        marks.append(text(x, y, "one way", FAULT, stroke="none", font_weight=700))
+        marks.append(cross(start.toward(end, gap * 1.2), 6))  # what comes back stops here
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
 

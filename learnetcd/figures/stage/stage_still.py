@@ -103,9 +103,8 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
 
     def rank(index: int) -> tuple[bool, int]:
         kind = kinds[index]
-        return kind not in KIND_PRIORITY or kind in kinds[:index], (*KIND_PRIORITY, kind).index(
-            kind
-        )
+        is_dull = kind not in KIND_PRIORITY or kind in kinds[:index]
+        return is_dull, (*KIND_PRIORITY, kind).index(kind)
 
     numbers = [view.number + index for index in sorted(range(len(kinds)), key=rank)]
     if view.beat.board:  # the kinds are Raft's, so these are evenly spaced instead
@@ -148,11 +147,8 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout]:
 def assemble(shapes: Iterable[Sprite]) -> Markup:
     """Put sprites in their places, from back to front."""
     ordered = sorted(shapes, key=lambda shape: shape.depth)
-    return Markup(
-        "".join(
-            element("g", shape.markup, transform=translate_transform(shape.at)) for shape in ordered
-        )
-    )
+    groups = (element("g", one.markup, transform=translate_transform(one.at)) for one in ordered)
+    return Markup("".join(groups))
 
 
 def timers(frame: Frame, longest_ms: int) -> dict[int, float]:

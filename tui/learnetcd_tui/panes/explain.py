@@ -14,7 +14,7 @@ USAGE_HINT = (
     "Select a member, an entry, a message or an event with the arrow keys or the mouse, then "
     "press ? for an explanation."
 )
-STYLES = {"+": "good", "-": "wall", "~": "down", " ": ""}
+STYLES = {"+": "good", "-": "warn", "~": "down", " ": ""}
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:

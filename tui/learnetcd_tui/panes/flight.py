@@ -9,6 +9,7 @@ click shows all of a message's fields and its cause.
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
+from learnetcd.figures.flight import trip_progress
 from learnetcd.figures.symbols import arrival_text
 from learnetcd.session.views import PacketView
 from learnetcd_tui.canvas import Line, Target, fit
@@ -47,8 +48,7 @@ def draw_message_row(packet: PacketView, selected: Target | None, width: int) ->
     lane = LANE if width >= 64 else 6
     line = Line("*" if packet.new else " ", "changed", target)
     line.add(f"{member_name(sender)} ", "strong", target)
-    done = packet.sent_ms_ago / max(1, packet.sent_ms_ago + packet.arrives_in_ms)
-    at = min(lane - 1, int(done * lane))
+    at = min(lane - 1, int(trip_progress(packet) * lane))
     head = "✕" if packet.blocked else "‖" if packet.held else "▶"
     line.add("━" * at + head, style or "timer", target)
     line.add("╌" * (lane - 1 - at), "rule", target)

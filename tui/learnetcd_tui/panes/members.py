@@ -12,7 +12,7 @@ letter for each side. A proxy gets a row below the members (`proxy`).
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import member_name
+from learnetcd.figures.cluster_map import describe_partition
 from learnetcd.figures.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label, votes_text
 from learnetcd.session.views import ClusterView, MemberView
 from learnetcd_tui.canvas import Line, Target, fit, format_ms, width_of
@@ -162,7 +162,7 @@ def draw_votes(picture: Picture, member: MemberView) -> Line:
     for voter, vote in member.votes:
         if vote is None and len(member.votes) > 3:
             continue  # no room for members that haven't responded
-        line.add(f" {picture.name_of(voter)} {VOTES[vote]}", "good" if vote else "dim")
+        line.add(f" {picture.name_of(voter)} {VOTES[vote]}", "vote" if vote else "dim")
     return line
 
 
@@ -206,7 +206,7 @@ def draw_gap(view: ClusterView, above: MemberView, below: MemberView, width: int
     text = f" cut {view.walls} "
     sides = {partition_side(view.walls, above.id), partition_side(view.walls, below.id)}
     if len(sides) == 1 or "" in sides:  # a member in no group is not cut off
-        cuts = describe_one_way_partitions(view)
+        cuts = "" if "|" in view.walls else describe_partition(view)
         if not cuts or above is not view.members[0]:
             return Line(" " * width)
         text = f" cut {cuts} "
@@ -219,12 +219,3 @@ def partition_side(walls: str, member: int) -> str:
         return ""
     groups = walls.split("|")
     return next((chr(65 + n) for n, group in enumerate(groups) if str(member) in group), "")
-
-
-def describe_one_way_partitions(view: ClusterView) -> str:
-    """Describe asymmetric partitions, which a wall can't show: `S1⇏S3`."""
-    if "|" in view.walls:
-        return ""
-    return "  ".join(
-        f"{member_name(sender)}⇏{member_name(receiver)}" for sender, receiver in view.cuts
-    )

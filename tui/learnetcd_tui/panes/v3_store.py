@@ -145,7 +145,7 @@ def draw_non_key_sections(store: V3StoreView, picture: Picture, width: int) -> l
     if store.branch:
         lines.append(Line(f" last transaction: {store.branch} branch", "strong", member_target))
     for held, found in store.comparisons:
-        symbol, style = ("+", "good") if held else ("-", "wall")
+        symbol, style = ("+", "good") if held else ("-", "warn")
         first, *others = wrap(found, width - 4)
         lines.append(Line(f" {symbol} {first}", style, member_target))
         lines += [Line(f"   {row}", style, member_target) for row in others]

@@ -79,11 +79,7 @@ def _route_tile_to_row(
     tile_id, row_id = sorted((arrow.source, arrow.target), key=lambda end: end not in tiles)
     tile, row = tiles[tile_id], layout.rows[row_id]
     y = row.lanes.get(arrow.id, row.y)
-    # The arrows of one tile lie side by side, with the longest on the right so that none cross.
-    siblings = [other for other in board.arrows if tile_id in (other.source, other.target)]
-    siblings.sort(key=lambda other: max(
-        layout.rows[end].top if end in layout.rows else 0 for end in (other.source, other.target)
-    ))  # fmt: skip
+    siblings = board.tile_arrows(tile_id)
     spacing = 2 if tile.width >= 2 * len(siblings) + 1 else 1
     x = tile.x + (tile.width - 1 - spacing * (len(siblings) - 1)) // 2
     corners = _route_out_of_tile(tile, x + spacing * siblings.index(arrow), y, tiles.values())

@@ -71,7 +71,7 @@ def _draw_line(line: CodeLine, width: int) -> list[Line]:
         for index, text in enumerate(texts)
     ]
     notes = [
-        (f"{'✓' if holds else '✗'} {reason}", "good" if holds else "wall")
+        (f"{'✓' if holds else '✗'} {reason}", "good" if holds else "warn")
         for holds, reason in line.clauses
     ]
     if line.value:

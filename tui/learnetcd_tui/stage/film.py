@@ -6,49 +6,36 @@ Its beats are fixed, so they can be stepped, rewound and played, but not changed
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
 
 from textual import events
-from textual.app import ComposeResult
 
 from learnetcd.stage import Beat, StageView
 from learnetcd.stage.model import Stop
-from learnetcd_tui.pane import Pane, WholeScreenPane
+from learnetcd_tui.canvas import Line
+from learnetcd_tui.pane import Pane
 from learnetcd_tui.stage.code import scrolled
 from learnetcd_tui.stage.player import READING_S
 from learnetcd_tui.stage.screen import draw_film
 from learnetcd_tui.stage.state import StageState, duration_s
 from learnetcd_tui.terminal import is_animation_enabled, is_ascii_only
-from learnetcd_tui.terminal_app import TerminalApp
+from learnetcd_tui.terminal_app import SinglePaneApp
 
 FRAME_S = 1 / 20
 
 
-class FilmApplication(TerminalApp[None]):
+class FilmApplication(SinglePaneApp):
     """One pane with the stage."""
 
-    ENABLE_COMMAND_PALETTE = False
-    CSS = "Screen { overflow: hidden; }"
-
     def __init__(self, title: str, beats: Sequence[Beat], *, light: bool = False) -> None:
-        super().__init__()
+        super().__init__(light=light, ascii_only=is_ascii_only())
         self.film_title, self.beats = title, beats
         self.number, self.elapsed_s, self.code_scroll = 0, 0.0, 0
         self.is_playing = self.is_animating = self.shows_why = False
-        self.pane = WholeScreenPane(light=light, ascii_only=is_ascii_only())
-
-    def compose(self) -> ComposeResult:
-        """Mount the pane."""
-        yield self.pane
 
     def on_mount(self) -> None:
         """Start the animation's clock."""
         self.set_interval(FRAME_S, self.advance_time)
         self.redraw()
-
-    def on_resize(self) -> None:
-        """Fill the terminal."""
-        self.call_after_refresh(self.redraw)
 
     def on_key(self, event: events.Key) -> None:
         """Handle a key."""
@@ -99,7 +86,7 @@ class FilmApplication(TerminalApp[None]):
             self.is_animating = self.elapsed_s < duration
             self.redraw()
 
-    def redraw(self) -> None:
+    def draw(self, width: int, height: int) -> list[Line]:
         """Draw the current beat. The last one always shows its reason."""
         at_end = self.number == len(self.beats) - 1
         has_client = any(beat.after.clients for beat in self.beats)
@@ -120,4 +107,4 @@ class FilmApplication(TerminalApp[None]):
             shows_code=any(beat.code for beat in self.beats),
             code_scroll=self.code_scroll,
         )
-        self.pane.fill(partial(draw_film, state))
+        return draw_film(state, width, height)

@@ -8,7 +8,7 @@ from itertools import product
 from learnetcd.figures.geometry import interpolate
 from learnetcd.stage import CLIENT, Flight, Frame, Link, Member, Message
 from learnetcd.stage.labels import abbreviate
-from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.stage.geometry import member_boxes, route
 from learnetcd_tui.stage.grid import Box, Grid, Point, clip_text
 from learnetcd_tui.stage.members import draw_client, draw_member
@@ -71,19 +71,19 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
 
 def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
     """Put a member's notes below, above or beside it, where they cover the least."""
-    own, height = boxes[member.id], len(member.notes)
-    width = max(map(width_of, member.notes), default=0)
-    x = max(0, min(own.x + (own.width - width) // 2, grid.width - width))
-    beside = (own.x + own.width + 1, own.y), (own.x - width - 1, own.y)
-    places = [
-        Box(left, top, width, height)
-        for left, top in ((x, own.y + own.height), (x, own.y - height), *beside)
-        if height and 0 <= left <= grid.width - width and 0 <= top <= grid.height - height
-    ]
+    own, places = boxes[member.id], {}
+    for length in (30, 14) if member.notes else ():
+        rows = [row for note in member.notes for row in wrap(note, length)] or [""]
+        width, height = max(map(width_of, rows)), len(rows)
+        x = max(0, min(own.x + (own.width - width) // 2, grid.width - width))
+        beside = (own.x + own.width + 1, own.y), (own.x - width - 1, own.y)
+        for left, top in ((x, own.y + own.height), (x, own.y - height), *beside):
+            if 0 <= left <= grid.width - width and 0 <= top <= grid.height - height:
+                places[Box(left, top, width, height)] = rows
     free = (box for box in places if not any(map(box.overlaps, boxes.values())))
     if box := min(free, key=grid.count_filled, default=None):
-        for row, note in enumerate(member.notes):
-            grid.put(box.x, box.y + row, note.center(width))
+        for number, row in enumerate(places[box]):
+            grid.put(box.x, box.y + number, row.center(box.width))
     return box
 
 

@@ -84,7 +84,7 @@ def draw_film(state: StageState, width: int, height: int) -> list[Line]:
     title = Line(" learnetcd  ", "dim").add(state.view.title, "strong")
     if beat.after.violation:
         title = Line(" ").add(f" ✗ {beat.after.violation} ", "bad")
-    text = draw_sentence(state, room) + _rows(beat.why * state.shows_why, room, "title")
+    text = draw_sentence(state, room) + _rows(beat.why * state.shows_why, room, "")
     text = text[: max(1, height - 4 - MIN_PICTURE_ROWS)]
     text += [Line()] * (min(TEXT_ROWS - 1, height // (12 if state.shows_code else 4)) - len(text))
     text += _draw_progress_track(state.view, room, hides_future=False)
@@ -198,7 +198,7 @@ def _draw_caption(picture: Picture, state: StageState, width: int, height: int) 
                 f"{symbol} {sentence}", width, {"+": "good", "-": "warn"}.get(symbol, "")
             )
     elif state.shows_why:
-        lines += _rows(beat.why + (f" [{beat.citation}]" if beat.citation else ""), width, "title")
+        lines += _rows(beat.why + (f" [{beat.citation}]" if beat.citation else ""), width, "")
     elif picture.card:
         lines += _draw_question(picture, width)
     else:
@@ -211,6 +211,8 @@ def _draw_caption(picture: Picture, state: StageState, width: int, height: int) 
         if not is_short and len(lines) <= rows - 2:
             lines += [Line()] * (rows - 2 - len(lines))
             lines += _draw_progress_track(state.view, width, hides_future=state.hides_future)
+    if len(lines) > rows and not is_short:
+        del lines[0]  # the blank row gives way before the picture does
     return lines + [Line()] * (rows - len(lines))
 
 
