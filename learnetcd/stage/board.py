@@ -21,8 +21,8 @@ from typing import Literal
 from learnetcd.fast_dataclass import fast_dataclass
 
 Tone = Literal["plain", "muted", "good", "active", "bad"]
-"""The meaning of a color: `good` is committed or correct, `active` is in progress, and `bad` is a
-fault or a stale belief. Color is never the only sign, because the text says the same."""
+"""The meaning of a color: `good` is committed, `active` is in progress, and `bad` is a fault or a
+loss, but never a correct refusal. Color is never the only sign, because the text says the same."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -69,6 +69,13 @@ class Row:
     """At most three lines of text on the row, after its last tile or line."""
     is_code: bool = False
     """Whether the label is a key."""
+    evidence: tuple[str, ...] = ()
+    """The IDs of the parts that its text is about. They are subjects whenever the row is."""
+
+    @property
+    def texts(self) -> tuple[Text, ...]:
+        """The lines of its card, and its notes."""
+        return (*(self.card.lines if self.card else ()), *self.notes)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -144,6 +151,9 @@ class Arrow:
     """Between two tiles, whether the target takes the horizontal part instead."""
 
 
+Part = Row | Tile | Line | ColumnBand | Marker | Arrow
+
+
 @fast_dataclass(frozen=True, slots=True)
 class Board:
     """One picture at one step."""
@@ -161,7 +171,12 @@ class Board:
     description: str = ""
     """The picture in a few sentences, for screen readers."""
     subjects: tuple[str, ...] = ()
-    """The IDs of the parts that the beat is about. A row's ID stands for its head and its notes."""
+    """The IDs of parts that the beat is about even if they did not change (`pictures.focus`)."""
+
+    @property
+    def parts(self) -> tuple[Part, ...]:
+        """Everything that has an ID. That of a row stands for its head and its notes."""
+        return (*self.rows, *self.tiles, *self.lines, *self.bands, *self.markers, *self.arrows)
 
     def is_present(self, column: int) -> bool:
         """Whether a column is in a tinted band."""

@@ -39,7 +39,7 @@ from learnetcd.stage.pictures.catalog import (
 )
 from learnetcd.stage.pictures.focus import with_boards
 from learnetcd.stage.pictures.picture import BeatContext, Picture
-from learnetcd.stage.senders import in_second_person, name_clients, name_sender
+from learnetcd.stage.senders import name_clients, name_sender
 from learnetcd.stage.spans import Span, recorded_span
 from learnetcd.stage.steps import MINOR_KINDS
 
@@ -111,7 +111,7 @@ class Passage:
         if caption := self._caption:
             return text._replace(caption=caption.text, why=caption.why or text.why)
         if self._picture and (description := self._picture.describe(self.situation)):
-            return text._replace(caption=in_second_person(description))
+            return text._replace(caption=description)
         return text
 
     @cached_property
@@ -134,9 +134,9 @@ class Passage:
         beat = build_beat(span, self.text, self.parts[0].memory, self.parts[-1].memory_after)
         if len(self.parts) > 1:
             beat = replace(beat, flights=abridge_flights(beat.flights))
-        if self._picture is None or self._previous is None:
-            return replace(beat, after=label_members(beat.after, self._labels))
-        return with_boards(beat, self._previous.board, self.board)
+        if self.board and self._previous and self._previous.board:
+            return with_boards(beat, self._previous.board, self.board)
+        return replace(beat, after=label_members(beat.after, self._labels))
 
 
 def _importance(text: BeatText) -> tuple[int, bool, bool]:

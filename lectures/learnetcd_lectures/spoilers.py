@@ -22,6 +22,7 @@ from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Frame, Stage, StageView
 from learnetcd.stage.board import Board, Row
 from learnetcd.stage.notes import Label
+from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
 
@@ -87,7 +88,7 @@ def without_warnings(board: Board, *, is_voting: bool) -> Board:
         markers=tuple(marker for marker in board.markers if marker.tone != "bad"),
         arrows=tuple(replace(a, tone="active") if a.tone == "bad" else a for a in board.arrows),
     )
-    return board if neutral == board else replace(neutral, description=_describe(neutral))
+    return board if neutral == board else replace(neutral, description=describe_rows(neutral))
 
 
 def _row_without_warnings(row: Row, is_voting: bool) -> Row:
@@ -95,20 +96,10 @@ def _row_without_warnings(row: Row, is_voting: bool) -> Row:
         tone = "plain" if card.tone == "bad" else card.tone
         lines = tuple(line for line in card.lines if line.tone != "bad")
         row = replace(row, card=replace(card, lines=lines, tone=tone))
-    # A red note reports a failed request, which the class must see as it happens. It goes together
-    # with the other notes, because a transaction's branches reveal that its comparison failed.
-    is_spoiler = any(note.tone == "bad" or isinstance(note, Label) for note in row.notes)
+    # A cross or a red note reports a failed request, which the class must see as it happens. It
+    # goes with the other notes, because a transaction's branches reveal that its comparison failed.
+    is_spoiler = any(n.tone == "bad" or "✕" in n.text or isinstance(n, Label) for n in row.notes)
     return replace(row, notes=()) if is_spoiler and is_voting else row
-
-
-def _describe(board: Board) -> str:
-    """Read out what is left on each row, because the board's own description has the warnings."""
-    sentences = []
-    for row in board.rows:
-        texts = [text.text for text in (*(row.card.lines if row.card else ()), *row.notes)]
-        texts += [tile.text for tile in board.tiles if tile.row == row.id]
-        sentences.append(f"{row.label}: {', '.join(texts) or 'nothing'}.")
-    return " ".join(sentences)
 
 
 class LectureStage(Stage):

@@ -3,7 +3,7 @@
 To add a picture, write a module that defines a `Picture`, and list it in `catalog`. No renderer has
 to change.
 
-Modules, in reading order: `picture`, `keys`, `store`, `kubernetes`, `calls`, `history`, `contents`,
-`wal`, `disk_captions`, `disk`, `member`, `database`, `catalog`, `vital_signs` and
+Modules, in reading order: `picture`, `focus`, `keys`, `store`, `kubernetes`, `calls`, `history`,
+`contents`, `wal`, `disk_captions`, `disk`, `member`, `database`, `catalog`, `vital_signs` and
 `node_layers` (for incidents).
 """

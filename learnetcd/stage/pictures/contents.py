@@ -8,6 +8,7 @@ from learnetcd.core.member import namespace
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, WatchRequest
+from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.store.store import Store
@@ -19,7 +20,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import client_line, request_text
 from learnetcd.simulator.world import World
 from learnetcd.stage import labels
-from learnetcd.stage.board import Row, Text, Tile
+from learnetcd.stage.board import Card, Row, Text
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.text import count, printable, shorten
 
@@ -34,7 +35,7 @@ RECENT_REQUESTS = 20
 
 def fit(text: str, length: int = TILE_LENGTH) -> str:
     """Return user text as one line of at most this length."""
-    return shorten(printable(text), length)
+    return shorten(printable(text[: length + 1]), length)
 
 
 def entry_label(entry: Entry) -> str:
@@ -61,13 +62,13 @@ def v3_contents(store: object) -> list[str]:
         return []
     if len(store.keys.newest) > MAX_LISTED_KEYS:
         return [count(store.keys.key_count, "key")]
-    return [
-        _format_key_value(
-            key.decode(errors="replace"), record.kv.value[:80].decode(errors="replace")
-        )
-        for key, record in store.keys.newest
-        if not record.is_tombstone
-    ]
+    return [record_text(record) for _, record in store.keys.newest if not record.is_tombstone]
+
+
+def record_text(record: Record) -> str:
+    """One version in a v3 store: `x=1`, `x deleted`."""
+    key, value = (data[:80].decode(errors="replace") for data in (record.kv.key, record.kv.value))
+    return f"{key} deleted" if record.is_tombstone else _format_key_value(key, value)
 
 
 def store_contents(member: Member) -> list[str]:
@@ -80,12 +81,14 @@ def _format_key_value(key: str, value: str) -> str:
 
 
 def format_contents(contents: Sequence[str], length: int) -> str:
-    """List as many keys as fit: `x=1 y=2 +3`."""
+    """List as many keys as fit: `x=1 y=2, 3 more`."""
     for shown in range(len(contents), 0, -1):
-        hidden = [f"+{len(contents) - shown}"] if shown < len(contents) else []
-        if len(text := printable(" ".join([*contents[:shown], *hidden]))) <= length:
+        hidden = f", {len(contents) - shown} more" if shown < len(contents) else ""
+        if len(text := printable(" ".join(contents[:shown]) + hidden)) <= length:
             return text
-    return fit(contents[0], length) if contents else "empty"
+    return (
+        count(len(contents), "key") if contents[1:] else fit("".join(contents), length) or "empty"
+    )
 
 
 def store_line(member: Member) -> Text:
@@ -127,15 +130,12 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
     return max(reversed(records), key=relevance, default=None)
 
 
-def client_name(situation: BeatContext, record: ClientRecord | None) -> str:
-    """The name of a request's client."""
-    return situation.client_names.get(record.request_id, "client") if record else "client"
-
-
-def client_row_id(situation: BeatContext, record: ClientRecord | None) -> str:
-    """The ID of the row of a request's client, so that no client inherits another one's card."""
-    name = client_name(situation, record)
-    return name if name == "client" else f"client {name}"
+def client_row(situation: BeatContext, record: ClientRecord, status: Text) -> Row:
+    """The card of a request. Its ID has the client's name, so that no other client inherits it."""
+    name = situation.client_names.get(record.request_id, "")
+    lines = Text(request_label(record), style="code"), status
+    card = Card(lines, "bad" if status.tone == "bad" else "plain")
+    return Row(f"client {name}".strip(), name or "client", card)
 
 
 def request_label(record: ClientRecord) -> str:
@@ -152,28 +152,14 @@ def response_label(record: ClientRecord) -> Text:
             return Text("unknown", "bad")
         case "refused":
             is_missing = client_line(record).endswith("rejected 100")
-            return Text("not found") if is_missing else Text("rejected", "bad")
-    result = client_line(record).partition(" done")[2].strip() if is_read(record.request) else ""
-    return Text("not found") if result == "0 keys" else Text(fit(result or "OK"), "good")
+            return Text("not found" if is_missing else "rejected")
+    if not is_read(record.request):
+        return Text("OK", "good")
+    result = client_line(record).partition(" done")[2].strip()
+    return Text("not found" if result == "0 keys" else fit(result or "OK"))
 
 
 def uses_both_apis(world: World) -> bool:
     """Whether recent clients have used both the v2 and the v3 API."""
     kinds = {type(record.request) for record in world.clients.latest(RECENT_REQUESTS)}
     return {KeyRequest, V3Request} <= kinds
-
-
-def describe_rows(rows: Sequence[Row], tiles: Sequence[Tile]) -> str:
-    """Read a board out, row by row."""
-    sentences = []
-    for row in rows:
-        texts = [line.text for line in row.card.lines] if row.card else []
-        texts += [
-            tile.text + (" (gone)" if tile.style == "dashed" else "")
-            for tile in sorted(tiles, key=lambda tile: tile.first)
-            if tile.row == row.id
-        ]
-        texts += [note.text for note in row.notes]
-        place = f"{row.group}, {row.label}" if row.group else row.label
-        sentences.append(f"{place}: {', '.join(texts) or 'nothing'}.")
-    return " ".join(sentences)

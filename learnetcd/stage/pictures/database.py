@@ -17,9 +17,9 @@ from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.disks.database_file import EMPTY_BYTES
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Card, Marker, Row, Text, Tile
+from learnetcd.stage.board import Board, Marker, Part, Row, Text, Tile
 from learnetcd.stage.pictures import contents
-from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.text import count
 
 MIN_COLUMNS, MAX_COLUMNS = 5, 7
@@ -31,7 +31,7 @@ def draw(situation: BeatContext) -> Board:
     member, group = situation.world.machine(id_).member, f"{member_name(id_)}'s database"
     if member is None:
         row = Row("file", "file", group=group, notes=(Text("the member is down", "bad"),))
-        return Board("record", (), (row,), description=contents.describe_rows([row], []))
+        return build_board("record", (), [row])
     tiles = _record_tiles(member)
     keys, size, quota = member.v3.store.keys, member.v3.database_bytes, member.config.quota_bytes
     hidden = len(keys.records) - MAX_COLUMNS
@@ -40,34 +40,20 @@ def draw(situation: BeatContext) -> Board:
     if 0 < quota < size:
         size_note = Text(f"{size:,} bytes: over the quota", "bad")
     is_full = bool(member.v3.store.alarms)
-    alarm = Text("NOSPACE: no writes", "bad") if is_full else Text("none", "good")
+    alarm = Text("NOSPACE: no writes", "bad") if is_full else Text("none")
     current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
-    rows = [
+    parts: list[Part] = [
         Row("file", "file", group=group, notes=notes),
         Row("size", "file size", group=group, notes=(size_note,)),
         Row("keys", "current keys", group=group, notes=(Text(current, style="code"),)),
-        Row("alarm", "alarm", group=group, notes=(alarm,)),
+        Row("alarm", "alarm", group=group, notes=(alarm,), evidence=("size", "quota")),
     ]
     if record := contents.current_request(situation, contents.recent_requests(situation.world)):
-        response = contents.response_label(record)
-        lines = (Text(contents.request_label(record), style="code"), response)
-        card = Card(lines, "bad" if response.tone == "bad" else "plain")
-        if 0 < record.answered_in <= situation.before.step:  # it belongs to an earlier beat
-            card = Card(tuple(replace(line, tone="muted") for line in lines), "muted")
-        row_id = contents.client_row_id(situation, record)
-        rows.append(Row(row_id, contents.client_name(situation, record), card))
+        parts.append(contents.client_row(situation, record, contents.response_label(record)))
     columns = max(MIN_COLUMNS, len(tiles))
-    markers = []
     if size and 0 < (room := _record_capacity(quota)) <= columns:
-        markers.append(Marker("quota", "file", room - 1, "divider", f"quota: {quota:,} bytes"))
-    return Board(
-        "record",
-        tuple(str(number + 1) for number in range(columns)),
-        tuple(rows),
-        tuple(tiles),
-        markers=tuple(markers),
-        description=contents.describe_rows(rows, tiles),
-    )
+        parts.append(Marker("quota", "file", room - 1, "divider", f"quota: {quota:,} bytes"))
+    return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
 
 
 def _record_capacity(size: int) -> int:
@@ -78,12 +64,9 @@ def _record_capacity(size: int) -> int:
 def _record_tiles(member: Member) -> list[Tile]:
     keys, tiles = member.v3.store.keys, list[Tile]()
     for column, record in enumerate(islice(keys.changes(0), MAX_COLUMNS)):
-        key = record.kv.key.decode(errors="replace")
-        value = record.kv.value[:80].decode(errors="replace")
-        text = f"{key} deleted" if record.is_tombstone else f"{key}={value}"
         is_current = not record.is_tombstone and keys.get(record.kv.key) == record.kv
         id_ = f"record {record.revision.main} {record.kv.key!r}"
-        tile = Tile(id_, "file", column, column, contents.fit(text))
+        tile = Tile(id_, "file", column, column, contents.fit(contents.record_text(record)))
         tiles.append(replace(tile, style="filled") if is_current else tile)
     for column in range(len(tiles), min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))):
         tiles.append(Tile(f"free {column}", "file", column, column, "free", "muted", "dashed"))

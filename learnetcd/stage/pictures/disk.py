@@ -2,7 +2,7 @@
 
                            1     2     3     4
     memory   log                     [x=2] [y=2]
-             store       [ x=2 y=1       ]             applied up to 3
+             store       [ x=2 y=1       ]
     disk     WAL         :x=1: :y=1: [x=2]|[y=2]       not synced
              snapshot    [ x=1 y=1 ]
     S1, the leader       =================|            what it has counted for this member
@@ -25,16 +25,11 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.disk_faults import SOUND
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Row, Text, Tile, Tone
+from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
 from learnetcd.stage.pictures import contents
-from learnetcd.stage.pictures.contents import (
-    TILE_LENGTH,
-    entry_label,
-    format_contents,
-    member_events,
-)
+from learnetcd.stage.pictures.contents import entry_label, format_contents, member_events
 from learnetcd.stage.pictures.disk_captions import describe
-from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import WalContents, has_torn_record, read_wal
 
 MIN_COLUMNS, MAX_COLUMNS = 4, 7
@@ -53,6 +48,8 @@ class DiskDrawing:
         self.name = member_name(self.id)
         self.member = self.world.machine(self.id).member
         self.wal = read_wal(self.world, self.id)
+        existed = self.id in situation.before.member_ids
+        self.wal_before = read_wal(situation.before, self.id) if existed else self.wal
         self.events = member_events(situation, self.id)
         self.has_restarted = self.happened(storage.MemberStarted)
         self.erased: Member | None = None
@@ -65,17 +62,13 @@ class DiskDrawing:
             entries = self.old_wal.entries.values()
             self.lost = [entry for entry in entries if entry.index > self.wal.last_index]
         self.peer = _peer_of(self.world, self.id)
-        memory = self.member or self.erased
+        self.memory = memory = self.member or self.erased
         last = max(self.wal.last_index, memory.raft.log.last_index if memory else 0)
         if self.peer is not None:
             last = max(last, min(self.peer.raft.log.last_index, MAX_COLUMNS - 1))
         last += 1  # room for the notes
         self.first, self.last = max(1, last - MAX_COLUMNS + 1), max(last, MIN_COLUMNS)
-        self.rows: list[Row] = []
-        self.tiles: list[Tile] = []
-        self.lines: list[Line] = []
-        self.markers: list[Marker] = []
-        self.arrows: list[Arrow] = []
+        self.parts: list[Part] = []
 
     def board(self) -> Board:
         """Draw all rows."""
@@ -85,17 +78,7 @@ class DiskDrawing:
         self._draw_snapshot()
         self._draw_peer()
         self._draw_client()
-        ids = {tile.id for tile in self.tiles} | {row.id for row in self.rows}
-        return Board(
-            "log index",
-            tuple(map(str, range(self.first, self.last + 1))),
-            tuple(self.rows),
-            tuple(self.tiles),
-            tuple(self.lines),
-            markers=tuple(self.markers),
-            arrows=tuple(arrow for arrow in self.arrows if {arrow.source, arrow.target} <= ids),
-            description=contents.describe_rows(self.rows, self.tiles),
-        )
+        return build_board("log index", map(str, range(self.first, self.last + 1)), self.parts)
 
     def happened(self, kind: type[TraceEvent]) -> bool:
         """Whether the member had such an event in this beat."""
@@ -108,35 +91,35 @@ class DiskDrawing:
         if self.member is not None:
             state = f"{world_queries.role_name(self.world, self.id)}, term {self.member.raft.term}"
         group = f"{self.name}'s memory ({state})"
-        self.rows.append(Row(name, name, group=group, notes=(note,) if note else ()))
+        notes = (note,) if note else ()
+        self.parts.append(Row(name, name, group=group, notes=notes, evidence=(f"{name} prefix",)))
 
     def _draw_log(self) -> None:
         note = None
-        if memory := self.member or self.erased:
-            log = memory.raft.log
+        if self.memory:
+            log = self.memory.raft.log
             for entry in log.entries(max(self.first, log.first_index), log.last_index):
                 tile = self._entry_tile("log", entry)
                 if self.member is None:
                     tile = replace(tile, tone="muted", style="dashed")
                 elif entry.index > self.wal.synced_index:
                     tile = replace(tile, style="outline")
-                self.tiles.append(tile)
+                self.parts.append(tile)
             if self.member and log.first_index > self.first:
                 tile = self._prefix_tile("log", log.first_index - 1, "discarded")
-                self.tiles.append(replace(tile, tone="muted", style="dashed"))
+                self.parts.append(replace(tile, tone="muted", style="dashed"))
             if self.has_restarted and self.member:
                 ends = f"WAL {log.last_index}", f"log {log.last_index}"
-                self.arrows.append(Arrow("load log", *ends, "load"))
+                self.parts.append(Arrow("load log", *ends, "load"))
             elif self.happened(replication.SnapshotNotNeeded):
-                note = Text("kept", "good")
+                note = Text("kept")
             elif log.last_index > log.commit_index:
                 is_known = self._entry_color(log.entry(log.last_index)) == "good"
                 note = None if is_known else Text("not committed", "active")
         self._memory_row("log", note if self.member else Text("erased", "bad"))
 
     def _draw_stores(self) -> None:
-        memory = self.member or self.erased
-        if memory is None:
+        if (memory := self.memory) is None:
             self._memory_row("store", Text("erased", "bad"))
             return
         v2, v3 = contents.v2_contents(memory.store), contents.v3_contents(memory.v3.store)
@@ -150,10 +133,10 @@ class DiskDrawing:
                 tile = self._prefix_tile(row, memory.applied_index, text)
                 if self.member is None:
                     tile = replace(tile, tone="muted", style="dashed")
-                self.tiles.append(tile)
+                self.parts.append(tile)
         if self._has_loaded_snapshot():
             target = f"{next(iter(stores))} prefix"
-            self.arrows.append(Arrow("load store", "snapshot prefix", target, "load"))
+            self.parts.append(Arrow("load store", "snapshot prefix", target, "load"))
 
     def _has_loaded_snapshot(self) -> bool:
         has_loaded = self.has_restarted or self.happened(storage.StoreRestored)
@@ -172,8 +155,8 @@ class DiskDrawing:
         if has_crashed and indexes[:1] == [self.wal.replaced_index + 1]:
             return Text(f"replayed up to {applied}", "active")
         if row != "v2 store" and not memory.v3.store.is_new and not self._is_about_raft():
-            return Text(f"revision {memory.v3.store.revision}", "good")
-        return self._note_if_room(applied, Text(f"applied up to {applied}", "good"))
+            return Text(f"revision {memory.v3.store.revision}")
+        return None
 
     def _is_about_raft(self) -> bool:
         """Whether the run follows the Raft paper, which has log indexes but no revisions."""
@@ -184,7 +167,8 @@ class DiskDrawing:
     def _disk_row(self, name: str, note: Text | None) -> None:
         fault = self.world.machine(self.id).disk_fault
         group = f"{self.name}'s disk" + ("" if fault == SOUND else f" ({fault})")
-        self.rows.append(Row(name, name, group=group, notes=(note,) if note else ()))
+        notes, evidence = (note,) if note else (), ("fsync",) if name == "WAL" else ()
+        self.parts.append(Row(name, name, group=group, notes=notes, evidence=evidence))
 
     def _draw_wal(self) -> None:
         wal, note = self.wal, None
@@ -200,7 +184,7 @@ class DiskDrawing:
                 tile = replace(tile, tone="bad", style="outline")
                 note = Text("the fsync was a lie", "bad")
             if index >= self.first:
-                self.tiles.append(tile)
+                self.parts.append(tile)
         lost = [self._entry_tile("WAL", entry) for entry in self.lost if entry.index >= self.first]
         lost = [replace(tile, tone="bad", style="dashed") for tile in lost]
         if lost and self.old_wal:
@@ -211,11 +195,11 @@ class DiskDrawing:
                 note = Text("torn", "bad")
         elif self.has_restarted and has_torn_record(self.situation.before, self.id):
             note = Text("tear removed", "active")
-        self.tiles += lost
+        self.parts += lost
         self._disk_row("WAL", note)
         if wal.synced_index >= self.first:
             column = wal.synced_index - self.first
-            self.markers.append(Marker("fsync", "WAL", column, "divider", "synced"))
+            self.parts.append(Marker("fsync", "WAL", column, "divider", "synced"))
 
     def _draw_snapshot(self) -> None:
         snapshot = self.wal.snapshot
@@ -223,9 +207,8 @@ class DiskDrawing:
             keys = contents.v2_contents(snapshot.state) + contents.v3_contents(snapshot.v3)
             text = format_contents(keys, self._space_after(snapshot.index))
             tile = self._prefix_tile("snapshot", snapshot.index, text)
-            self.tiles.append(replace(tile, style="filled"))
-            note = Text(f"covers 1 to {snapshot.index}", "muted")
-            self._disk_row("snapshot", self._note_if_room(snapshot.index, note))
+            self.parts.append(replace(tile, style="filled"))
+            self._disk_row("snapshot", None)
         elif self.world.config(self.id).snapshot_entries <= FREQUENT_SNAPSHOTS:
             self._disk_row("snapshot", Text("none yet", "muted"))
 
@@ -235,7 +218,7 @@ class DiskDrawing:
         """Draw the leader's view of this member, or the slowest follower of this leader."""
         if (peer := self.peer) is None:
             if not world_queries.has_leader(self.world):
-                self.rows.append(Row("peer", "no leader", Card(tone="muted")))
+                self.parts.append(Row("peer", "no leader", Card(tone="muted")))
             return
         name, log = member_name(peer.id), peer.raft.log
         tone: Tone = "plain"
@@ -255,15 +238,14 @@ class DiskDrawing:
         if sent := self._snapshot_in_transit(peer.id):
             notes = (self._transfer_note(sent),)
             tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
-            self.tiles.append(replace(tile, tone=notes[0].tone))
+            self.parts.append(replace(tile, tone=notes[0].tone))
             if sent.sender == self.id:
-                self.arrows.append(Arrow("send", "snapshot prefix", tile.id))
+                self.parts.append(Arrow("send", "snapshot prefix", tile.id))
         elif index >= self.first:
             column = min(index, self.last) - self.first
-            color: Tone = "bad" if tone == "bad" else "good"
-            self.lines.append(Line("peer log", "peer", -1, column, color, is_cursor=True))
+            self.parts.append(Line("peer log", "peer", -1, column, tone, is_cursor=True))
         card = Card((contents.store_line(peer), note), tone)
-        self.rows.append(Row("peer", label, card, notes=notes))
+        self.parts.append(Row("peer", label, card, notes=notes))
 
     def _snapshot_in_transit(self, peer: int) -> InstallSnapshot | None:
         """A snapshot between the two members that is on its way, or has arrived in this beat."""
@@ -276,7 +258,7 @@ class DiskDrawing:
     def _transfer_note(self, sent: InstallSnapshot) -> Text:
         events = member_events(self.situation, sent.receiver)
         if any(isinstance(event, storage.StoreRestored) for event in events):
-            return Text("installed", "good")
+            return Text("installed")
         if any(isinstance(event, replication.SnapshotAccepted) for event in events):
             return Text("received", "active")
         if any(isinstance(event, replication.SnapshotNotNeeded) for event in events):
@@ -288,19 +270,12 @@ class DiskDrawing:
         record = contents.current_request(self.situation, records)
         if record is None or record.request_id not in self.situation.client_names:
             return
-        row = contents.client_row_id(self.situation, record)
         response = contents.response_label(record)
-        tone: Tone = "plain"
         if record.outcome == "done" and not is_read(record.request):
             entry = next(self._request_entries(record.request_id), None)
             if entry is not None and self._is_lost(entry):
-                tone, response = "bad", Text("OK, but it is lost", "bad")
-                if self.first <= entry.index <= self.last:
-                    column = entry.index - self.first
-                    label = f"{entry_label(entry)} is gone"
-                    self.markers.append(Marker("lost", row, column, "cross", label, "bad"))
-        card = Card((Text(contents.request_label(record), style="code"), response), tone)
-        self.rows.append(Row(row, contents.client_name(self.situation, record), card))
+                response = Text("OK, but it is lost", "bad")
+        self.parts.append(contents.client_row(self.situation, record, response))
 
     def _request_entries(self, request_id: int) -> Iterator[Entry]:
         for world in (self.world, *reversed(self.situation.earlier)):
@@ -328,21 +303,17 @@ class DiskDrawing:
         return "good" if is_committed else "active"
 
     def _entry_tile(self, row: str, entry: Entry) -> Tile:
-        column, text = entry.index - self.first, entry_label(entry)
-        return Tile(
-            f"{row} {entry.index}", row, column, column, text, self._entry_color(entry), "filled"
-        )
+        column, old = entry.index - self.first, self.wal_before.entries.get(entry.index, entry)
+        was = "" if old.term == entry.term else entry_label(old)
+        place = f"{row} {entry.index}", row, column, column
+        return Tile(*place, entry_label(entry), self._entry_color(entry), "filled", was)
 
     def _prefix_tile(self, row: str, index: int, text: str) -> Tile:
         """A tile that stands for all entries up to an index."""
         return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
 
-    def _note_if_room(self, index: int, note: Text) -> Text | None:
-        """Keep a note that only repeats the picture if there is room for it."""
-        return note if index <= self.last - 2 else None
-
     def _space_after(self, index: int) -> int:
-        return max(TILE_LENGTH, 7 * (index - self.first + 1))
+        return max(contents.TILE_LENGTH, 7 * (index - self.first + 1))
 
 
 def _last_world_with(situation: BeatContext, member: int) -> World | None:

@@ -1,8 +1,8 @@
 """The subjects of a board: the parts that are drawn at full strength while the rest recedes.
 
-One rule serves every picture. A beat is about what it added or changed, and about the rows and
-tiles that those parts touch. Where the evidence is something that did not change, such as a stale
-belief, the picture lists it in `Board.subjects` itself.
+One rule serves every picture: a beat is about the parts that say something new, and those that its
+caption names. They bring their context with them, such as the row of a tile. Evidence that did not
+change, such as the version that makes a belief stale, comes in through `Row.evidence`.
 """
 
 from __future__ import annotations
@@ -10,49 +10,66 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 
-from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Row, Tile
+from learnetcd.stage.board import Arrow, Board, ColumnBand, CountdownRing, Marker, Part, Row, Tile
 from learnetcd.stage.model import Beat
-from learnetcd.stage.sentence import Sentence
-
-Part = Row | Tile | Line | ColumnBand | Marker | Arrow
+from learnetcd.stage.sentence import Noun, Sentence
 
 
-def with_boards(beat: Beat, before: Board | None, after: Board | None) -> Beat:
+def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     """Show a beat as the change from one board to the next."""
-    assert before is not None
-    assert after is not None
-    old = {part.id: _news(part, before) for part in _parts(before)}
-    changed = (part.id for part in _parts(after) if _news(part, after) != old.get(part.id))
-    named = Sentence(beat.caption).elements
-    subjects = with_context(after, (*after.subjects, *changed, *named))
-    return replace(beat, flights=(), board=after, board_before=before, subjects=subjects)
+    after = replace(after, rows=tuple(_with_refill(row, before) for row in after.rows))
+    caption = Sentence(*(_on_board(part, after) for part in beat.sentence))
+    known = {part.id: _facts(part, before) for part in before.parts}
+    news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
+    countdowns = [row.id for row in after.rows if _ring(row)]  # all that a wait changes
+    subjects = with_context(after, [*after.subjects, *news, *caption.elements] or countdowns)
+    return replace(
+        beat, caption=caption, flights=(), board=after, board_before=before, subjects=subjects
+    )
 
 
 def with_context(board: Board, ids: Iterable[str]) -> tuple[str, ...]:
-    """These parts, the ends of those that are arrows, and the rows that they are on."""
-    found = set(ids)
+    """These parts, the ends of their arrows, the rows that they are on, and the rows' evidence."""
+    found, on_rows = set(ids), (*board.tiles, *board.lines, *board.markers)
     found |= {end for a in board.arrows if a.id in found for end in (a.source, a.target)}
-    on_rows: tuple[Tile | Line | Marker, ...] = (*board.tiles, *board.lines, *board.markers)
     found |= {part.row for part in on_rows if part.id in found}
-    return tuple(part.id for part in _parts(board) if part.id in found)
+    found |= {part for row in board.rows if row.id in found for part in row.evidence}
+    found |= {line.id for line in board.lines if line.is_cursor and line.row in found}
+    found |= {part.row for part in on_rows if part.id in found}
+    return tuple(part.id for part in board.parts if part.id in found)
 
 
-def _parts(board: Board) -> tuple[Part, ...]:
-    return (*board.rows, *board.tiles, *board.lines, *board.bands, *board.markers, *board.arrows)
-
-
-def _news(part: Part, board: Board) -> Hashable:
-    """What a part says. It is no news that it has scrolled, faded or been superseded."""
+def _facts(part: Part, board: Board) -> set[Hashable]:
+    """What a part says. It says nothing new when it scrolls, fades or is superseded."""
     match part:
-        case Row(card=card, notes=notes):
-            lines = (*(card.lines if card else ()), *notes)
-            return tuple(line.text for line in lines if line.tone != "muted") or None
-        case Tile():
-            return part.text, part.tone == "bad", part.tone == "active", part.style == "dashed"
-        case Line(is_cursor=True) | ColumnBand(style="hatched" | "framed"):
-            return board.columns[max(0, part.last)]
+        case Row():
+            return {line.text for line in part.texts if line.tone != "muted"}
+        case Tile(text=text, tone=tone, style=style):
+            return {("text", text), tone, style} - {"muted", "outline", "dashed"}
+        case ColumnBand(style="hatched" | "framed"):
+            return {board.columns[part.last]}
         case Marker():
-            return part.label, board.columns[part.column]
-        case Arrow():
-            return (part.source, part.target) if part.tone != "muted" else None
-    return None
+            return {(part.label, board.columns[part.column])}
+        case Arrow() if part.tone != "muted":
+            return {(part.source, part.target)}
+    return set()
+
+
+def _ring(row: Row) -> CountdownRing | None:
+    return row.card.ring if row.card else None
+
+
+def _with_refill(row: Row, before: Board) -> Row:
+    """Leave a trace of the old countdown, if the row's has gone up."""
+    old = next((_ring(other) for other in before.rows if other.id == row.id), None)
+    if old and row.card and (ring := row.card.ring) and old.fraction < ring.fraction:
+        return replace(row, card=replace(row.card, ring=replace(ring, was=old.fraction)))
+    return row
+
+
+def _on_board(part: str | Noun, board: Board) -> str | Noun:
+    """A noun is plain text if the board has no room for what it names."""
+    if isinstance(part, str):
+        return part
+    elements = tuple(other.id for other in board.parts if other.id in part.elements)
+    return replace(part, elements=elements) if elements else part.text

@@ -13,22 +13,14 @@ from collections.abc import Hashable, Iterator, Sequence
 from itertools import count as count_from
 
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import (
-    Arrow,
-    Board,
-    Card,
-    Line,
-    Marker,
-    Row,
-    Text,
-    Tile,
-)
+from learnetcd.stage.board import Board, Card, Line, Marker, Part, Row, Text, Tile
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
-from learnetcd.stage.pictures.picture import BeatContext, Picture
-from learnetcd.text import count
+from learnetcd.stage.pictures.contents import fit
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
+from learnetcd.stage.sentence import Actor, Noun, compose
 
 MAX_COLUMNS, MAX_CLIENTS, MAX_KEYS = 7, 4, 2
 
@@ -102,9 +94,10 @@ class Chart:
         has_stale = any(point.is_stale and point.call in self.calls for point in self.points)
         return [*earlier[-1 - has_stale :], *later][2 - MAX_COLUMNS :]
 
-    def name_of(self, call: Call) -> str:
-        """The label of the row of a call."""
-        return next(name for name, lane in self.lanes.items() if call in lane)
+    def actor(self, call: Call) -> Actor:
+        """The client on whose row a call is."""
+        name = next(name for name, lane in self.lanes.items() if call in lane)
+        return Actor(name, (f"client {name}",))
 
 
 def _start(call: Call) -> float:
@@ -112,37 +105,21 @@ def _start(call: Call) -> float:
 
 
 def draw(situation: BeatContext) -> Board:
-    """Draw the keys, then the clients, and then a line about the cluster."""
-    chart = Chart(situation)
-    now = chart.columns.now
-    keys = sorted(chart.changes)
-    rows = [Row(f"key {key}", wording.short_label(key[1]), is_code=True) for key in keys]
-    values = [tile for key in keys for tile in _value_tiles(chart, key)]
-    bars: list[Tile] = []
-    lines: list[Line] = []
-    markers: list[Marker] = []
+    """Draw the keys, and then the clients."""
+    chart, parts = Chart(situation), list[Part]()
+    for key in sorted(chart.changes):
+        parts += Row(f"key {key}", fit(key[1]), is_code=True), *_value_tiles(chart, key)
     expected = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
     for name in expected if len(expected) <= MAX_CLIENTS else chart.lanes:
         row, lane = f"client {name}", chart.lanes.get(name, [])
-        rows.append(_client_row(chart, row, name, lane))
+        parts.append(_client_row(chart, row, name, lane))
         for call in lane:
-            bars.append(_call_bar(chart, row, call))
-            lines += _pending_write_line(chart, row, call)
-            markers += _markers(chart, row, call)
-    rows.append(Row("cluster", "cluster", notes=wording.cluster_notes(situation.world)))
-    hidden = len(situation.world.clients) - len(chart.calls)
-    first = f"+{hidden} more" if chart.has_hidden_calls else ""
-    return Board(
-        "time →",
-        (*(first if column == 0 else "" for column in range(now)), "now"),
-        tuple(rows),
-        (*values, *bars),
-        tuple(lines),
-        (),  # no band marks the present, because the rows' notes would straddle its edge
-        tuple(markers),
-        tuple(_stale_arrows(chart, values, bars)),
-        _description(chart, hidden if chart.has_hidden_calls else 0),
-    )
+            parts += _call_bar(chart, row, call), *_marks(chart, row, call)
+    columns = [""] * chart.columns.now + ["now"]
+    if chart.has_hidden_calls:
+        columns[0] = f"{len(situation.world.clients) - len(chart.calls)} earlier"
+    parts = parts or [Row("empty", "", notes=(Text("no requests yet", "muted"),))]
+    return build_board("time →", columns, parts)
 
 
 def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
@@ -171,7 +148,12 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
     card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
     is_open = any(call.is_indeterminate_write and call not in chart.point_of for call in lane)
     kind = (Text(f"{wording.read_kind(latest)} read", "muted"),) if latest.is_read else ()
-    return Row(row, name, card, notes=(Text("may take effect", "active"),) if is_open else kind)
+    notes = (Text("may take effect", "active"),) if is_open else kind
+    evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
+    if latest.is_read and (point := chart.point_of.get(latest)):  # the value that it had to return
+        changes = chart.changes.get((latest.is_v3, latest.key), [])
+        evidence += [f"value {c.call.id} 0" for c in changes if c.time <= point.time][-1:]
+    return Row(row, name, card, notes=notes, evidence=tuple(evidence))
 
 
 def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
@@ -183,22 +165,16 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
         return Tile(*place, f"{text} …", "active")
     if call.has_unknown_outcome:
         return Tile(*place, f"{text} ?", "muted" if call.is_read else "active")
-    return Tile(*place, text, "muted") if call.is_rejected else Tile(*place, text)
+    return Tile(*place, text, "muted" if call.is_rejected else "plain" if call.is_read else "good")
 
 
-def _pending_write_line(chart: Chart, row: str, call: Call) -> Iterator[Line]:
-    """A write without a response goes on, until it takes effect."""
-    if call.is_indeterminate_write:
-        point, last = chart.point_of.get(call), chart.columns.bars[call][1]
-        end = chart.columns.points[point] if point else chart.columns.now
-        if end > last:
-            yield Line(f"open end {call.id}", row, last, end, "active")
-
-
-def _markers(chart: Chart, row: str, call: Call) -> Iterator[Marker]:
+def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
+    """Where a call takes effect. A write without a response goes on until it does."""
     point, last = chart.point_of.get(call), chart.columns.bars[call][1]
     member, id_ = f"S{call.record.member}", f"point {call.id}"
     column = chart.columns.points[point] if point else last
+    if call.is_indeterminate_write and (end := column if point else chart.columns.now) > last:
+        yield Line(f"open end {call.id}", row, last, end, "active")
     if call.has_unknown_outcome and (not point or column > last):
         yield Marker(f"end {call.id}", row, last, "cross", "no response", "muted")
     if point and not point.is_valid:
@@ -208,39 +184,7 @@ def _markers(chart: Chart, row: str, call: Call) -> Iterator[Marker]:
         yield Marker(id_, row, column, "cross", "rejected", "muted")
     elif point:
         label = f"from {member}" if call.is_read else "takes effect"
-        yield Marker(id_, row, column, "dot", label, "good")
-
-
-def _stale_arrows(chart: Chart, values: Sequence[Tile], bars: Sequence[Tile]) -> Iterator[Arrow]:
-    """Lead from an old value to the latest stale read that returned it, unless bars are between."""
-    stale = [point.call for point in chart.points if point.is_stale and point.call in chart.calls]
-    for call in stale[-1:]:
-        bar = next(tile for tile in bars if tile.id == f"call {call.id}")
-        old = [tile for tile in values if f"got {tile.text}" == bar.text and tile.last < bar.first]
-        for source in old[-1:]:
-            above = bars[: bars.index(bar)]
-            middle = (source.first + source.last) / 2
-            if not any(
-                tile.last + 0.5 >= middle and (tile.row == bar.row or tile.first - 0.5 <= middle)
-                for tile in above
-            ):
-                yield Arrow(f"stale {call.id}", source.id, bar.id, "", "bad", True)
-
-
-def _description(chart: Chart, hidden: int) -> str:
-    sentences = [_caption(chart, call) for call in chart.calls] or ["No client is shown yet."]
-    if hidden:
-        sentences.insert(0, f"The picture leaves out {count(hidden, 'request')}.")
-    sentences += [
-        f"The store now has {wording.state_text(key, changes[-1].value)}."
-        for (_, key), changes in chart.changes.items()
-    ]
-    return " ".join(sentences)
-
-
-def _caption(chart: Chart, call: Call) -> str:
-    trouble = wording.describe_fault_during_call(chart.situation, call)
-    return wording.build_call_caption(chart.name_of(call), call, chart.point_of.get(call), trouble)
+        yield Marker(id_, row, column, "dot", label, "plain" if call.is_read else "good")
 
 
 def describe(situation: BeatContext) -> str:
@@ -249,15 +193,17 @@ def describe(situation: BeatContext) -> str:
     new = [call for call in chart.calls if (call.start if call.is_pending else call.end) >= start]
     misfits = [call for call in new if (point := chart.point_of.get(call)) and not point.is_valid]
     if new:
-        return _caption(chart, (misfits or new)[-1])
-    waiting = [call for call in chart.calls if call.applied_at and call.is_indeterminate_write]
-    known = (
-        {call.id for call in recent_calls(situation.before) if call.applied_at} if waiting else ()
-    )
-    for call in waiting:
-        if call.id not in known:
-            text = wording.call_text(call)
-            return f"The {text} takes effect after all, and {chart.name_of(call)} is not told."
+        call = (misfits or new)[-1]
+        trouble = wording.describe_fault_during_call(situation, call)
+        return wording.build_call_caption(
+            chart.actor(call), call, chart.point_of.get(call), trouble
+        )
+    known = {call.id for call in recent_calls(situation.before) if call.applied_at}
+    for call in chart.calls:
+        if call.applied_at and call.is_indeterminate_write and call.id not in known:
+            write = Noun(wording.call_text(call), "entry", (f"call {call.id}",))
+            template = "The {1} takes effect after all, and {0} {0:are} not told."
+            return compose(template, chart.actor(call), write)
     return ""
 
 

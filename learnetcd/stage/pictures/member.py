@@ -33,9 +33,10 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Row, Text, Tile, Tone
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.contents import entry_label, format_contents
-from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import RECENT_RECORDS
 from learnetcd.stage.reasons import request_kind
+from learnetcd.stage.sentence import Actor, compose
 
 HTTP, STORE, RAFT, WAL = "HTTP server", "store", "Raft", "WAL"
 PARTS = {
@@ -88,8 +89,9 @@ class RequestPath:
         self, row: str, column: int, text: str, *sources: str, is_done: bool = True
     ) -> str:
         """Add a stage with arrows from the stages before it, and return its ID."""
-        tile = Tile(f"{row} {column}", row, column, column, text, "good", "filled")
-        self.tiles.append(tile if is_done else replace(tile, tone="active", style="outline"))
+        tone: Tone = "good" if text in ("commit", "apply") else "active"
+        tile = Tile(f"{row} {column}", row, column, column, text, tone)
+        self.tiles.append(replace(tile, style="filled") if is_done else tile)
         self.arrows += [Arrow(f"{source} to {tile.id}", source, tile.id) for source in sources]
         return tile.id
 
@@ -101,7 +103,7 @@ class RequestPath:
 
     def _trace_request(self, record: ClientRecord) -> None:
         request, response = contents.request_label(record), contents.response_label(record)
-        row = contents.client_row_id(self.situation, record)
+        row = contents.client_row(self.situation, record, response).id
         stage = self._add_stage(HTTP, 0, "receive", row)
         self.caption = f"{self.name} receives {request}."
         is_answered = record.outcome in ("done", "refused")
@@ -126,8 +128,12 @@ class RequestPath:
             tone = "bad" if is_stale_read(self.world, record) else response.tone
             self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
             if not is_local_read(record):
-                client = self.situation.client_names.get(record.request_id, "the client")
-                self.caption = f"{self.name} responds to {client}: {response.text}."
+                client = Actor(
+                    self.situation.client_names.get(record.request_id, "the client"), (row,)
+                )
+                self.caption = compose(
+                    "{0} responds to {1}: {2}.", self.name, client, response.text
+                )
         elif record.outcome == "unknown":
             self.caption = f"The client gets no response to {request}."
 
@@ -273,7 +279,7 @@ def draw(situation: BeatContext) -> Board:
         path.tiles.append(Tile("contents", STORE, 4, 4, keys, "plain"))
         if not is_read(path.record.request) and path.tiles[1].style != "dashed":
             notes[STORE] = Text("unchanged", "muted")
-    is_syncing = any(tile.row == WAL and tile.tone == "active" for tile in path.tiles)
+    is_syncing = any(tile.row == WAL and tile.style == "outline" for tile in path.tiles)
     if is_syncing and (slow_disk := _slow_disk_note(world, path.id)):
         notes[WAL] = slow_disk
     group = f"inside {path.name} ({_role(world, path.id)})"
@@ -285,9 +291,7 @@ def draw(situation: BeatContext) -> Board:
     rows += [_peer_row(path, peer) for peer in path.peers]
     if hidden := len(world.member_ids) - 1 - len(path.peers):
         rows[-1] = replace(rows[-1], notes=(*rows[-1].notes, Text(f"{hidden} more not shown")))
-    description = contents.describe_rows(rows, path.tiles)
-    tiles, arrows = tuple(path.tiles), tuple(path.arrows)
-    return Board("step", COLUMNS, tuple(rows), tiles, arrows=arrows, description=description)
+    return build_board("step", COLUMNS, [*rows, *path.tiles, *path.arrows])
 
 
 def _role(world: World, member: int) -> str:
@@ -304,18 +308,16 @@ def _client_row(path: RequestPath) -> Row:
     if record is None:
         return Row("client", "client", Card((Text("no request yet", "muted"),)))
     elapsed = (world.now if record.answer is None else record.answered_at) - record.asked_at
-    tone: Tone = "plain"
     if record.answer is None:
         status = Text(f"waiting for {elapsed:,} ms" if elapsed else "waiting", "active")
     elif record.outcome == "unknown":
-        tone, status = "bad", Text("got no response", "bad")
+        status = Text("got no response", "bad")
     elif is_stale_read(world, record):
-        tone, status = "bad", Text("got a stale result", "bad")
+        status = Text("got a stale result", "bad")
     else:
-        status = Text(f"answered in {elapsed:,} ms" if elapsed else "answered at once", "good")
-    card = Card((Text(contents.request_label(record), style="code"), status), tone)
-    row = contents.client_row_id(path.situation, record)
-    return Row(row, contents.client_name(path.situation, record), card)
+        status = Text(f"answered in {elapsed:,} ms" if elapsed else "answered at once")
+    pending = (tile.id for tile in path.tiles if (tile.tone, tile.style) == ("active", "outline"))
+    return replace(contents.client_row(path.situation, record, status), evidence=tuple(pending))
 
 
 def _peer_row(path: RequestPath, peer: int) -> Row:

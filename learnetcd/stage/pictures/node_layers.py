@@ -9,12 +9,14 @@ apiserver   [ serving          ]
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.simulator.incidents.node import MEMBER, Layer
 from learnetcd.simulator.kubernetes.objects import key_of
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Row, Tile
-from learnetcd.stage.pictures.contents import describe_rows
+from learnetcd.stage.board import Board, Part, Row, Tile
+from learnetcd.stage.pictures.picture import build_board
 from learnetcd.text import count
 
 STORAGE = ("manifest", "volume", "directory", "member", "apiserver", "cache")
@@ -25,16 +27,11 @@ def draw(world: World, alert: World) -> Board:
     """Draw the layers that matter in an incident, given the world at its alert."""
     layers = world.node | {"member": _member(world)}
     names = TLS if alert.node["certificates"].problem else STORAGE
-    rows = [Row(name, name) for name in names]
-    tiles = [
-        Tile(name, name, 0, 0, layers[name].state, "bad", "filled")
-        if layers[name].problem
-        else Tile(name, name, 0, 0, layers[name].state)
-        for name in names
-    ]
-    return Board(
-        "node", ("cp1",), tuple(rows), tuple(tiles), description=describe_rows(rows, tiles)
-    )
+    parts: list[Part] = [Row(name, name) for name in names]
+    for name in names:
+        tile = Tile(f"state of {name}", name, 0, 0, layers[name].state, "plain")
+        parts.append(replace(tile, tone="bad", style="filled") if layers[name].problem else tile)
+    return build_board("node", ["cp1"], parts)
 
 
 def _member(world: World) -> Layer:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
+from dataclasses import replace
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board
+from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
 from learnetcd.stage.steps import Step
 
 
@@ -47,3 +48,39 @@ class Picture:
     """Computes a beat's caption. If that is empty, the beat keeps the caption about Raft."""
     progress: Callable[[World, int], Hashable]
     """A cheap summary of a world, given the member. A computed beat ends when it changes."""
+
+
+def build_board(axis: str, columns: Iterable[str], parts: Iterable[Part], state: str = "") -> Board:
+    """Sort the parts of a board by kind, and describe it, starting with the sentence `state`.
+
+    A later part replaces one with the same ID. An arrow is left out unless both of its ends exist.
+    """
+    by_id = {part.id: part for part in parts}
+    found, labels = by_id.values(), tuple(columns)
+    board = Board(
+        axis,
+        labels,
+        tuple(part for part in found if isinstance(part, Row)),
+        tuple(part for part in found if isinstance(part, Tile)),
+        tuple(part for part in found if isinstance(part, Line)),
+        tuple(part for part in found if isinstance(part, ColumnBand)),
+        tuple(part for part in found if isinstance(part, Marker)),
+        tuple(a for a in found if isinstance(a, Arrow) and {a.source, a.target} <= by_id.keys()),
+    )
+    return replace(board, description=f"{state} {describe_rows(board)}".lstrip())
+
+
+def describe_rows(board: Board) -> str:
+    """Read a board out, row by row."""
+    sentences = []
+    for row in board.rows:
+        texts = []
+        for tile in sorted(board.tiles, key=lambda tile: tile.first):
+            if tile.row == row.id:
+                place = f" at {label}" if (label := board.columns[tile.first]) else ""
+                texts.append(tile.text + place + " (gone)" * (tile.style == "dashed"))
+        texts += ["skipped: " * (line.style == "struck") + line.text for line in row.texts]
+        texts += [f"{row.card.ring.text} on its ring"] if row.card and row.card.ring else []
+        name = ", ".join(filter(None, (row.group, row.label))) or "Store"
+        sentences.append(f"{name}: {', '.join(texts) or 'nothing'}.")
+    return " ".join(sentences)

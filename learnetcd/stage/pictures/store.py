@@ -6,18 +6,20 @@ It also shows watches, leases, transactions and locks. Its parts are in the pack
 from __future__ import annotations
 
 from collections.abc import Hashable
+from dataclasses import replace
 
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Row, Text
+from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text
 from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
 from learnetcd.stage.pictures.keys.clients import Client, Run, build_store_situation
-from learnetcd.stage.pictures.keys.grid import MAX_ROWS, Grid
-from learnetcd.stage.pictures.keys.timers import takeover_notes
-from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.keys.grid import draw_v2, draw_v3
+from learnetcd.stage.pictures.keys.versions import V3Versions, revision_of
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.text import count
 
-MAX_CARDS = 3
+MAX_ROWS, MAX_CARDS = 4, 3
 
 
 def draw(situation: BeatContext) -> Board:
@@ -26,29 +28,29 @@ def draw(situation: BeatContext) -> Board:
     if run is None:
         down = Row("empty", "", notes=(Text("all members are down", "bad"),))
         return Board("revision", ("",), (down,), description="All members are down.")
-    grid = Grid(run)
-    rows = list(grid.rows) or [Row("empty", "", notes=(Text("no keys yet", "muted"),))]
-    clients = _visible_clients(run, MAX_CARDS + (len(rows) < MAX_ROWS))
-    parts = [ClientActivityDrawing(run, grid, client) for client in clients]
-    rows += [part.row for part in parts]
-    if takeover := takeover_notes(run):
-        rows.append(Row("cluster", "cluster", notes=takeover))
-    frames = {band.id: band for part in parts for band in part.bands}
-    axis, hidden = "v2 etcd index" if grid.is_v2 else "revision", len(run.clients) - len(clients)
-    if hidden:
-        note = Text(count(hidden, "more client"), "muted")
-        rows.append(Row("more clients", "…", notes=(note,)))
-    return Board(
-        axis,
-        grid.columns,
-        tuple(rows),
-        tuple(grid.tiles),
-        (*grid.lines, *(line for part in parts for line in part.lines)),
-        (*grid.bands, *frames.values()),
-        tuple(marker for part in parts for marker in part.markers),
-        tuple(arrow for part in parts for arrow in part.arrows.values()),
-        _description(run, grid, rows),
-    )
+    store, world = run.store, situation.world
+    leader = leader_of_latest_term(world)
+    cut_off = next((member for member in world.alive_ids if (leader, member) in world.cuts), 0)
+    draw_grid = draw_v3 if isinstance(store, V3Versions) else draw_v2
+    axis, parts = draw_grid(run, MAX_ROWS - bool(cut_off))
+    parts = parts or [Row("empty", "", notes=(Text("no keys yet", "muted"),))]
+    if cut_off:  # a cursor shows how far its store has come
+        row, last = f"member {cut_off}", axis.column(revision_of(world.member(cut_off), store))
+        parts.append(Row(row, f"S{cut_off}", notes=(Text("cut off", "bad"),)))
+        parts.append(Line("behind", row, -1, last, "muted", is_cursor=True))
+    is_full = sum(isinstance(part, Row) for part in parts) >= MAX_ROWS
+    clients, tiles = _visible_clients(run, MAX_CARDS + (not is_full)), {part.id for part in parts}
+    for client in clients:
+        parts += ClientActivityDrawing(run, axis, tiles, client).parts
+    if hidden := len(run.clients) - len(clients):
+        parts.append(Row("more clients", "…", notes=(Text(count(hidden, "more client"), "muted"),)))
+    now = axis.column(store.revision)
+    state = f"The store is at {store.unit} {store.revision}."
+    if isinstance(store, V3Versions) and store.compacted > 1:
+        state += f" The history before revision {store.compacted} is compacted."
+    parts.insert(0, ColumnBand("now", now, now, "tinted"))
+    active = (client.row_id for client in clients if any(map(run.is_new, client.exchanges)))
+    return replace(build_board(store.axis, axis.labels, parts, state), subjects=tuple(active))
 
 
 def _visible_clients(run: Run, room: int) -> list[Client]:
@@ -61,26 +63,6 @@ def _visible_clients(run: Run, room: int) -> list[Client]:
 
     recent = {client.name for client in sorted(run.clients, key=last_request)[1 - room :]}
     return [client for client in run.clients if client.name in recent]
-
-
-def _description(run: Run, grid: Grid, rows: list[Row]) -> str:
-    store = run.store
-    sentences = [f"The store is at {store.unit} {store.revision}."]
-    if store.compacted > 1 and not grid.is_v2:
-        sentences.append(f"The history before revision {store.compacted} is compacted.")
-    for row in rows:
-        texts = [
-            f"{tile.text} at {grid.columns[tile.first]}"
-            for tile in grid.tiles
-            if tile.row == row.id
-        ]
-        for line in (*(row.card.lines if row.card else ()), *row.notes):
-            texts.append(f"skipped: {line.text}" if line.style == "struck" else line.text)
-        if row.card and row.card.ring:
-            texts.append(f"{row.card.ring.text} left")
-        if texts:
-            sentences.append(f"{row.label or 'Store'}: {', '.join(texts)}.")
-    return " ".join(sentences)
 
 
 def describe(situation: BeatContext) -> str:

@@ -17,7 +17,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.database_file import database_sizes
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Board, Row, Tile
-from learnetcd.stage.pictures.contents import describe_rows
+from learnetcd.stage.pictures.picture import build_board
 from learnetcd.text import count
 
 SLOW_FSYNC_MS = 100
@@ -62,10 +62,7 @@ def draw(world: World, labels: Collection[str]) -> Board:
         tiles.append(Tile(f"role {id_}", "role", column, column, role, "plain"))
         for label, (text, is_bad) in measure(world, id_).items():
             if label in labels:
-                tile = Tile(f"{label} {id_}", label, column, column, text)
+                tile = Tile(f"{label} {id_}", label, column, column, text, "plain")
                 tiles.append(replace(tile, tone="bad", style="filled") if is_bad else tile)
     rows = [Row(label, label) for label in dict.fromkeys(tile.row for tile in tiles)]
-    columns = tuple(map(member_name, world.member_ids))
-    return Board(
-        "member", columns, tuple(rows), tuple(tiles), description=describe_rows(rows, tiles)
-    )
+    return build_board("member", map(member_name, world.member_ids), [*rows, *tiles])

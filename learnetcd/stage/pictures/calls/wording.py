@@ -10,33 +10,27 @@ from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, Text, Tone
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.verdicts import Point, State
+from learnetcd.stage.pictures.contents import fit
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.text import printable, shorten
-
-
-def short_label(text: str) -> str:
-    """Limit a key or a value."""
-    return printable(shorten(text, 10))
+from learnetcd.stage.sentence import Actor, Noun, compose
 
 
 def state_text(key: str, value: State) -> str:
     """A key with its value: `x=1`, `no x`."""
     if isinstance(value, Present):
-        return short_label(key)
-    return f"no {short_label(key)}" if value is None else f"{short_label(key)}={short_label(value)}"
+        return fit(key)
+    return f"no {fit(key)}" if value is None else f"{fit(key)}={fit(value)}"
 
 
 def call_text(call: Call) -> str:
     """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
     if call.request is None:
-        return short_label(
-            " ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2])
-        )
+        return fit(" ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2]))
     if call.is_read and call.response:
         return f"got {state_text(call.key, call.response.found)}"
     if call.request.method is Method.PUT:
         return f"put {state_text(call.key, call.request.value)}"
-    return f"{call.request.method.value.lower()} {short_label(call.key)}"
+    return f"{call.request.method.value.lower()} {fit(call.key)}"
 
 
 def describe_member_fault(world: World, member: int) -> str:
@@ -65,18 +59,6 @@ def describe_fault_during_call(situation: BeatContext, call: Call) -> str:
     return describe_member_fault(world, call.record.member)
 
 
-def cluster_notes(world: World) -> tuple[Text, ...]:
-    """The leader, and the members in trouble, on one line."""
-    leader = world_queries.leader_of_latest_term(world)
-    by_trouble: dict[str, list[str]] = {}
-    for member in world.member_ids:
-        if trouble := describe_member_fault(world, member):
-            by_trouble.setdefault(trouble, []).append(f"S{member}")
-    parts = [f"{', '.join(names)}: {trouble}" for trouble, names in by_trouble.items()]
-    parts = [f"S{leader} leads" if leader else "no leader", *parts[:2]]
-    return (Text(" · ".join(parts), "plain" if by_trouble else "muted"),)
-
-
 def read_kind(call: Call) -> str:
     """The kind of a read, in the terms of its API."""
     assert call.request is not None
@@ -103,24 +85,26 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
         "behind" if point and point.is_stale else ""
     )
     source = f"{member}: {trouble}" if trouble else f"asked {member}"
-    return Card((Text(result, tone), Text(source, "bad" if tone == "bad" else "muted")), tone)
+    return Card((Text(result, tone), Text(source, "plain" if trouble else "muted")), tone)
 
 
-def build_call_caption(name: str, call: Call, point: Point | None, trouble: str) -> str:
+def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: str) -> str:
     """Say what has just happened to a call."""
-    member, text = f"S{call.record.member}", call_text(call)
+    bar, fits = (f"call {call.id}",), point is None or point.is_valid
+    member, noun = f"S{call.record.member}", Noun(call_text(call), "entry", bar)
     if call.is_pending:
-        return f"{name} sends {text} to {member}, and waits."
-    if call.has_unknown_outcome and call.is_read:
-        return f"{name} gets no response from {member}, and learns nothing."
-    if call.has_unknown_outcome:
-        return f"{name} gets no response, and cannot know whether {text} takes effect."
-    if call.is_rejected:
-        return f"{member} rejects {text}, so nothing changes."
-    if not call.is_read:
-        verdict = "no order explains it" if point and not point.is_valid else ""
-        return f"{member} acknowledges {text}{f', but {verdict}' if verdict else f' to {name}'}."
-    text = f"{name} reads {text.removeprefix('got ')} from {member}"
-    if point and point.is_stale:
-        return f"{text}{f' ({trouble})' if trouble else ''}, but that value is stale."
-    return f"{text}."
+        template = "{0} {0:send} {2} to {1}, and {0:wait}."
+    elif call.has_unknown_outcome and call.is_read:
+        template = "{0} {0:get} no response from {1}, and {0:learn} nothing."
+    elif call.has_unknown_outcome:
+        template = "{0} {0:get} no response, and cannot know whether {2} takes effect."
+    elif call.is_rejected:
+        template = "{1} rejects {2}, so nothing changes."
+    elif call.is_read and call.response:
+        noun = Noun(state_text(call.key, call.response.found), "plain" if fits else "fault", bar)
+        member += f" ({trouble})" if trouble and not fits else ""
+        template = "{0} {0:read} {2} from {1}" + ("." if fits else ", but that value is stale.")
+    else:
+        noun = Noun(noun.text, "committed" if fits else "fault", bar)
+        template = "{1} acknowledges {2}" + (" to {0}." if fits else ", but no order explains it.")
+    return compose(template, client, member, noun)

@@ -2,63 +2,64 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.api_v3.v3_descriptions import describe_compare
+from collections.abc import Container, Iterable
+from dataclasses import replace
+
 from learnetcd.core.member.request import KeyRequest
-from learnetcd.core.mvcc.rules import TARGETS
-from learnetcd.core.wire.rpcpb.kv import Compare, RequestOp, TxnRequest, TxnResponse
-from learnetcd.simulator.language.scene_commands import YOU
-from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Row, Text, Tone
-from learnetcd.stage.labels import lease_label
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.stage.board import Arrow, ColumnBand, Line, Marker, Part, Row, Text, Tone
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.cards import build_client_card
 from learnetcd.stage.pictures.keys.clients import Client, Run
-from learnetcd.stage.pictures.keys.exchanges import Exchange, request_text
-from learnetcd.stage.pictures.keys.grid import Grid
-from learnetcd.stage.pictures.keys.versions import (
-    Version,
-    latest_version,
-    revision_of,
-    value_text,
-)
+from learnetcd.stage.pictures.keys.exchanges import Exchange
+from learnetcd.stage.pictures.keys.grid import GONE, RESTORE, Axis
+from learnetcd.stage.pictures.keys.transactions import NOTE_WIDTH, failed_on, transaction_notes
+from learnetcd.stage.pictures.keys.versions import Version, latest_version, revision_of, value_text
 from learnetcd.text import shorten, text_to_bytes
 
-NOTE_WIDTH = 44
 MAX_ARROWS = 3
 
 
 class ClientActivityDrawing:
     """The part of the board that shows one client."""
 
-    def __init__(self, run: Run, grid: Grid, client: Client) -> None:
-        self._run, self._grid, self._client = run, grid, client
-        self._row_id = f"client {client.name}"
+    def __init__(self, run: Run, axis: Axis, tiles: Container[str], client: Client) -> None:
+        """`tiles` has the IDs of the grid's tiles, at which arrows can end."""
+        self._run, self._axis, self._tiles, self._client = run, axis, tiles, client
         self._notes: list[Text] = []
-        self.lines: list[Line] = []
-        self.markers: list[Marker] = []
-        self.arrows: dict[str, Arrow] = {}
-        self.bands: list[ColumnBand] = []
+        self._evidence: list[str] = []
+        self.parts: list[Part] = []
         if client.watch:
             self._draw_watch(client.watch)
         if client.exchanges and client.exchanges[-1] is not client.watch:
             self._draw_request(client.exchanges[-1])
-        if not (self._notes or self.arrows or self.lines):
-            self._draw_lease()
-        notes = (Text(shorten(n.text, NOTE_WIDTH), n.tone, n.style) for n in self._notes[-3:])
-        self.row = Row(
-            self._row_id, client.name, build_client_card(run, client), notes=tuple(notes)
-        )
+        card = build_client_card(run, client)
+        self._point_at_beliefs(is_wrong=card.tone == "bad")
+        notes = tuple(replace(n, text=shorten(n.text, NOTE_WIDTH)) for n in self._notes[-3:])
+        evidence = tuple(self._evidence)
+        self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
+
+    def _point_at_beliefs(self, *, is_wrong: bool) -> None:
+        """The evidence is what is true instead of a wrong belief, or else the keys of a lease."""
+        lease = beliefs.assumed_lease_id(self._client)
+        self._evidence += [RESTORE] if is_wrong else []
+        for known in list(beliefs.knowledge(self._client.exchanges).values())[-MAX_ARROWS:]:
+            now = latest_version(self._run.store, known.key)
+            if now and ((is_wrong and now.id != known.id) or (lease and now.lease == lease)):
+                self._evidence += [known.id, now.id]
 
     def _draw_arrows(
-        self, versions: list[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
+        self, versions: Iterable[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
     ) -> None:
         """Draw arrows between the client and some tiles: one for each revision, and one label."""
-        found = {v.revision: tile for v in versions if (tile := self._grid.tile_id(v))}
-        tiles = list(found.values())
+        found = {
+            v.revision: id_ for v in versions for id_ in (v.id, v.event_id) if id_ in self._tiles
+        }
+        tiles, row = list(found.values()), self._client.row_id
         for tile in tiles[-MAX_ARROWS:]:
-            source, target = (self._row_id, tile) if is_outgoing else (tile, self._row_id)
-            arrow_id = f"{source} to {target}"
+            source, target = (row, tile) if is_outgoing else (tile, row)
             text = label if tile == tiles[-1] else ""
-            self.arrows[arrow_id] = Arrow(arrow_id, source, target, text, tone)
+            self.parts.append(Arrow(f"{source} to {target}", source, target, text, tone))
 
     def _draw_request(self, exchange: Exchange) -> None:
         run, outcome = self._run, exchange.record.outcome
@@ -69,25 +70,43 @@ class ClientActivityDrawing:
             waiting = Text(f"waiting for S{exchange.record.member}", "muted")
             self._notes += [*_request_notes(exchange, "active"), waiting]
         elif outcome == "unknown" or (outcome == "refused" and not exchange.seen):
-            failure = Text(failure_text(run, exchange), "bad")
-            self._notes += [*_request_notes(exchange, "plain"), failure]
+            self._notes += _request_notes(exchange, "plain")
+            self._draw_failure(exchange)
         elif isinstance(exchange.message, TxnRequest):
-            if is_new or outcome == "pending" or not exchange.written:
-                self._notes += transaction_notes(run, exchange, exchange.message)
-        elif exchange.kind == "read":
+            self._draw_transaction(exchange, exchange.message)
+        elif exchange.kind == "read" and is_new:
+            member = exchange.record.member
             is_behind = not exchange.requested_revision and exchange.revision < run.store.revision
-            label = f"read from S{exchange.record.member}" if is_new and is_behind else "read"
-            if is_new:
-                self._draw_arrows(list(exchange.seen), label, is_outgoing=False)
+            label = f"read from S{member}" if is_behind else "read"
+            self._draw_arrows(exchange.seen, label, is_outgoing=False)
+            self._evidence += [f"member {member}"] if is_behind else []
         elif update := beliefs.find_lost_update(run.store, self._client):
-            self._draw_arrows([update.read], "", "muted", is_outgoing=False)
+            self._evidence.append(update.lost.id)
             self._draw_arrows([update.written], exchange.text, "bad", is_outgoing=True)
         elif exchange.kind == "write" and is_new:
             self._draw_write(exchange)
-        elif lost := [
-            version for version in exchange.written if beliefs.find_overwriting_client(run, version)
-        ]:
-            self._draw_arrows(lost, "wrote", "muted", is_outgoing=True)
+
+    def _draw_failure(self, exchange: Exchange) -> None:
+        """Say why a request failed. That is a fault only if no member could decide it."""
+        store = self._run.store
+        if exchange.is_compacted and exchange.kind != "other":
+            note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone")
+            self._evidence.append(GONE)
+        elif exchange.record.outcome == "unknown":
+            note = Text("? outcome unknown", "bad")
+        else:
+            note = Text(f"✕ {exchange.error or 'rejected'}")
+            self._evidence += [v.id for v in store.current(exchange.keys)] if exchange.keys else []
+        self._notes.append(note)
+
+    def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
+        """A transaction that has written stays in view while another has just lost to it."""
+        run = self._run
+        self._evidence += [version.id for version in failed_on(run, exchange)]
+        reasons = {version.id for version in failed_on(run, run.exchanges[-1])}
+        has_won = any(version.id in reasons for version in exchange.written)
+        if run.is_new(exchange) or has_won or not exchange.written:
+            self._notes += transaction_notes(run, exchange, txn)
 
     def _draw_write(self, write: Exchange) -> None:
         """Point at what a write changed, unless an arrow already takes that change to a watcher."""
@@ -103,36 +122,24 @@ class ClientActivityDrawing:
             )
 
     def _draw_read_outline(self, read: Exchange) -> None:
-        revision, grid = read.requested_revision, self._grid
-        if grid.first <= revision <= self._run.store.revision:
-            label = "your read" if self._client.name == YOU else f"read at {revision}"
-            label = "" if revision < self._run.store.compacted else label
-            column = grid.column(revision)
-            self.bands.append(ColumnBand(f"read {revision}", column, column, "framed", label))
-
-    def _draw_lease(self) -> None:
-        """Tie a lease to its keys, unless that would distract from another client's request."""
-        run = self._run
-        if any(run.is_new(other) for other in run.exchanges if other not in self._client.exchanges):
-            return
-        if lease := beliefs.assumed_lease_id(self._client):
-            keys = list(beliefs.knowledge(self._client.exchanges))[-MAX_ARROWS:]
-            current = (latest_version(self._run.store, key) for key in keys)
-            attached = [version for version in current if version and version.lease == lease]
-            label = f"lease {shorten(lease_label(lease), 6)}"
-            self._draw_arrows(attached, label, "muted", is_outgoing=True)
+        revision, axis = read.requested_revision, self._axis
+        if axis.first <= revision <= self._run.store.revision:
+            label = "" if revision < self._run.store.compacted else f"read at {revision}"
+            column = axis.column(revision)
+            self.parts.append(ColumnBand(f"read {revision}", column, column, "framed", label))
 
     def _draw_watch(self, watch: Exchange) -> None:
-        run, grid, row = self._run, self._grid, self._row_id
+        run, axis, row = self._run, self._axis, self._client.row_id
         record, world = watch.record, run.situation.world
         if watch.error and not watch.is_compacted:
-            self._notes.append(Text(failure_text(run, watch), "bad"))
+            self._draw_failure(watch)
             return
         position = beliefs.last_seen_revision(watch)
-        tone: Tone = "good"
+        status = Text(f"watching on S{record.member}", "muted")
+        tone: Tone = "active"
         if watch.is_compacted:
             tone = "bad"
-            self._notes.append(Text(failure_text(run, watch), "bad"))
+            self._draw_failure(watch)
         elif record.outcome == "told":
             tone = "muted"
             self._notes.append(Text("watch ended", "muted"))
@@ -142,43 +149,34 @@ class ClientActivityDrawing:
         elif beliefs.find_rolled_back_revision(run, self._client):
             self._notes.append(Text(f"waits for {run.store.unit} {position + 1}", "bad"))
             return
-        elif not (grid.is_v2 and watch.seen and watch.requested_revision):
+        elif not (watch.message is None and watch.seen and watch.requested_revision):
             # A v2 stream that starts in the past gets one event, and then falls behind.
             position = revision_of(world.member(record.member), run.store)
             if position < run.store.revision:
-                tone = "active"
-        if not self._notes:
-            is_behind = tone == "active"
-            status = f"S{record.member} is behind" if is_behind else f"watching on S{record.member}"
-            self._notes += [Text(status, tone)] if watch is self._client.exchanges[-1] else []
-        self.lines.append(Line(f"{row} watch", row, -1, grid.column(position), tone, True))
+                status = Text(f"S{record.member} is behind")
+        if not self._notes and watch is self._client.exchanges[-1]:
+            self._notes.append(status)
+        self.parts.append(Line(f"{row} watch", row, -1, axis.column(position), tone, True))
         self._draw_events(watch, position, tone)
 
     def _draw_events(self, watch: Exchange, position: int, tone: Tone) -> None:
         """Mark what a client's watches have received and missed, and where one was resumed."""
-        run, grid, row = self._run, self._grid, self._row_id
-        received = {
-            version.revision
-            for exchange in self._client.exchanges
-            for version in (exchange.seen if exchange.kind == "watch" else ())
-        }
-        for revision in sorted(received):
-            if grid.first <= revision <= position:
-                marker_id = f"{row} got {revision}"
-                self.markers.append(Marker(marker_id, row, grid.column(revision), "dot", "", tone))
-        missed = beliefs.missed_events(run.store, self._client, grid.first)
-        for revision in sorted({version.revision for version in missed}):
-            column = grid.column(revision)
-            self.markers.append(
-                Marker(f"{row} missed {revision}", row, column, "cross", "missed", "bad")
-            )
+        run, axis, row = self._run, self._axis, self._client.row_id
+        watches = (exchange for exchange in self._client.exchanges if exchange.kind == "watch")
+        received = sorted({event.revision for exchange in watches for event in exchange.seen})
+        for at in received:
+            if axis.first <= at <= position:
+                self.parts.append(Marker(f"{row} got {at}", row, axis.column(at), "dot", "", tone))
+        missed = beliefs.missed_events(run.store, self._client, axis.first)
+        for event in missed:
+            id_, column = f"{row} missed {event.revision}", axis.column(event.revision)
+            self.parts.append(Marker(id_, row, column, "cross", "missed", "bad"))
+            self._evidence.append(id_)
         start = watch.first_watched_revision
         is_resumed = not missed and any(revision < start for revision in received)
-        if is_resumed and grid.first < start <= position + 1 and not watch.is_compacted:
-            column = grid.column(start - 1)
-            self.markers.append(
-                Marker(f"{row} resumed", row, column, "divider", "resumed", "muted")
-            )
+        if is_resumed and axis.first < start <= position + 1 and not watch.is_compacted:
+            column = axis.column(start - 1)
+            self.parts.append(Marker(f"{row} resumed", row, column, "divider", "resumed", "muted"))
         self._draw_arrows(run.new_events(watch), "", is_outgoing=False)
 
 
@@ -194,55 +192,3 @@ def _request_notes(exchange: Exchange, tone: Tone) -> list[Text]:
             conditions.append("it exists" if request.prev_exist else "it is new")
     lines = [f"if {' and '.join(conditions)}"] if conditions else []
     return [Text(line, tone, "code") for line in (*lines, exchange.text)]
-
-
-def failure_text(run: Run, exchange: Exchange) -> str:
-    """Why a request failed, in a few words."""
-    if exchange.is_compacted and exchange.kind != "other":
-        return f"✕ {run.store.unit} {exchange.requested_revision} is gone"
-    if exchange.record.outcome == "unknown":
-        return "? no response: outcome unknown"
-    return f"✕ {exchange.error or 'rejected'}"
-
-
-def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Text]:
-    """The comparison and both branches. The branch that was not taken is struck out."""
-    response = exchange.response
-    succeeded = response.succeeded if isinstance(response, TxnResponse) else None
-    notes = []
-    if txn.compare:
-        condition = "if " + " and ".join(map(describe_compare, txn.compare[:3]))
-        if succeeded is None:
-            notes.append(Text(condition, "active", "code"))
-        else:
-            actual = "" if succeeded else _describe_actual_value(run, exchange, txn.compare)
-            verdict = "✓" if succeeded else f"✕ {actual}".strip()
-            text = f"{shorten(condition, NOTE_WIDTH - len(verdict) - 1)} {verdict}"
-            notes.append(Text(text, "good" if succeeded else "bad", "code"))
-    for word, branch, when in (("then", txn.success, True), ("else", txn.failure, False)):
-        if branch or when or succeeded is False:
-            text = f"{word} {_operations_text(branch)}"
-            is_skipped = succeeded is not None and succeeded != when
-            notes.append(
-                Text(text, "muted", "struck") if is_skipped else Text(text, "active", "code")
-            )
-    return notes
-
-
-def _operations_text(branch: tuple[RequestOp, ...]) -> str:
-    return ", ".join(request_text(op.request) for op in branch[:4]) or "nothing"
-
-
-def _describe_actual_value(run: Run, exchange: Exchange, compares: tuple[Compare, ...]) -> str:
-    """What a single failed comparison found: `it is 4`."""
-    compare, keys = compares[0], run.store.member.v3.store.keys
-    wrote = bool(exchange.written)
-    revision = exchange.revision - wrote
-    is_known = max(keys.compact_revision, keys.revision - 1000) <= revision <= keys.revision
-    if compares[1:] or compare.range_end or compare.target not in TARGETS or not is_known:
-        return ""
-    found = keys.get(compare.key, revision)
-    if found is None:
-        return "no such key"
-    actual = getattr(found, TARGETS[compare.target][1])
-    return f"it is {value_text(actual) if isinstance(actual, bytes) else actual}"

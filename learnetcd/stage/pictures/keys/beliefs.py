@@ -8,7 +8,13 @@ from __future__ import annotations
 
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.mvcc.key_range import key_range
-from learnetcd.core.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.kv import (
+    Compare,
+    CompareResult,
+    CompareTarget,
+    TxnRequest,
+    TxnResponse,
+)
 from learnetcd.core.wire.rpcpb.lease import (
     LeaseGrantResponse,
     LeaseKeepAliveResponse,
@@ -16,11 +22,16 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseTimeToLiveResponse,
 )
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator import world_queries
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange
-from learnetcd.stage.pictures.keys.versions import Version, Versions, latest_version
+from learnetcd.stage.pictures.keys.versions import (
+    Version,
+    Versions,
+    changes_since,
+    has_caught_up_leader,
+    latest_version,
+)
 
 LOCK_WORDS = (b"lock", b"leader", b"election")
 
@@ -102,9 +113,7 @@ def find_overwriting_client(run: Run, version: Version) -> Client | None:
 
 def find_rolled_back_revision(run: Run, client: Client) -> int:
     """A revision that a client has seen, but that a restore from a backup has undone, or 0."""
-    members = world_queries.running_members(run.situation.world)
-    leaders = [member for member in members if member.raft.leader == member.id]
-    if not any(leader.applied_index == leader.raft.log.last_index for leader in leaders):
+    if not has_caught_up_leader(run.situation.world):
         return 0  # the stores may only be behind
     versions = (version for exchange in client.exchanges for version in exchange.seen)
     newest = max((version.revision for version in versions), default=0)
@@ -114,10 +123,8 @@ def find_rolled_back_revision(run: Run, client: Client) -> int:
 def first_unreported_revision(store: Versions, watch: Exchange) -> int:
     """The first recent revision that changed a watched key without an event so far, or 0."""
     first = max(last_seen_revision(watch) + 1, store.revision - 10)
-    for revision in range(first, store.revision + 1):
-        if watch.keys and any(change.key in watch.keys for change in store.changes_at(revision)):
-            return revision
-    return 0
+    changes = changes_since(store, first)
+    return next((c.revision for c in changes if watch.keys and c.key in watch.keys), 0)
 
 
 def missed_events(store: Versions, client: Client, first: int) -> list[Version]:
@@ -188,17 +195,18 @@ def _acquired_lock(exchange: Exchange) -> Version | None:
     if isinstance(request, KeyRequest) and request.prev_exist is False:
         absent = [version.key for version in exchange.written]
     elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
-        absent = [
-            compare.key
-            for compare in message.compare
-            if compare.target in (CompareTarget.VERSION, CompareTarget.CREATE)
-            and compare.result == CompareResult.EQUAL
-            and not (compare.version or compare.create_revision)
-        ]
+        absent = [compare.key for compare in message.compare if tests_absence(compare)]
     for version in exchange.written:
         if version.key in absent and (version.lease or any(w in version.key for w in LOCK_WORDS)):
             return version
     return None
+
+
+def tests_absence(compare: Compare) -> bool:
+    """Whether a comparison holds only for a missing key, whose version and revisions are 0."""
+    is_counter = compare.target not in (CompareTarget.VALUE, CompareTarget.LEASE)
+    is_zero = not (compare.version or compare.create_revision or compare.mod_revision)
+    return is_counter and is_zero and compare.result == CompareResult.EQUAL
 
 
 def _releases_lock(exchange: Exchange, lock: Version) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from learnetcd.core.tracing.v3 import LeaseEnded
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnResponse
 from learnetcd.core.wire.rpcpb.lease import (
@@ -14,7 +16,8 @@ from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import UNNAMED, Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
-from learnetcd.stage.pictures.keys.versions import Version, key_text, revision_of
+from learnetcd.stage.pictures.keys.versions import Version, key_text
+from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.text import count
 
 RAFT_NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
@@ -26,150 +29,157 @@ ROUTINE = frozenset({"ack", "stored", "sync", "follow", "commit-learned"})
 
 def build_caption(run: Run) -> str:
     """Describe a beat, or return "" if nothing happened to the store or its clients."""
-    situation = run.situation
+    situation, store = run.situation, run.store
     if not situation.steps:
-        return _opening_caption(run)
+        state = f"is at {store.unit} {store.revision}" if store.key_count else "has no keys yet"
+        return f"The store {state}."
     kinds = {step.cause.kind for step in situation.steps if step.cause}
     if "violation" in kinds:
         return ""
     new = [exchange for exchange in run.exchanges if run.is_new(exchange)]
-    owners = {e.record.request_id: client for client in run.clients for e in client.exchanges}
-    sentences = [_describe_watch(run, client) for client in run.clients]
+    sentences = [_describe_store_change(run), *(_describe_watch(run, c) for c in run.clients)]
     if new and not (kinds & RAFT_NEWS and new[-1].record.outcome == "pending"):
-        last = new[-1]
-        client = owners.get(last.record.request_id) or Client(UNNAMED, (last,), is_named=False)
-        sentences.insert(0, _describe_request(run, client, last))
-    sentences.insert(1 if new else 0, _describe_store_change(run))
-    if kinds <= ROUTINE and leader_of_latest_term(situation.world):
+        owners = (client for client in run.clients if new[-1] in client.exchanges)
+        client = next(owners, Client(UNNAMED, (new[-1],), is_named=False))
+        sentences.insert(0, _describe_request(run, client, new[-1]))
+    leader = leader_of_latest_term(situation.world)
+    if leader and "elected" in kinds and store.member.v3.store.leases.by_id:
+        sentences.append(f"S{leader} becomes the leader, and restarts every lease.")
+    if leader and kinds <= ROUTINE:
         sentences.append("Time passes, and no key changes.")
     return next(filter(None, sentences), "")
 
 
-def _opening_caption(run: Run) -> str:
-    store = run.store
-    if not store.key_count:
-        return "The store has no keys yet."
-    return f"The store is at {store.unit} {store.revision}."
+def _actor(client: Client) -> Actor:
+    is_anonymous = client.name == UNNAMED and not client.is_named
+    return Actor("A client" if is_anonymous else client.name, (client.row_id,))
 
 
-def _client_name(client: Client) -> str:
-    return "A client" if client.name == UNNAMED and not client.is_named else client.name
+def _versions(versions: Sequence[Version]) -> Noun:
+    """`x=1`, `x=1 and y=2`, or `5 keys`."""
+    text = " and ".join(map(str, versions)) if len(versions) < 3 else count(len(versions), "key")
+    return Noun(text, "committed", tuple(version.id for version in versions))
 
 
-def _format_versions(versions: list[Version] | tuple[Version, ...]) -> str:
-    return (
-        " and ".join(map(str, versions)) if 0 < len(versions) < 3 else count(len(versions), "key")
-    )
+def _key(version: Version) -> Noun:
+    return Noun(key_text(version.key), "plain", (version.row_id,))
 
 
 def _describe_request(run: Run, client: Client, exchange: Exchange) -> str:
-    who, record, unit = _client_name(client), exchange.record, run.store.unit
-    action = "run a transaction" if exchange.kind == "transaction" else exchange.text
+    who, record, at = _actor(client), exchange.record, exchange.requested_revision
     if record.outcome == "pending":
-        return f"{who} asks S{record.member} to {action}."
+        action = "run a transaction" if exchange.kind == "transaction" else exchange.text
+        return compose("{0} {0:ask} S{1} to {2}.", who, record.member, action)
     if record.outcome == "unknown":
-        return f"{who} gets no response, and cannot know whether the request took effect."
+        template = "{0} {0:get} no response, and cannot know whether the request took effect."
+        return compose(template, who)
     if exchange.is_compacted and exchange.message is None:
-        return f"{who} needs event {exchange.requested_revision}, but the store has dropped it."
+        return compose("{0} {0:need} event {1}, but the store has dropped it.", who, at)
     if exchange.is_compacted and exchange.kind != "other":
-        return (
-            f"{who} needs revision {exchange.requested_revision}, but compaction has discarded it."
-        )
+        return compose("{0} {0:need} revision {1}, but compaction has discarded it.", who, at)
     if exchange.error or (record.outcome == "refused" and not exchange.seen):
-        return f"{who}'s request is rejected{': ' if exchange.error else ''}{exchange.error}."
+        reason = exchange.error and f": {exchange.error}"
+        return compose("{0:'s} request is rejected{1}.", who, reason)
     if exchange.kind == "watch":
-        start = f" from {unit} {exchange.requested_revision}" if exchange.requested_revision else ""
-        events = f", and receives {count(len(exchange.seen), 'event')}" if exchange.seen else ""
-        return f"{who} starts watching {range_text(exchange.keys)}{start}{events}."
+        keys = range_text(exchange.keys) + (f" from {run.store.unit} {at}" if at else "")
+        events = ", and {0:receive} {2}" if exchange.seen else ""
+        template = "{0} {0:start} watching {1}" + events + "."
+        return compose(template, who, keys, count(len(exchange.seen), "event"))
     if exchange.kind == "read":
         return _describe_read(run, who, exchange)
     if update := beliefs.find_lost_update(run.store, client):
-        return f"{who} overwrites {update.lost} without having seen it, so that update is lost."
-    return _describe_result(who, exchange, unit)
+        template = "{0} {0:overwrite} {1} without having seen it, so that update is lost."
+        return compose(template, who, Noun(str(update.lost), "fault", (update.lost.id,)))
+    return _describe_result(who, exchange, f"at {run.store.unit} {exchange.revision}")
 
 
-def _describe_read(run: Run, who: str, read: Exchange) -> str:
+def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
     found = [version for version in read.seen if version.value is not None]
     total = getattr(read.response, "count", len(found))
-    what = count(total, "key") if total > 2 or not found else _format_versions(found)
-    news = f"{who} reads {what}" if total else f"{who} looks for {range_text(read.keys)} in vain"
     if read.requested_revision:
-        return f"{news}, as of revision {read.requested_revision}."
-    if any(beliefs.superseding_revision(run.store, version) for version in read.seen[:4]):
-        return f"{news} on S{read.record.member}, but that is out of date."
-    return f"{news}."
+        ending = f", as of revision {read.requested_revision}."
+    elif any(beliefs.superseding_revision(run.store, version) for version in read.seen[:4]):
+        ending = f" on S{read.record.member}, but that is out of date."
+    else:
+        ending = "."
+    if not total:
+        return compose("There is no key {0}{1}", range_text(read.keys), ending)
+    what = _versions(found) if len(found) == total else count(total, "key")
+    return compose("{0} {0:read} {1}{2}", who, what, ending)
 
 
-def _describe_result(who: str, exchange: Exchange, unit: str) -> str:
-    at, written = f"at {unit} {exchange.revision}", exchange.written
+def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
+    written = exchange.written
+    puts = [version for version in written if version.value is not None]
     match exchange.response, exchange.message:
         case TxnResponse(succeeded=False), _:
-            return f"{who}'s comparison fails, so the transaction takes its else branch."
+            template = "{0:'s} comparison fails, so the transaction takes its else branch."
+            return compose(template, who)
         case TxnResponse(), _:
-            puts = [version for version in written if version.value is not None]
-            effect = f" and writes {_format_versions(puts)} {at}" if puts else ""
-            return f"{who}'s transaction succeeds{effect}."
+            effect = compose(" and writes {0} {1}", _versions(puts), at) if puts else ""
+            return compose("{0:'s} transaction succeeds{1}.", who, effect)
         case DeleteRangeResponse(deleted=deleted), _ if not written:
-            return f"{who} deletes {count(deleted, 'key')}{f' {at}' if deleted else ''}."
+            keys = count(deleted, "key") + f" {at}" * bool(deleted)
+            return compose("{0} {0:delete} {1}.", who, keys)
         case LeaseGrantResponse(ID=lease, TTL=ttl), _:
-            return f"{who} gets lease {lease_label(lease)}, which lasts {count(ttl, 'second')}."
+            template = "{0} {0:get} lease {1}, which lasts {2}."
+            return compose(template, who, lease_label(lease), count(ttl, "second"))
         case LeaseKeepAliveResponse(ID=lease, TTL=ttl), _:
+            template = "{0} {0:renew} lease {1} for {2}."
             if ttl <= 0:
-                return f"{who} cannot renew lease {lease_label(lease)}, because it has ended."
-            return f"{who} renews lease {lease_label(lease)} for {count(ttl, 'second')}."
+                template = "{0} cannot renew lease {1}, because it has ended."
+            return compose(template, who, lease_label(lease), count(ttl, "second"))
         case _, LeaseRevokeRequest(ID=lease):
-            return f"{who} revokes lease {lease_label(lease)}, which deletes its keys."
+            template = "{0} {0:revoke} lease {1}, which deletes its keys."
+            return compose(template, who, lease_label(lease))
         case _, CompactionRequest(revision=revision):
-            return (
-                f"{who} compacts the store, which discards the history before revision {revision}."
-            )
+            template = "{0} {0:compact} the store, which discards the history before revision {1}."
+            return compose(template, who, revision)
     if not written:
-        return f"{who}'s request to {exchange.text} succeeds."
-    if written[0].value is None:
-        return f"{who} deletes {key_text(written[0].key)} {at}."
-    lease_text = f", attached to lease {lease_label(written[0].lease)}" if written[0].lease else ""
-    return f"{who} writes {written[0]} {at}{lease_text}."
+        return compose("{0:'s} request to {1} succeeds.", who, exchange.text)
+    if not puts:
+        return compose("{0} {0:delete} {1} {2}.", who, _key(written[0]), at)
+    attached = f", attached to lease {lease_label(puts[0].lease)}" if puts[0].lease else ""
+    return compose("{0} {0:write} {1} {2}{3}.", who, _versions(puts), at, attached)
 
 
 def _describe_store_change(run: Run) -> str:
     """A change that no response has reported in this beat, such as an expiry."""
-    store, before = run.store, run.situation.before
-    known = max((revision_of(before.member(m), store) for m in before.alive_ids), default=None)
-    if known is None:
-        return ""
-    for step in run.situation.steps:
-        for member, event in step.events:
-            if isinstance(event, LeaseEnded) and (
-                event.revision > known if event.keys else member == store.member.id
-            ):
-                ends = f"Lease {lease_label(event.lease)} ends"
-                if not event.keys:
-                    return f"{ends}, but no key is attached to it."
+    store, known = run.store, run.revision_before
+    for member, event in (pair for step in run.situation.steps for pair in step.events):
+        if isinstance(event, LeaseEnded):
+            ends = f"Lease {lease_label(event.lease)} ends"
+            if event.keys and event.revision > known:
                 keys = count(len(event.keys), "key") if event.keys[1:] else key_text(event.keys[0])
                 return f"{ends}, so the store deletes {keys}."
+            if not event.keys and member == store.member.id:
+                return f"{ends}, but no key is attached to it."
     changes = store.changes_at(store.revision) if store.revision > known else []
     if not changes:
         return ""
     if changes[0].is_expiry:
-        return f"The key {key_text(changes[0].key)} expires, because its time to live has run out."
-    return f"The store now has {_format_versions(changes)}, at {store.unit} {store.revision}."
+        template = "The key {0} expires, because its time to live has run out."
+        return compose(template, _key(changes[0]))
+    template = "The store now has {0}, at {1} {2}."
+    return compose(template, _versions(changes), store.unit, store.revision)
 
 
 def _describe_watch(run: Run, client: Client) -> str:
-    watch, who = client.watch, _client_name(client)
+    watch, who = client.watch, _actor(client)
     if watch is None:
         return ""
     if events := run.new_events(watch):
         if events[1:]:
-            return f"{who} receives {len(events)} events, in order."
+            return compose("{0} {0:receive} {1} events, in order.", who, len(events))
         if events[0].value is None:
-            return f"{who} is notified that {key_text(events[0].key)} is gone."
-        return f"{who} is notified of {events[0]}."
+            return compose("{0} {0:are} notified that {1} is gone.", who, _key(events[0]))
+        return compose("{0} {0:are} notified of {1}.", who, _versions(events))
     record = watch.record
     if record.watches or record.request_id not in run.situation.before.clients.watching:
         return ""
     if watch.is_compacted:
-        return f"{who}'s watch is canceled, because compaction has discarded its next events."
+        template = "{0:'s} watch is canceled, because compaction has discarded its next events."
+        return compose(template, who)
     if run.situation.world.alive(record.member):
-        return f"{who} stops watching."
-    return f"S{record.member} crashes, which disconnects {who}."
+        return compose("{0} {0:stop} watching.", who)
+    return compose("S{1} crashes, which disconnects {0}.", who, record.member)

@@ -18,7 +18,7 @@ from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run
 from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
-from learnetcd.stage.pictures.keys.timers import lease_countdown, ttl_countdown
+from learnetcd.stage.pictures.keys.timers import lease_countdown
 from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
 from learnetcd.text import count, shorten
 
@@ -36,7 +36,7 @@ def build_client_card(run: Run, client: Client) -> Card:
     return Card(
         tuple(replace(line, text=shorten(line.text, LINE_WIDTH)) for line in lines),
         "bad" if any(line.tone == "bad" for line in lines) else "plain",
-        lease_countdown(run, client) or ttl_countdown(run, client),
+        lease_countdown(run, client),
     )
 
 
@@ -49,10 +49,11 @@ def _lock(run: Run, client: Client) -> list[Text]:
         return []
     token = _code(f"token {lock.version.revision}")
     if not lock.is_held:
-        return [Text("lost the lock" if lock.knows_of_loss else "thinks it has lock", "bad"), token]
+        belief = Text("lost the lock") if lock.knows_of_loss else Text("thinks it has lock", "bad")
+        return [belief, token]
     if lock.is_waiting:
         return [Text("waits in line", "active"), token]
-    return [Text("holds the lock", "good"), token]
+    return [Text("holds the lock"), token]
 
 
 def _lease(run: Run, client: Client) -> list[Text]:
@@ -65,7 +66,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
         return [belief, Text("but it has ended", "bad")]
     keys = leases.key_count(lease)
     attached = f"tied to {key_text(leases.keys_of(lease)[0])}" if keys == 1 else count(keys, "key")
-    return [belief, Text(attached, "good") if keys else Text("no keys", "muted")]
+    return [belief, Text(attached) if keys else Text("no keys", "muted")]
 
 
 def _lost_update(run: Run, client: Client) -> list[Text]:
@@ -114,8 +115,8 @@ def _result(run: Run, client: Client) -> list[Text]:
     if isinstance(last.message, CompactionRequest):
         return [_code(f"compacted at {last.message.revision}"), ACKNOWLEDGED]
     if last.kind == "read":
-        return [Text("found no keys", "muted")]
-    return [_code(last.text), ACKNOWLEDGED] if last.kind == "other" else []
+        return [Text("found no keys")]
+    return [_code(last.text), Text("✓ done")] if last.kind == "other" else []
 
 
 def _comparison(run: Run, client: Client) -> list[Text]:
@@ -123,13 +124,6 @@ def _comparison(run: Run, client: Client) -> list[Text]:
     message, known = client.exchanges[-1].message, beliefs.knowledge(client.exchanges)
     compares = message.compare[:MAX_KEYS] if isinstance(message, TxnRequest) else ()
     return _known_versions(run, [known[each.key] for each in compares if each.key in known])
-
-
-def _rejection(run: Run, client: Client) -> list[Text]:
-    last = client.exchanges[-1]
-    keeps_belief = last.kind == "read" and beliefs.knowledge(client.exchanges)
-    is_news = last.record.outcome == "refused" and not keeps_belief
-    return [Text("request rejected", "bad")] if is_news else []
 
 
 def _earlier_belief(run: Run, client: Client) -> list[Text]:
@@ -142,7 +136,7 @@ def _earlier_belief(run: Run, client: Client) -> list[Text]:
 
 TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (
     *(_lock, _lease, _lost_update, _watch),  # these outlast a request
-    *(_read, _result, _comparison, _rejection),  # these describe the last request
+    *(_read, _result, _comparison),  # these describe the last request
     _earlier_belief,
 )
 

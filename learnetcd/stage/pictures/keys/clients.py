@@ -13,6 +13,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.build_views.keyspace import client_nodes
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.language.scene_commands import YOU
+from learnetcd.simulator.world_queries import running_members
 from learnetcd.stage.pictures.keys.exchanges import Exchange, exchange_from_record
 from learnetcd.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -20,6 +21,7 @@ from learnetcd.stage.pictures.keys.versions import (
     Version,
     Versions,
     most_up_to_date_member,
+    revision_of,
     v3_versions,
 )
 from learnetcd.stage.pictures.picture import BeatContext
@@ -44,6 +46,11 @@ class Client:
     is_named: bool
 
     @property
+    def row_id(self) -> str:
+        """The ID of its row."""
+        return f"client {self.name}"
+
+    @property
     def watch(self) -> Exchange | None:
         """The latest watch, unless it has ended and the client has moved on."""
         for exchange in reversed(self.exchanges):
@@ -61,6 +68,12 @@ class Run:
     store: Versions
     exchanges: tuple[Exchange, ...]
     clients: tuple[Client, ...]
+
+    @property
+    def revision_before(self) -> int:
+        """The revision of the store at the start of the beat."""
+        revisions = (revision_of(m, self.store) for m in running_members(self.situation.before))
+        return max(revisions, default=self.store.revision)
 
     def is_new(self, exchange: Exchange) -> bool:
         """Whether a request was sent or answered in this beat."""

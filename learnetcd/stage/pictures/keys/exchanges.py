@@ -44,7 +44,7 @@ class Exchange:
     response: Message | None = None
     """The v3 messages."""
     keys: KeyRange | None = None
-    """What a read or a watch covers."""
+    """What a read, a watch or a v2 write covers."""
     seen: tuple[Version, ...] = ()
     """What was read, or the latest events of a watch."""
     written: tuple[Version, ...] = ()
@@ -118,7 +118,7 @@ def _v2_watch_exchange(exchange: Exchange, request: WatchRequest) -> Exchange:
 
 def _v2_key_exchange(exchange: Exchange, request: KeyRequest) -> Exchange:
     key, answer = key_of_path(request.key), exchange.record.answer
-    event = answer.event if answer else None
+    event, exchange = answer.event if answer else None, replace(exchange, keys=key_range(key, b""))
     if request.method is not Method.GET:
         text = f"{request.method.value.lower()} {key_text(key)}"
         if request.refresh:
@@ -127,7 +127,7 @@ def _v2_key_exchange(exchange: Exchange, request: KeyRequest) -> Exchange:
             text += f"={value_text(text_to_bytes(request.value))}"
         written = (version_of_event(event),) if event else ()
         return replace(exchange, kind="write", text=text, written=written)
-    read = replace(exchange, kind="read", text=f"get {key_text(key)}", keys=key_range(key, b""))
+    read = replace(exchange, kind="read", text=f"get {key_text(key)}")
     if answer and answer.error and answer.error.code == KEY_NOT_FOUND:
         return replace(read, seen=(Version(key, read.revision, None),), error="")
     nodes = (event.node.nodes[:SCAN_LIMIT] or (event.node,)) if event else ()

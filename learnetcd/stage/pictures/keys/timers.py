@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from math import ceil
 
-from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.mvcc.lease_clock import SECOND_NS
-from learnetcd.simulator.world_queries import can_commit, leader_of_latest_term
+from learnetcd.simulator.world_queries import leader_of_latest_term
 from learnetcd.stage.board import CountdownRing, Text
 from learnetcd.stage.pictures.keys.beliefs import assumed_lease_id
 from learnetcd.stage.pictures.keys.clients import Client, Run
-from learnetcd.stage.pictures.keys.versions import Version, latest_version
+from learnetcd.stage.pictures.keys.versions import Version
 
 MILLISECOND_NS = 1_000_000
 
@@ -31,33 +30,19 @@ def _countdown_ring(left_ns: int, ttl_s: int) -> CountdownRing:
 
 
 def lease_countdown(run: Run, client: Client) -> CountdownRing | None:
-    """The time left on a client's lease. Without a leader, nobody is counting."""
+    """The time left on a client's lease. Without a leader, the ring stays where it was."""
     lease_id, world = assumed_lease_id(client), run.situation.world
     if not lease_id:
         return None
     lease = run.store.member.v3.store.leases.by_id.get(lease_id)
     if lease is None:
         return _countdown_ring(0, 1)
-    leader = leader_of_latest_term(world)
-    clock = world.member(leader).v3.lease_clock if leader else None
-    deadline = None if clock is None else clock.deadline_ns(lease_id)
-    if deadline is None:
-        return CountdownRing(1.0, "?")
-    return _countdown_ring(deadline - world.clock(leader) * MILLISECOND_NS, lease.TTL)
-
-
-def ttl_countdown(run: Run, client: Client) -> CountdownRing | None:
-    """The time left on the v2 key with a TTL that a client last wrote."""
-    for exchange in reversed(client.exchanges):
-        request = exchange.record.request
-        if isinstance(request, KeyRequest) and request.ttl is not None and exchange.written:
-            now = latest_version(run.store, exchange.written[0].key)
-            if now and (now.is_expiry or now.value not in (None, exchange.written[0].value)):
-                return _countdown_ring(0, 1)
-            if now is None or now.expires_ns is None:
-                return None
-            return _countdown_ring(now.expires_ns - _wall_ns(run), request.ttl)
-    return None
+    for then in (world, run.situation.before, *reversed(run.situation.earlier)):
+        leader = leader_of_latest_term(then)
+        if leader and (deadline := then.member(leader).v3.lease_clock.deadline_ns(lease_id)):
+            ring = _countdown_ring(deadline - then.clock(leader) * MILLISECOND_NS, lease.TTL)
+            return ring if then is world else CountdownRing(ring.fraction, "?")
+    return CountdownRing(1.0, "?")
 
 
 def ttl_notes(run: Run, version: Version) -> tuple[Text, ...]:
@@ -68,23 +53,6 @@ def ttl_notes(run: Run, version: Version) -> tuple[Text, ...]:
         return (Text(f"expires in {duration_text(left_ns)}", "active"),)
     has_leader = leader_of_latest_term(run.situation.world)
     return (Text("overdue" if has_leader else "overdue: no leader to expire it", "bad"),)
-
-
-def takeover_notes(run: Run) -> tuple[Text, ...]:
-    """What a recent change of leader has done to the countdowns."""
-    world, earlier = run.situation.world, run.situation.earlier
-    leader = leader_of_latest_term(world)
-    if not leader or not earlier or not (first := leader_of_latest_term(earlier[0])):
-        return ()
-    old, new = earlier[0].member(first), world.member(leader)
-    if old.raft.term == new.raft.term:
-        return ()
-    had_outage = sum(not can_commit(one) for one in earlier) > 1
-    cause = Text(f"S{leader} took over {'after an outage' if had_outage else f'from S{first}'}")
-    leases = (assumed_lease_id(client) for client in run.clients)
-    if any(one in old.v3.store.leases and one in new.v3.store.leases for one in leases):
-        return cause, Text("and restarted every lease", "active")
-    return (cause,) if any(ttl_countdown(run, client) for client in run.clients) else ()
 
 
 def _wall_ns(run: Run) -> int:

@@ -18,7 +18,8 @@ from learnetcd.core.store.node import Node
 from learnetcd.core.store.tree import find, node_of, walk_nodes
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd.simulator.world import World
+from learnetcd.simulator.world_queries import applied_index, last_index, leader_of_latest_term
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.text import bytes_to_text, count, printable, shorten, text_to_bytes
 
@@ -58,6 +59,21 @@ class Version:
     is_expiry: bool = False
     """Whether a v2 event says that the key expired."""
 
+    @property
+    def row_id(self) -> str:
+        """The ID of its key's row."""
+        return f"key {self.key[-200:].hex()} {len(self.key)}"
+
+    @property
+    def id(self) -> str:
+        """The ID of its tile on that row."""
+        return f"{self.row_id} at {self.revision}"
+
+    @property
+    def event_id(self) -> str:
+        """The ID of its tile among the v2 events."""
+        return f"event of {self.id}"
+
     def __str__(self) -> str:
         """`x=1`, or `no x`."""
         key = key_text(self.key)
@@ -95,7 +111,7 @@ def version_of_event(event: Event) -> Version:
 class V3Versions:
     """The v3 store of one member."""
 
-    unit = "revision"
+    unit = axis = "revision"
 
     def __init__(self, member: Member, earlier: tuple[KeySpace, ...] = ()) -> None:
         """The `earlier` key spaces, newest first, still have what has been compacted."""
@@ -132,7 +148,7 @@ class V3Versions:
 class V2Versions:
     """The v2 store of one member."""
 
-    unit = "index"
+    unit, axis = "index", "v2 etcd index"
 
     def __init__(self, member: Member) -> None:
         """Count the keys, as far as `SCAN_LIMIT`."""
@@ -180,9 +196,20 @@ def latest_version(store: Versions, key: bytes) -> Version | None:
     return next(store.history(key), None)
 
 
+def changes_since(store: Versions, first: int) -> list[Version]:
+    """The changes from a revision on, oldest first."""
+    return [change for at in range(first, store.revision + 1) for change in store.changes_at(at)]
+
+
 def revision_of(member: Member, store: Versions) -> int:
     """How far a member is in the same kind of store."""
     return member.v3.store.revision if isinstance(store, V3Versions) else member.store.etcd_index
+
+
+def has_caught_up_leader(world: World) -> bool:
+    """Whether a leader has applied its whole log, so that what it lacks is lost for good."""
+    leader = leader_of_latest_term(world)
+    return bool(leader) and applied_index(world, leader) == last_index(world, leader)
 
 
 def most_up_to_date_member(situation: BeatContext) -> Member | None:

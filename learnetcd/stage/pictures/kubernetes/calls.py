@@ -25,6 +25,7 @@ from learnetcd.simulator.decisions import Note, TypeLine
 from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
 from learnetcd.simulator.kubernetes.narration import OK, program_of
 from learnetcd.simulator.kubernetes.old_notes import with_data
+from learnetcd.stage.board import Tone
 from learnetcd.stage.pictures.picture import BeatContext
 
 KUBECTL = "kubectl"
@@ -89,6 +90,11 @@ class Access:
         if self.response is None:
             return "500 InternalError"
         return "409 AlreadyExists" if self.write.verb == "create" else "409 Conflict"
+
+    @property
+    def tone(self) -> Tone:
+        """A conflict is a correct refusal, and any other error is a fault."""
+        return "active" if not self.error else "plain" if self.error.startswith("409") else "bad"
 
 
 @fast_dataclass(slots=True)

@@ -17,15 +17,13 @@ from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, CountdownRing, Row, Text, Tone
-from learnetcd.stage.pictures import contents
+from learnetcd.stage.pictures.contents import LINE_LENGTH, fit, response_label
 from learnetcd.stage.pictures.keys.exchanges import exchange_from_record, range_text
 from learnetcd.stage.pictures.kubernetes import texts
 from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, Call
 from learnetcd.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
-from learnetcd.stage.pictures.picture import BeatContext
 
 CACHE_ROW = "cache"
-CARD_LENGTH = 22
 SLOW_SYNC_MS = 1_000
 
 
@@ -55,14 +53,12 @@ def lost_updates(calls: Sequence[Call]) -> list[str]:
     return lost
 
 
-def build_call_card(
-    call: Call, keys: KeySpace, situation: BeatContext, overwritten: Sequence[str]
-) -> Card:
+def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Sequence[str]) -> Card:
     """What a program learned in its latest call."""
     if call.intent == DIRECT:
         return _direct_request_card(call.accesses[0])
     if call.intent.verb == "renew":
-        return _lease_holder_card(call, situation.world)
+        return _lease_holder_card(call, world)
     if (
         call.intent.verb == "reconcile"
         and not call.error
@@ -71,7 +67,8 @@ def build_call_card(
         return known
     request = _describe_request(call)
     if call.error:
-        return card(request, call.error, "bad" if call.is_in_beat(situation) else "muted")
+        is_fault = call.error.startswith("5")  # a 4xx status is a correct refusal
+        return card(request, call.error, "bad" if is_fault else "plain")
     if call.is_waiting or not call.accesses:
         return card(request, "waiting…", "active")
     last = call.accesses[-1]
@@ -97,15 +94,15 @@ def build_call_card(
 
 def _direct_request_card(access: Access) -> Card:
     """A request to etcd, in etcd's terms."""
-    exchange, response = exchange_from_record(access.record), contents.response_label(access.record)
+    exchange, response = exchange_from_record(access.record), response_label(access.record)
     if isinstance(exchange.response, RangeResponse):
         response = Text(f"got {texts.count(exchange.response.count, 'key')}")
     elif exchange.kind == "watch" and access.record.outcome != "pending":
         response = Text("watching" if access.record.watches else "watch ended")
     elif isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded:
-        response = Text("comparison failed", "bad")
+        response = Text("comparison failed")
     request = f"watch {range_text(exchange.keys)}" if exchange.kind == "watch" else exchange.text
-    first, second = (texts.short_text(text, CARD_LENGTH) for text in (request, response.text))
+    first, second = (fit(text, LINE_LENGTH) for text in (request, response.text))
     return card(first, second, response.tone)
 
 
@@ -120,9 +117,9 @@ def _describe_request(call: Call) -> str:
         return "compact the history"
     key = call.accesses[-1].key if call.accesses else b""
     text = f"{intent.verb} {texts.label(key)}"
-    if len(text) > CARD_LENGTH:
+    if len(text) > LINE_LENGTH:
         text = f"{intent.verb} {texts.short_name(key)}"
-    return texts.short_text(text.strip(), CARD_LENGTH)
+    return fit(text.strip(), LINE_LENGTH)
 
 
 def _controller_card(call: Call, keys: KeySpace) -> Card | None:
@@ -152,7 +149,7 @@ def _controller_card(call: Call, keys: KeySpace) -> Card | None:
     current = keys.get(key)
     if current is None or texts.summarize(current.value).replicas != desired:
         return card(first, "out of date", "bad")
-    return card(first, second, "good" if is_done else "active")
+    return card(first, second, "plain" if is_done else "active")
 
 
 def _lease_holder_card(call: Call, world: World) -> Card:
@@ -163,7 +160,7 @@ def _lease_holder_card(call: Call, world: World) -> Card:
     ring = CountdownRing(left_ms / RENEW_DEADLINE_MS, f"{round(left_ms / 1000)} s")
     if call.accesses and call.accesses[-1].write_revision:
         last = call.accesses[-1].record
-        return card("holds the Lease", f"renewed in {last.answered_at - started} ms", "good", ring)
+        return card("holds the Lease", f"renewed in {last.answered_at - started} ms", "plain", ring)
     return card("renews the Lease", "waiting…", "active", ring)
 
 
@@ -173,7 +170,7 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     stored = {kv.key: kv for kv in keys.in_range(key_range(prefix, end_of_prefix(prefix)))}
     names = ", ".join(texts.short_name(key) for key in sorted(cache.kvs))
     has = f"has {kind}{'s' * (len(cache.kvs) > 1)} {names}"
-    if not names or len(has) > CARD_LENGTH:
+    if not names or len(has) > LINE_LENGTH:
         has = f"has {texts.count(len(cache.kvs), kind)}"
     watch = world.clients[cache.watch_id]
     notes: tuple[Text, ...] = ()
@@ -184,11 +181,16 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     elif cache.resource_version > keys.revision:
         notes = (Text(f"waits for revision {cache.resource_version + 1}", "bad"),)
     if stored == cache.kvs:
-        return Row(CACHE_ROW, "Watch cache", card(has, "same as etcd", "good"), notes=notes)
+        same = Card((Text(has), Text("same as etcd", "muted")))
+        return Row(CACHE_ROW, "Watch cache", same, notes=notes)
     actual = f"but etcd has {', '.join(map(texts.short_name, stored)) or 'none'}"
-    if stored.keys() == cache.kvs.keys() or len(actual) > CARD_LENGTH:
+    if stored.keys() == cache.kvs.keys() or len(actual) > LINE_LENGTH:
         actual = "out of date"
-    return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes)
+    unseen = (
+        tile_id(key, kv.mod_revision) for key, kv in stored.items() if cache.kvs.get(key) != kv
+    )
+    evidence = ("compacted", *unseen)
+    return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence)
 
 
 def etcd_row(world: World) -> Row | None:
@@ -215,7 +217,7 @@ def _slow_disk_card(world: World) -> Card | None:
     slow = {member: delay for member, delay in delays.items() if delay >= SLOW_SYNC_MS}
     if not slow:
         return None
-    names = texts.short_text(f"slow disk: {', '.join(map(member_name, slow))}")
+    names = fit(f"slow disk: {', '.join(map(member_name, slow))}", LINE_LENGTH)
     if len(delays) - len(slow) >= majority(len(world.member_ids)):
         return card(names, "a majority is fast")
     return card(names, f"{min(slow.values()) // 1000} s for each write", "bad")

@@ -11,7 +11,8 @@ from learnetcd.core.mvcc.key_space import KeySpace, Record
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile, Tone
+from learnetcd.stage.board import ColumnBand, Line, Row, Text, Tile
+from learnetcd.stage.pictures.keys.versions import has_caught_up_leader
 from learnetcd.stage.pictures.kubernetes import texts
 from learnetcd.stage.pictures.kubernetes.calls import Access, Call
 from learnetcd.stage.pictures.picture import BeatContext
@@ -165,7 +166,7 @@ class ObjectGrid:
             return ()
         desired, actual = texts.summarize(kv.value).replicas, sum(len(p or ()) for p in pods)
         text = f"wants {texts.count(desired, 'Pod')}, has {actual}"
-        return (Text(text, "good" if actual == desired else "active"),)
+        return (Text(text, "plain" if actual == desired else "active"),)
 
     def tiles(self, overwritten: Sequence[str]) -> Iterator[Tile]:
         """One tile for each version. `overwritten` has the IDs of lost updates."""
@@ -179,15 +180,14 @@ class ObjectGrid:
             if attempt.error:
                 text = "timed out" if attempt.record.outcome == "unknown" else "rejected"
             id_, row = tile_id(attempt.key, self.keys.revision + 1), row_id(attempt.key)
-            tone: Tone = "bad" if attempt.error else "active"
-            yield Tile(id_, row, column, column, text or write.verb, tone)
+            yield Tile(id_, row, column, column, text or write.verb, attempt.tone)
 
     def _tile(self, key: bytes, record: Record, overwritten: Sequence[str]) -> Tile:
         id_, column = tile_id(key, record.revision.main), self.column(record.revision.main)
         text = texts.tile_text(record.kv.value, is_new=record.kv.version == 1)
         place = (row_id(key), column, column)
         if is_missing(self.keys, key, record.revision.main):
-            if _is_caught_up(self._world):
+            if has_caught_up_leader(self._world):
                 return Tile(f"lost {id_}", *place, "lost", "bad", "dashed")
             return Tile(id_, *place, text, "muted", "dashed")
         if record.is_tombstone:
@@ -218,11 +218,3 @@ class ObjectGrid:
 def _revision(world: World) -> int:
     keys = newest_key_store(world)
     return keys.revision if keys else 0
-
-
-def _is_caught_up(world: World) -> bool:
-    """Whether a leader has applied its whole log, so that what it lacks is lost for good."""
-    leader = world_queries.leader_of_latest_term(world)
-    return bool(leader) and (
-        world_queries.applied_index(world, leader) == world_queries.last_index(world, leader)
-    )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import replace
 from itertools import islice
 
 from learnetcd.core.kubernetes.keys import PREFIX
@@ -13,12 +14,14 @@ from learnetcd.simulator.kubernetes.objects import API_VERSIONS
 from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Arrow, Board, Line, Marker, Row, Tile, Tone
+from learnetcd.stage.board import Arrow, Board, Line, Part, Row
+from learnetcd.stage.pictures.contents import LINE_LENGTH, fit
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stage.pictures.kubernetes import cards, texts
 from learnetcd.stage.pictures.kubernetes.calls import (
     DIRECT,
     KUBECTL,
+    Access,
     Call,
     etcd_request_from_record,
     recent_calls,
@@ -27,10 +30,12 @@ from learnetcd.stage.pictures.kubernetes.objects import (
     ObjectGrid,
     is_system_object,
     newest_key_store,
+    row_id,
     tile_id,
 )
-from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.store import STORE
+from learnetcd.stage.sentence import Actor, Noun, compose
 
 MAX_CARDS = 3
 MAX_ARROWS = 3
@@ -45,78 +50,59 @@ def draw(situation: BeatContext) -> Board:
     cursors = [cache.resource_version for cache in caches.values()]
     objects = ObjectGrid(situation, keys, current, cursors)
     overwritten = cards.lost_updates(calls)
-    tiles = tuple(objects.tiles(overwritten))
-
     errors = ["", *(call.error for call in calls if call.intent.program == WATCH_CACHE)]
-    cache_rows = [
-        cards.cache_row(kind, cache, keys, world, errors[-1]) for kind, cache in caches.items()
-    ]
-    fixed = [*cache_rows, *filter(None, [cards.etcd_row(world)])]
+    fixed = [cards.cache_row(kind, one, keys, world, errors[-1]) for kind, one in caches.items()]
+    fixed += filter(None, [cards.etcd_row(world)])
+    counts_pods = "Pod" in caches or any(call.intent.verb == "reconcile" for call in calls)
+    parts: list[Part] = [*objects.rows(counts_pods=counts_pods or bool(world.setup.beginnings))]
     # A real cluster needs room for its other keys and for the progress of the commit.
     room = 1 if world.setup.beginnings else MAX_CARDS - len(fixed)
-    actors = [
-        Row(_row_id(call), texts.short_text(call.actor), card)
-        for call in _latest_calls(calls, current, room)
-        for card in [cards.build_call_card(call, keys, situation, overwritten)]
-    ]
-    counts_pods = "Pod" in caches or any(call.intent.verb == "reconcile" for call in calls)
-    object_rows = objects.rows(counts_pods=counts_pods or bool(world.setup.beginnings))
-    rows = (*object_rows, *actors, *fixed)
-
-    lines = list(objects.lines())
-    for row, cache in zip(cache_rows, caches.values(), strict=True):
-        tone = row.card.tone if row.card else "good"
-        last = objects.column(cache.resource_version)
-        lines.append(Line(f"cursor {row.id}", row.id, -1, last, tone, is_cursor=True))
-    ids = {part.id for part in tiles} | {part.id for part in rows}
-    arrows = [*_call_arrows(current, objects), *_event_arrows(situation, caches)]
-    return Board(
-        "resourceVersion",
-        tuple(map(str, objects.revisions)),
-        rows,
-        tiles,
-        tuple(lines),
-        tuple(objects.bands()),
-        tuple(
-            Marker(f"overwritten {tile.id}", tile.row, tile.first, "cross", "lost", "bad")
-            for tile in tiles
-            if tile.id in overwritten
-        ),
-        tuple(arrow for arrow in arrows if {arrow.source, arrow.target} <= ids),
-        _description(rows, tiles, objects),
-    )
+    for call in _latest_calls(calls, current, room):
+        card = cards.build_call_card(call, keys, world, overwritten)
+        parts.append(Row(_row_id(call), fit(call.actor, LINE_LENGTH), card))
+    parts += *fixed, *objects.tiles(overwritten), *objects.lines(), *objects.bands()
+    for cursor in cursors:
+        parts.append(Line("cursor", cards.CACHE_ROW, -1, objects.column(cursor), "active", True))
+    parts += *_call_arrows(current, objects), *_event_arrows(situation, caches)
+    state = f"etcd is at revision {keys.revision}."
+    board = build_board("resourceVersion", map(str, objects.revisions), parts, state)
+    causes = ["etcd"] if any(call.error for call in current) else []
+    return replace(board, subjects=(*map(_row_id, current), *causes))
 
 
 def describe(situation: BeatContext) -> str:
     """Report the last request that was answered in a beat."""
-    keys = _keys(situation)
-    for call in reversed(recent_calls(situation, keys)):
+    for call in reversed(recent_calls(situation, _keys(situation))):
         for access in reversed(call.accesses):
-            if access.record.answered_in <= situation.before.step:
-                continue
-            actor, name = texts.short_text(call.actor), texts.label(access.key)
-            if call.intent == DIRECT:
-                if name and len(access.found or ()) == 1:
-                    return f"{actor} reads the key of {name} from etcd, without the apiserver."
-                return STORE.describe(situation)
-            if call.actor == call.intent.program and call.actor != KUBECTL:
-                actor = (
-                    f"The {actor}" if call.intent.verb == "reconcile" else f"The {actor.lower()}"
-                )
-            if access.write and access.write_revision:
-                verb, version = access.write.verb, access.write_revision
-                return f"{actor} {verb}s {name}, at resourceVersion {version}."
-            if access.write:
-                return f"{actor} tries to {access.write.verb} {name}, and gets {access.error}."
-            if access.found is not None and not name:
-                kind = call.intent.kind if call.intent.verb == "list" else "object"
-                found = call.listed if call.intent.verb == "list" else len(access.found)
-                return f"{actor} lists the {kind}s, and finds {found or 'none'}."
-            if access.found:
-                return f"{actor} reads {name}, at resourceVersion {access.found[0].mod_revision}."
-            if access.found is not None:
-                return f"{actor} looks for {name}, which does not exist."
+            is_news = access.write or access.found is not None or call.intent == DIRECT
+            if is_news and access.record.answered_in > situation.before.step:
+                return _describe_access(call, access) or STORE.describe(situation)
     return ""
+
+
+def _describe_access(call: Call, access: Access) -> str:
+    """What a program has done to an object, or "" for a request that is not about one."""
+    name = fit(call.actor, LINE_LENGTH)
+    if call.actor == call.intent.program and call.actor != KUBECTL:
+        name = f"The {name if call.intent.verb == 'reconcile' else name.lower()}"
+    who, label = Actor(name, (_row_id(call),)), texts.label(access.key)
+    what, found = Noun(label, "plain", (row_id(access.key),)), access.found or ()
+    if call.intent == DIRECT:
+        template = "{0} {0:read} the key of {1} from etcd, without the apiserver."
+        return compose(template, who, what) if label and len(found) == 1 else ""
+    if access.write and access.write_revision:
+        verb, version = who.verb(access.write.verb), access.write_revision
+        return compose("{0} {1} {2}, at resourceVersion {3}.", who, verb, what, version)
+    if access.write:
+        template = "{0} {0:try} to {1} {2}, and {0:get} {3}."
+        return compose(template, who, access.write.verb, what, access.error)
+    if not label:
+        is_list = call.intent.verb == "list"
+        kind, number = (call.intent.kind, call.listed) if is_list else ("object", len(found))
+        return compose("{0} {0:list} the {1}s, and {0:find} {2}.", who, kind, number or "none")
+    if not found:
+        return f"There is no {label}."
+    return compose("{0} {0:read} {1}, at resourceVersion {2}.", who, what, found[0].mod_revision)
 
 
 def progress(world: World, member: int) -> Hashable:
@@ -181,8 +167,7 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
     ]
     for call, access, verb in writes[-MAX_ARROWS:]:
         target = tile_id(access.key, access.write_revision or objects.keys.revision + 1)
-        tone: Tone = "bad" if access.error else "active"
-        yield Arrow(f"write {access.record.request_id}", _row_id(call), target, verb, tone)
+        yield Arrow(f"write {access.record.request_id}", _row_id(call), target, verb, access.tone)
     if writes or not calls or not calls[-1].accesses:
         return
     call = calls[-1]
@@ -191,7 +176,7 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
     for kv in (call.accesses[0].found or ())[-MAX_ARROWS:]:
         tile = tile_id(kv.key, kv.mod_revision)
         if call.error and not is_list:
-            yield Arrow(f"rejected {tile}", row, tile, "rejected", "bad")
+            yield Arrow(f"rejected {tile}", row, tile, "rejected", "plain")
         else:
             yield Arrow(f"read {tile}", tile, row, "list" if is_list else "read")
 
@@ -205,19 +190,6 @@ def _event_arrows(situation: BeatContext, caches: dict[str, WatchCache]) -> Iter
             changed = [key for key, kv in cache.kvs.items() if kv.mod_revision == revision]
             for key in changed or sorted(before.kvs.keys() - cache.kvs.keys())[-1:]:
                 yield Arrow(f"event {revision}", tile_id(key, revision), cards.CACHE_ROW, "event")
-
-
-def _description(rows: Sequence[Row], tiles: Sequence[Tile], objects: ObjectGrid) -> str:
-    sentences = [f"etcd is at revision {objects.keys.revision}."]
-    for row in rows:
-        parts = [
-            f"{tile.text} at resourceVersion {objects.revisions[tile.first]}"
-            for tile in tiles
-            if tile.row == row.id
-        ]
-        parts += [line.text for line in (*(row.card.lines if row.card else ()), *row.notes)]
-        sentences.append(f"{row.label}: {', '.join(parts)}.")
-    return " ".join(sentences)
 
 
 KUBERNETES = Picture("kubernetes", "Show Kubernetes", draw, describe, progress)

@@ -8,10 +8,8 @@ from typing import NamedTuple
 from learnetcd.core.kubernetes.keys import parse_key
 from learnetcd.core.kubernetes.objects import flatten, to_readable
 from learnetcd.core.kubernetes.values import Encrypted, decode
-from learnetcd.text import printable, shorten
-
-TILE_LENGTH = 10
-LABEL_LENGTH = 22
+from learnetcd.stage.pictures.contents import LINE_LENGTH, TILE_LENGTH, fit
+from learnetcd.text import printable
 
 
 class Summary(NamedTuple):
@@ -45,7 +43,7 @@ def summarize(value: bytes) -> Summary:
             text = image or next(data, "")
     replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
     owner = fields.get("metadata.ownerReferences[0].name", "")
-    return Summary(short_text(text, TILE_LENGTH), replicas, owner)
+    return Summary(fit(text), replicas, owner)
 
 
 def tile_text(value: bytes, *, is_new: bool) -> str:
@@ -56,7 +54,7 @@ def tile_text(value: bytes, *, is_new: bool) -> str:
 def short_name(key: bytes) -> str:
     """`web`."""
     name = parse_key(key)
-    return short_text(name.name if name else "")
+    return fit(name.name if name else "", LINE_LENGTH)
 
 
 def label(key: bytes) -> str:
@@ -64,8 +62,8 @@ def label(key: bytes) -> str:
     name = parse_key(key)
     if name is None:
         return ""
-    kind, text = short_text(name.kind, LABEL_LENGTH - 6), printable(name.name)
-    room = LABEL_LENGTH - len(kind) - 1
+    kind, text = fit(name.kind, LINE_LENGTH - 6), printable(name.name)
+    room = LINE_LENGTH - len(kind) - 1
     if len(text) > room and kind == "Lease":
         return kind
     if len(text) > room:
@@ -76,8 +74,3 @@ def label(key: bytes) -> str:
 def count(number: int, kind: str) -> str:
     """`no Pods`, `1 Pod`, `2 Pods`."""
     return f"{number or 'no'} {kind}{'s' * (number != 1)}"
-
-
-def short_text(text: str, width: int = LABEL_LENGTH) -> str:
-    """Escape and truncate user text."""
-    return shorten(printable(text[: width + 1]), width)
