@@ -55,15 +55,18 @@ def config_map(namespace: str, name: str) -> tuple[bytes, bytes]:
     return key_of("ConfigMap", namespace, name), encode(value)
 
 
+FULL = "500: database full"
+
+
 @pytest.mark.parametrize(
     ("scene", "expected"),
     [
         ("deployment-to-pods", {}),
         ("lost-update", {"Autoscaler": "its change is lost"}),
-        ("update-conflict", {"Script": "409 Conflict"}),
+        ("update-conflict", {}),  # a correct refusal
         ("too-old", {"Watch cache": "but etcd has b"}),
         ("stale-after-restore", {"Watch cache": "but etcd has a, d"}),
-        ("registry-full", {"kubectl": "500: database full", "etcd": "rejects all puts"}),
+        ("registry-full", {"kubectl": FULL, "Script": FULL, "etcd": "rejects all puts"}),
         ("second-node", {"kubectl": "504 Timeout", "etcd": "no majority"}),
         ("lease-lost", {"Controller manager": "exits after 10 s", "etcd": "15 s for each write"}),
     ],

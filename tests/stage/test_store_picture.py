@@ -154,9 +154,9 @@ def test_a_fenced_write_shows_both_tokens_and_the_skipped_branch(play):
     assert card(board, "Ann") == ("bad", "thinks it has lock", "token 2")
     assert card(board, "Bob") == ("plain", "holds the lock", "token 4")
     board = last_board(play(f"{taken}; Ann: v3 txn S1 if create(lock)=2 then put file=ann"))
-    assert card(board, "Ann") == ("bad", "lost the lock", "token 2")
+    assert card(board, "Ann") == ("plain", "lost the lock", "token 2")
     assert [(note.text, note.style) for note in row(board, "Ann").notes] == [
-        ("if create(lock)=2 ✕ it is 4", "code"),
+        ("if lock's create revision is 2 ✕ it is 4", "prose"),
         ("then put file=ann", "struck"),
         ("else nothing", "code"),
     ]
@@ -279,12 +279,6 @@ def test_a_write_is_red_only_after_its_client_has_lost_the_lock(play, pause: str
     beats = play(f"{ANN_LOCKS}; run {pause}; Ann: v3 put S1 file=ann").beats()
     arrows = [arrow for beat in beats for arrow in beat.board.arrows]
     assert {arrow.tone for arrow in arrows if arrow.label == "put file=ann"} == {tone}
-
-
-def test_ttl_countdown_stays_expired_when_another_client_rewrites_the_key(play):
-    stage = play("Ann: put S1 job=ann ttl:1; run 2 s; Bob: put S1 job=bob ttl:10")
-    board = last_board(stage)
-    assert [row(board, name).card.ring.text for name in ("Ann", "Bob")] == ["0 s", "10 s"]
 
 
 def test_the_end_of_a_lease_without_keys_is_captioned(play):

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 
-from learnetcd.stage.board import Arrow, Board, ColumnBand, CountdownRing, Marker, Part, Row, Tile
+from learnetcd.stage.board import Arrow, Board, ColumnBand, Line, Marker, Part, Row, Tile
 from learnetcd.stage.model import Beat
 from learnetcd.stage.sentence import Noun, Sentence
 
@@ -21,7 +21,9 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     caption = Sentence(*(_on_board(part, after) for part in beat.sentence))
     known = {part.id: _facts(part, before) for part in before.parts}
     news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
-    countdowns = [row.id for row in after.rows if _ring(row)]  # all that a wait changes
+    countdowns = [
+        row.id for row in after.rows if row.card and row.card.ring
+    ]  # a wait changes these
     subjects = with_context(after, [*after.subjects, *news, *caption.elements] or countdowns)
     return replace(
         beat, caption=caption, flights=(), board=after, board_before=before, subjects=subjects
@@ -30,7 +32,7 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
 
 def with_context(board: Board, ids: Iterable[str]) -> tuple[str, ...]:
     """These parts, the ends of their arrows, the rows that they are on, and the rows' evidence."""
-    found, on_rows = set(ids), (*board.tiles, *board.lines, *board.markers)
+    found, on_rows = set(ids), [p for p in board.parts if isinstance(p, Tile | Line | Marker)]
     found |= {end for a in board.arrows if a.id in found for end in (a.source, a.target)}
     found |= {part.row for part in on_rows if part.id in found}
     found |= {part for row in board.rows if row.id in found for part in row.evidence}
@@ -45,7 +47,7 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
         case Row():
             return {line.text for line in part.texts if line.tone != "muted"}
         case Tile(text=text, tone=tone, style=style):
-            return {("text", text), tone, style} - {"muted", "outline", "dashed"}
+            return {("text", text), *({tone, style} - {"muted", "outline", "dashed"})}
         case ColumnBand(style="hatched" | "framed"):
             return {board.columns[part.last]}
         case Marker():
@@ -55,13 +57,9 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
     return set()
 
 
-def _ring(row: Row) -> CountdownRing | None:
-    return row.card.ring if row.card else None
-
-
 def _with_refill(row: Row, before: Board) -> Row:
     """Leave a trace of the old countdown, if the row's has gone up."""
-    old = next((_ring(other) for other in before.rows if other.id == row.id), None)
+    old = next((one.card.ring for one in before.rows if one.id == row.id and one.card), None)
     if old and row.card and (ring := row.card.ring) and old.fraction < ring.fraction:
         return replace(row, card=replace(row.card, ring=replace(ring, was=old.fraction)))
     return row

@@ -76,7 +76,8 @@ def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[b
     if len(keys) <= room:
         return keys, 0
     shown = keys[: room - 1]  # the count takes a row, too
-    existing = sum(bool(v := latest_version(store, key)) and v.value is not None for key in shown)
+    latest = (latest_version(store, key) for key in shown)
+    existing = sum(version.value is not None for version in latest if version)
     return shown, max(store.key_count - existing, len(keys) - len(shown))
 
 

@@ -39,7 +39,8 @@ def lease_countdown(run: Run, client: Client) -> CountdownRing | None:
         return _countdown_ring(0, 1)
     for then in (world, run.situation.before, *reversed(run.situation.earlier)):
         leader = leader_of_latest_term(then)
-        if leader and (deadline := then.member(leader).v3.lease_clock.deadline_ns(lease_id)):
+        clock = then.member(leader).v3.lease_clock if leader else None
+        if clock and (deadline := clock.deadline_ns(lease_id)):
             ring = _countdown_ring(deadline - then.clock(leader) * MILLISECOND_NS, lease.TTL)
             return ring if then is world else CountdownRing(ring.fraction, "?")
     return CountdownRing(1.0, "?")
