@@ -1,13 +1,12 @@
 """The pages that the site adds to the book: one per scene, and one for shared runs.
 
-    scenes/first-leader.md      what to watch for, what it shows, and its stepper
+    scenes/first-leader.md      what it shows, and its stepper
     scenes/index.md             all scenes, by topic
     on-call.md                  the incidents, which are scenes too
     run.md                      opens the run in a link: run.html#LE1-...
     lists/files.md              for the course's overview: the reader's answers as a file
 
-The descriptions come from the scenes themselves: a scene's first note says what to watch for, and
-its claim states what the reader has learned.
+A scene rests on its decisive beat, so the text above it is its claim, which that beat shows.
 """
 
 from __future__ import annotations
@@ -75,15 +74,13 @@ def pages() -> dict[str, str]:
 
 def scene_page(scene: Scene) -> str:
     """Return a scene's page. The introductory scenes link to one another."""
-    watch_for = next(line.text for line in scene.body if line.symbol == "#")
     next_page = f"{name}.html" if (name := next_scene(scene.name)) else ""
     stage = frames.stage_element(scene.name, following=next_page, has_poster=True)
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
-            f"**What to watch for:** {watch_for}",
+            scene.claim,
             raw_html(element("div", stage, class_="scene-page")),
-            f"**What it shows:** {scene.claim}",
             next_link(scene.name),
             "",
         ]

@@ -46,4 +46,5 @@ def storyboard_from_json(fields: dict[str, Any]) -> Storyboard:
 
 def _caption_from_json(fields: list[Any]) -> Caption:
     caption = Caption(*fields)
-    return replace(caption, labels=tuple((name, text) for name, text in caption.labels))
+    labels = tuple((name, text) for name, text in caption.labels)
+    return replace(caption, labels=labels, subjects=tuple(caption.subjects))

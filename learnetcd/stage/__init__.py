@@ -2,10 +2,10 @@
 
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
-Modules, in reading order: `sentence`, `palette`,
-`model`, `labels`, `meters`, `membership`, `frames`, `steps`, `spans`,
-`captions`, `reasons`, `scripts`, `notes`, `memory`, `beats`, `foreground`, `board`, `live_board`,
-`senders`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`, `stage`, `repair_film`.
+Modules, in reading order: `sentence`, `palette`, `model`, `labels`, `meters`, `frames`, `steps`,
+`spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `beats`, `foreground`,
+`board`, `live_board`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`, `stage`,
+`repair_film`.
 """
 
 from learnetcd.stage.model import (

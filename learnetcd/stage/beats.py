@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from learnetcd.fast_dataclass import fast_dataclass
@@ -95,7 +95,19 @@ def build_still_beat(frame: Frame, text: BeatText) -> Beat:
         ready=frame,
         after=frame,
         flights=(),
+        subjects=text.subjects,
     )
+
+
+def name_clients(beat: Beat, names: Mapping[int, str]) -> Beat:
+    """Give each client the name that it has in every picture. The keys are request IDs."""
+
+    def named(frame: Frame) -> Frame:
+        clients = (replace(one, name=names.get(one.id, one.name)) for one in frame.clients)
+        return replace(frame, clients=tuple(clients))
+
+    before, ready, after = map(named, (beat.before, beat.ready, beat.after))
+    return replace(beat, before=before, ready=ready, after=after)
 
 
 def _frame_after(span: Span, before: Frame) -> Frame:

@@ -5,14 +5,13 @@ The caption says what happened in this run. The reason states the rule of Raft t
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from learnetcd.core.tracing import (
     TraceEvent,
     clients,
     elections,
-    member_name,
     membership,
     storage,
     v3,
@@ -25,6 +24,7 @@ from learnetcd.stage.frames import (
     client_from_record,
     frame_from_world,
     message_from_packet,
+    message_id,
 )
 from learnetcd.stage.labels import (
     OBJECT_VERBS,
@@ -35,12 +35,14 @@ from learnetcd.stage.labels import (
 )
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.model import MAX_CAPTION_WORDS, Frame
+from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import REASONS, request_kind
+from learnetcd.stage.sentence import Actor, Noun, Sentence, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
-from learnetcd.text import join_with_and
+from learnetcd.stage.subjects import entry_ids
 
-BOTH_MAJORITIES = "it needs both the old and the new majority"
+BOTH_MAJORITIES = "it needs both the old and the new majority."
 
 MESSAGE_NOUNS = {
     "vote-request": "vote request",
@@ -62,61 +64,42 @@ class BeatText(NamedTuple):
     why: str
     citation: str
     focus: tuple[int, ...]
+    subjects: tuple[str, ...] = ()
+    """What the computed caption names, which is also evidence for an author's."""
 
 
-class CaptionSubject:
-    """The members that a caption is about, as the subject of its sentence."""
-
-    def __init__(self, members: Iterable[int]) -> None:
-        self.members = tuple(sorted(set(members)))
-        self.is_plural = len(self.members) > 1
-
-    def __str__(self) -> str:
-        """`S1`, `S1 and S3`, `S1, S2 and S3`, or `4 members`."""
-        if len(self.members) > 3:
-            return f"{len(self.members)} members"
-        return join_with_and(map(member_name, self.members))
-
-    def verb(self, conjugate: str) -> str:
-        """A regular verb that agrees with this subject."""
-        return conjugate if self.is_plural else f"{conjugate}s"
-
-    def with_verb(self, verb: str) -> str:
-        """The subject and a regular verb: `S1 votes`, `S1 and S3 vote`."""
-        return f"{self} {self.verb(verb)}"
-
-
-def beat_text(span: Span) -> BeatText:
-    """The caption, label and reason of a beat."""
+def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
+    """The caption, label and reason of a beat. The keys of `client_names` are request IDs."""
     steps = span.causes
     if not steps:
         reason = "heartbeat" if world_queries.has_leader(span.after) else "leaderless"
         return _build_text("heartbeat", _idle_caption(span), "", (), reason)
     cause = steps[0].cause
     assert cause is not None
-    subject = CaptionSubject(step.cause.member for step in steps if step.cause)
-    detail = ""
+    subject = CaptionSubject(*(step.cause.member for step in steps if step.cause))
+    request_id = getattr(cause.event or steps[0].decision, "request_id", 0)
+    anonymous = "the client" if cause.event else "A client"
+    client = Actor(client_names.get(request_id, anonymous), (f"client-{request_id}",))
+    detail = label = reason = ""
     if cause.kind == "violation" and span.after.judge:
-        violation = span.after.judge.violations[-1]
-        caption, label = shorten(f"{frame_from_world(span.after).violation}."), "unsafe"
-        detail = f"{violation}."
+        caption, label = f"{frame_from_world(span.after).violation}.", "unsafe"
+        detail = f"{span.after.judge.violations[-1]}."
     elif cause.kind == "lost":
-        caption, label = _lost_message_caption(steps, span.after), ""
+        caption = _lost_message_caption(steps, span.after)
     elif cause.event is None:
-        caption, label = _action_caption(steps[0], subject, span)
+        caption, label = _action_caption(steps[0], subject, client, span)
     else:
-        caption, label = _election_caption(cause.event, subject, span) or _replication_caption(
-            cause.event, subject, span
+        caption, label = (
+            _election_caption(cause.event, subject, span)
+            or _replication_caption(cause.event, subject, span)
+            or (_client_caption(cause.event, subject, client, span.after), "")
         )
         detail = event_sentence(cause.event, cause.member) if cause.kind == "event" else ""
-    focus, reason = tuple(filter(None, subject.members)), ""
-    if cause.kind in ("request", "response"):
-        request_id = getattr(cause.event or steps[0].decision, "request_id", 0)
-        if record := span.after.clients.get(request_id):
-            kind = request_kind(record.request)
-            reason = "" if kind == "write" else kind
+    if cause.kind in ("request", "response") and (record := span.after.clients.get(request_id)):
+        reason = request_kind(record.request).removeprefix("write")
+    focus = tuple(filter(None, subject.members))
     text = _build_text(cause.kind, caption, label, focus, reason)
-    return text._replace(why=f"{detail} {text.why}".strip() or steps[0].sentence or caption)
+    return text._replace(why=f"{detail} {text.why}".strip() or steps[0].sentence or str(caption))
 
 
 def opening_text(frame: Frame) -> BeatText:
@@ -132,6 +115,8 @@ def opening_text(frame: Frame) -> BeatText:
 
 def shorten(sentence: str) -> str:
     """Fit any sentence into a caption, preferably by dropping the explanation after a colon."""
+    if isinstance(sentence, Sentence) and shorten(str(sentence)) == sentence:
+        return sentence
     if len(sentence.split()) > MAX_CAPTION_WORDS and ": " in sentence:
         sentence = sentence.partition(": ")[0] + "."
     words = sentence.replace("….", "…").split()
@@ -142,7 +127,8 @@ def _build_text(
     kind: str, caption: str, label: str, focus: tuple[int, ...], reason: str = ""
 ) -> BeatText:
     why, citation = REASONS.get(reason or kind, ("", ""))
-    return BeatText(kind, shorten(caption), label, why, citation, focus)
+    subjects = (*(f"member-{member}" for member in focus), *Sentence(caption).elements)
+    return BeatText(kind, shorten(caption), label, why, citation, focus, subjects)
 
 
 def _idle_caption(span: Span) -> str:
@@ -154,9 +140,10 @@ def _idle_caption(span: Span) -> str:
     ]
     if heartbeats:
         leader = heartbeats[-1][1]
-        subject = CaptionSubject(member for member, sender in heartbeats if sender == leader)
+        subject = CaptionSubject(*(member for member, sender in heartbeats if sender == leader))
+        template = "Heartbeats from {0} reset the election {1} of {2}."
         timers = "timers" if subject.is_plural else "timer"
-        return f"Heartbeats from {member_name(leader)} reset the election {timers} of {subject}."
+        return compose(template, CaptionSubject(leader), timers, subject)
     if any(isinstance(step.decision, decisions.Drop) for step in span.steps):
         if world_queries.has_leader(span.after):
             return "The leader's heartbeats reach nobody."
@@ -169,160 +156,154 @@ def _idle_caption(span: Span) -> str:
 def _lost_message_caption(steps: list[Step], world: World) -> str:
     packets = [step.packet for step in steps if step.packet]
     message = message_from_packet(packets[0], world.now)
-    noun = MESSAGE_NOUNS.get(message.kind, "message")
-    noun = f"copy of {message.label}" if message.kind == "entry" else noun
-    receivers = CaptionSubject(packet.receiver for packet in packets)
-    if packets[0].link in world.cuts:
-        return f"{member_name(message.sender)}'s {noun} cannot reach {receivers}."
-    return f"{member_name(message.sender)}'s {noun} to {receivers} is lost."
+    words = MESSAGE_NOUNS.get(message.kind, "message")
+    words = f"copy of {message.label}" if message.kind in ("entry", "request") else words
+    noun = Noun(words, "entry", tuple(f"message-{message_id(*one.key)}" for one in packets))
+    is_cut = packets[0].link in world.cuts
+    template = "{0:'s} {1} cannot reach {2}." if is_cut else "{0:'s} {1} to {2} is lost."
+    receivers = CaptionSubject(*(packet.receiver for packet in packets))
+    return compose(template, CaptionSubject(message.sender), noun, receivers)
 
 
-def _action_caption(step: Step, subject: CaptionSubject, span: Span) -> tuple[str, str]:
-    label = ""
+def _action_caption(
+    step: Step, subject: CaptionSubject, client: Actor, span: Span
+) -> tuple[str, str]:
+    label, name = "", subject.name
+    values: list[Actor | str] = []
     match step.decision:
         case decisions.Submit(request_id=request_id):
-            return _request_caption(step, request_id, subject, span.after)
+            return _request_caption(step, request_id, subject, client, span.after)
         case decisions.Crash(is_clean=True):
-            caption, label = f"{subject} shuts down, and keeps its data.", f"{subject} stops"
+            template, label = "{0} shuts down, and keeps its data.", f"{name} stops"
         case decisions.Crash(member=member):
-            label = f"{subject} crashes"
+            template, label = "{0} crashes. Only the data on its disk survives.", f"{name} crashes"
             if world_queries.role_name(span.before, member) == "leader":
-                caption = f"The leader {subject} crashes, so its heartbeats stop."
-            else:
-                caption = f"{subject} crashes. Only the data on its disk survives."
+                template = "The leader {0} crashes, so its heartbeats stop."
         case decisions.Restart(member=member) if span.after.alive(member):
-            caption = (
-                f"{subject} restarts as a follower, with the term, vote and log from its disk."
-            )
-            label = f"{subject} restarts"
+            template = "{0} restarts as a follower, with the term, vote and log from its disk."
+            label = f"{name} restarts"
         case decisions.Restart():
-            caption = f"{subject} cannot restart from its disk."
+            template = "{0} cannot restart from its disk."
         case decisions.Cut():
-            caption, label = _partition_caption(span.after), "partition"
+            return _partition_caption(span.after), "partition"
         case decisions.Heal() if not span.before.cuts:
-            caption = "All links already work, so there is nothing to heal."
+            template = "All links already work, so there is nothing to heal."
         case decisions.Heal():
-            caption, label = "The network heals, and messages get through again.", "healed"
+            template, label = "The network heals, and messages get through again.", "healed"
         case decisions.Pause():
-            caption = f"{subject} is paused, but its clock keeps running."
+            template = "{0} is paused, but its clock keeps running."
         case decisions.Resume():
-            caption = f"{subject} resumes, unaware of what happened in the meantime."
+            template = "{0} resumes, unaware of what happened in the meantime."
         case decisions.Hold(sender=sender, receiver=receiver):
-            caption = f"A message from {member_name(sender)} to {member_name(receiver)} is delayed."
+            template = "A message from {1} to {2} is delayed."
+            values = [CaptionSubject(sender), CaptionSubject(receiver)]
         case decisions.Release(receiver=receiver):
-            caption = f"The delayed message continues to {member_name(receiver)}."
+            template, values = "The delayed message continues to {1}.", [CaptionSubject(receiver)]
         case decisions.Duplicate(sender=sender):
-            caption = f"The network duplicates a message from {member_name(sender)}."
+            template = "The network duplicates a message from {1}."
+            values = [CaptionSubject(sender)]
         case decisions.Transfer(target=target):
-            caption = f"{subject} is asked to transfer leadership to {member_name(target)}."
+            template = "{0} is asked to transfer leadership to {1}."
+            values = [CaptionSubject(target)]
         case decisions.SetRule(rule=rule, on=on):
-            caption = f'The safety rule "{rule}" is turned {"on" if on else "off"}.'
+            template, values = 'The safety rule "{1}" is turned {2}.', [rule, "on" if on else "off"]
         case decisions.Cancel():
-            caption = f"A client of {subject} disconnects."
+            template, values = "{1} {1:disconnect} from {0}.", [client]
         case _:
-            caption = step.sentence
-    return caption, label
+            return step.sentence, ""
+    return compose(template, subject, *values), label
 
 
 def _partition_caption(world: World) -> str:
     frame = frame_from_world(world)
     if len(frame.groups) == 2:
-        small, large = sorted(frame.groups, key=len)
-        return (
-            f"A network partition separates {CaptionSubject(small)} from {CaptionSubject(large)}."
-        )
+        small, large = (CaptionSubject(*group) for group in sorted(frame.groups, key=len))
+        return compose("A network partition separates {0} from {1}.", small, large)
     if frame.groups:
         return f"A network partition splits the cluster into {len(frame.groups)} groups."
     links = {frozenset(link) for link in world.cuts}
     if len(links) != 1:
         return f"{len(links)} links are down."
-    sender, receiver = min(world.cuts)
     if len(world.cuts) == 2:
-        return f"The link between {CaptionSubject((sender, receiver))} is down."
-    return f"Messages from {member_name(sender)} no longer reach {member_name(receiver)}."
+        return compose("The link between {0} is down.", CaptionSubject(*min(world.cuts)))
+    return compose("Messages from {0} no longer reach {1}.", *map(CaptionSubject, min(world.cuts)))
 
 
 def _request_caption(
-    step: Step, request_id: int, subject: CaptionSubject, world: World
+    step: Step, request_id: int, subject: CaptionSubject, client: Actor, world: World
 ) -> tuple[str, str]:
-    record = world.clients[request_id]
-    client = client_from_record(record)
-    request = clip(short_request(client.request))
-    sends = f"A client sends {request} to {subject}"
+    card = client_from_record(world.clients[request_id])
+    request = clip(short_request(card.request))
+    sends = "{1} {1:send} {2} to {0}"
     if step.has(log.LeaderAppended) and not step.has(clients.RequestAnswered):  # not an alarm
-        caption = f"{sends}, which appends it to its log."
+        template = sends + ", which appends it to its log."
     elif step.has(log.ProposalForwarded) or step.has(membership.ReadForwarded):
-        caption = f"{sends}, which forwards it to the leader."
-    elif client.state == "watching":
-        caption = f"{sends} and waits for changes."
+        template = sends + ", which forwards it to the leader."
+    elif card.state == "watching":
+        template = sends + " and {1:wait} for changes."
     elif step.has(clients.LocalReadAnswered):
-        caption = (
-            f"{subject} serves {request} from its local store: {clip(client.response, 5, 40)}."
-        )
-    elif client.state != "waiting":
-        caption = f"{sends} and gets: {clip(client.response, 5, 40)}."
+        template = "{0} serves {2} from its local store: {3}."
+    elif card.state != "waiting":
+        template = sends + " and {1:get}: {3}."
     elif step.has(clients.ProposalHeld) or step.has(log.ProposalDropped):
-        caption = f"{sends}, but no leader can accept it yet."
+        template = sends + ", but no leader can accept it yet."
     else:
-        caption = f"{sends} and waits."
-    return caption, request
+        template = sends + " and {1:wait}."
+    noun = Noun(request, "plain", client.elements)
+    return compose(template, subject, client, noun, clip(card.response, 5, 40)), request
 
 
 def _election_caption(
     event: TraceEvent, subject: CaptionSubject, span: Span
 ) -> tuple[str, str] | None:
-    label = ""
+    label, member = "", subject.members[0]
+    values: Sequence[Actor | Noun | str | int] = ()
     match event:
         case elections.ElectionStarted(pre_vote=True):
-            caption = (
-                f"{subject.with_verb('time')} out and {subject.verb('ask')} for pre-votes first."
-            )
+            template = "{0} {0:time} out and {0:ask} for pre-votes first."
         case elections.ElectionStarted(term=term) if subject.is_plural:
-            caption = f"{subject} time out together, and each votes for itself."
-            label = f"term {term}"
+            template, label = "{0} time out together, and each votes for itself.", f"term {term}"
         case elections.ElectionStarted(term=term):
             decision = span.causes[0].decision
             timed_out = isinstance(decision, decisions.FireTimer | decisions.Campaign)
-            start = f"{subject} {'times out, ' if timed_out else ''}votes for itself"
+            start = "times out, votes for itself" if timed_out else "votes for itself"
             if isinstance(decision, decisions.Campaign) and _is_election_forced_early(
-                subject.members[0], span.before
+                member, span.before
             ):
-                start = f"{subject} is forced to time out"
-            caption, label = f"{start} and requests votes for term {term}.", f"term {term}"
+                start = "is forced to time out"
+            template, values = "{0} {1} and requests votes for term {2}.", [start, term]
+            label = f"term {term}"
         case elections.VoteGranted(candidate=candidate, pre_vote=True):
-            caption = f"{subject} would vote for {member_name(candidate)}."
+            template, values = "{0} would vote for {1}.", [CaptionSubject(candidate)]
         case elections.VoteGranted(candidate=candidate):
-            caption = f"{subject.with_verb('vote')} for {member_name(candidate)}."
+            template, values = "{0} {0:vote} for {1}.", [CaptionSubject(candidate)]
             if world_queries.role_name(span.before, candidate) == "leader":
-                caption = f"{caption[:-1]} too, but the election is already decided."
+                template = "{0} {0:vote} for {1} too, but the election is already decided."
         case elections.VoteRefused():
-            caption = _vote_denied_caption(event, subject, span)
+            return _vote_denied_caption(event, subject, span), ""
         case elections.CandidateIgnored(candidate=candidate):
-            caption = (
-                f"{subject.with_verb('ignore')} {member_name(candidate)}, because the leader is "
-                "alive."
-            )
+            template = "{0} {0:ignore} {1}, because the leader is alive."
+            values = [CaptionSubject(candidate)]
+        case elections.VoteCounted() if _is_joint(span.after, member):
+            template = "Another vote reaches {0}, but " + BOTH_MAJORITIES
         case elections.VoteCounted(needed=needed):
-            caption = f"Another vote reaches {subject}, but a majority takes {needed}."
-            if _is_joint(span.after, subject.members[0]):
-                caption = f"Another vote reaches {subject}, but {BOTH_MAJORITIES}."
+            template, values = "Another vote reaches {0}, but a majority takes {1}.", [needed]
         case elections.ElectionLost():
-            caption = f"{subject} cannot win a majority and {subject.verb('give')} up."
+            template = "{0} cannot win a majority and {0:give} up."
         case elections.BecameLeader(term=term, voters=voters):
-            groups = voters_in(span.after, subject.members[0])
             votes = "both the old and the new majority"
-            if "" in groups:
-                votes = f"{len(voters)} of {len(groups[''])} votes, a majority,"
-            caption = f"{subject} has {votes} and becomes the leader of term {term}."
-            label = f"{subject} leads"
+            if everyone := voters_in(span.after, member).get(""):
+                votes = f"{len(voters)} of {len(everyone)} votes, a majority,"
+            template, values = "{0} has {1} and becomes the leader of term {2}.", [votes, term]
+            label = f"{subject.name} leads"
         case elections.LeaderSteppedDown(old_term=old_term, term=term):
-            reason = f"learns of term {term}" if term > old_term else "no longer has a quorum"
-            caption, label = f"{subject} {reason} and steps down.", f"{subject} steps down"
+            values = [f"learns of term {term}" if term > old_term else "no longer has a quorum"]
+            template, label = "{0} {1} and steps down.", f"{subject.name} steps down"
         case elections.LeaderLearned(leader=leader):
-            caption = f"{subject.with_verb('accept')} {member_name(leader)} as leader."
+            template, values = "{0} {0:accept} {1} as leader.", [CaptionSubject(leader)]
         case _:
             return None
-    return caption, label
+    return compose(template, subject, *values), label
 
 
 def _is_election_forced_early(member: int, world: World) -> bool:
@@ -338,108 +319,100 @@ def _is_election_forced_early(member: int, world: World) -> bool:
 def _vote_denied_caption(event: elections.VoteRefused, subject: CaptionSubject, span: Span) -> str:
     events = (step.cause.event for step in span.causes if step.cause)
     candidates = {one.candidate for one in events if isinstance(one, elections.VoteRefused)}
-    rejects = f"{subject.with_verb('reject')} {CaptionSubject(candidates)}"
-    if len(candidates) > 1:
-        rejects = f"{subject.with_verb('reject')} the vote requests"
+    whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     facts = event.verdict.facts
-    voter_log = facts.last_term, facts.last_index
-    if (facts.candidate_last_term, facts.candidate_last_index) < voter_log:
-        return f"{rejects}: the candidate's log is behind."
-    has = "they have" if subject.is_plural else "it has"
-    if facts.vote:
-        return f"{rejects}: {has} already voted in this term."
-    return f"{rejects}: {has} a leader."
+    own, theirs = facts.last_index, facts.candidate_last_index
+    if (facts.candidate_last_term, theirs) < (facts.last_term, own):
+        ends = entry_ids(subject.members, own, own) + entry_ids(candidates, theirs, theirs)
+        template = "{0} {0:reject} {1}: the candidate's {2} is behind."
+        return compose(template, subject, whom, Noun("log", "entry", ends))
+    reason = "already voted in this term" if facts.vote else "a leader"
+    pronoun = "they" if subject.is_plural else "it"
+    return compose("{0} {0:reject} {1}: {2} {0:have} {3}.", subject, whom, pronoun, reason)
 
 
-def _replication_caption(event: TraceEvent, subject: CaptionSubject, span: Span) -> tuple[str, str]:
+def _replication_caption(
+    event: TraceEvent, subject: CaptionSubject, span: Span
+) -> tuple[str, str] | None:
     member, world, label = subject.members[0], span.after, ""
+    values: Sequence[Actor | Noun | str | int] = ()
     match event:
         case log.LeaderAppended(first=first, last=last):
-            entries = _describe_entries(world, member, first, last)
-            caption = f"{subject} appends {entries} to its log and sends copies to the followers."
+            template = "{0} appends {1} to its log and sends copies to the followers."
+            values = _entries(world, subject.members, first, last)
         case log.EntriesAccepted(first=first, last=last):
-            entries = _describe_entries(world, member, first, last)
-            them = "it" if first == last else "them"
-            caption = f"{subject.with_verb('receive')} {entries}, in memory only so far."
+            template = "{0} {0:receive} {1}, in memory only so far."
             if all(_is_durable(world, member_id, last) for member_id in subject.members):
-                caption = (
-                    f"{subject.with_verb('write')} {entries} to disk and "
-                    f"{subject.verb('acknowledge')} {them}."
-                )
+                template = "{0} {0:write} {1} to disk and {0:acknowledge} {2}."
+            values = _entries(world, subject.members, first, last)
+        case log.MatchAdvanced() if _is_joint(world, member):
+            template = "{0} cannot commit yet: " + BOTH_MAJORITIES
         case log.MatchAdvanced():
-            caption = f"{subject} receives an acknowledgment, but cannot commit yet."
-            if _is_joint(world, member):
-                caption = f"{subject} cannot commit yet: {BOTH_MAJORITIES}."
+            template = "{0} receives an acknowledgment, but cannot commit yet."
         case log.EntryCommitted(first=first, last=last):
-            entries = _describe_entries(world, member, first, last)
-            them = "it" if first == last else "them"
-            caption = f"A majority has {entries} on disk, so {subject} commits {them}."
-            label = "committed"
+            template, label = "A majority has {1} on disk, so {0} commits {2}.", "committed"
+            values = _entries(world, _holders(world, member, last), first, last)
         case log.CommitHeldBack(index=index):
-            entries = _describe_entries(world, member, index, index)
-            caption = f"{subject} cannot commit {entries} yet: it is from an earlier term."
+            template = "{0} cannot commit {1} yet: it is from an earlier term."
+            values = _entries(world, _holders(world, member, index), index, index)
         case log.CommitLearned(last=last):
-            entries = _describe_entries(world, member, last, last)
-            caption = f"{subject.with_verb('learn')} from the leader that {entries} is committed."
+            template = "{0} {0:learn} from the leader that {1} is committed."
+            values = _entries(world, subject.members, last, last)
         case log.EntriesRemoved(first=first, last=last):
-            entries = _describe_entries(span.before, member, first, last)
-            caption = f"{subject} discards {entries} and takes the leader's entries instead."
-            label = "overwritten"
+            template = "{0} discards {1} and takes the leader's entries instead."
+            values, label = _entries(span.before, subject.members, first, last), "overwritten"
         case log.AppendRefused():
-            caption = (
-                f"{subject.with_verb('reject')} AppendEntries: the previous entry does not match."
-            )
+            template = "{0} {0:reject} AppendEntries: the previous entry does not match."
         case log.NextIndexMovedBack(member=follower):
-            caption = f"{subject} retries from an earlier entry of {member_name(follower)}'s log."
+            template = "{0} retries from an earlier entry of {1:'s} log."
+            values = [CaptionSubject(follower)]
         case log.SnapshotSent(member=follower):
-            caption = (
-                f"{member_name(follower)} needs compacted entries, so {subject} sends a snapshot."
-            )
+            template = "{1} needs compacted entries, so {0} sends a snapshot."
+            values = [CaptionSubject(follower)]
         case log.SnapshotAccepted(index=index):
-            caption = (
-                f"{subject} installs the snapshot, which replaces its log up to entry {index}."
-            )
-            label = "snapshot"
+            template = "{0} installs the snapshot, which replaces its log up to entry {1}."
+            values, label = [index], "snapshot"
         case storage.SnapshotSaved(index=index):
-            caption = f"{subject.with_verb('save')} a snapshot of everything up to entry {index}."
+            template, values = "{0} {0:save} a snapshot of everything up to entry {1}.", [index]
         case storage.LogSynced():
-            caption = f"{subject}'s disk finishes syncing, so what it wrote now survives a crash."
+            template = "{0:'s} disk finishes syncing, so what it wrote now survives a crash."
         case _:
-            caption = _client_caption(event, subject, world)
-    return caption, label
+            return None
+    return compose(template, subject, *values), label
 
 
-def _client_caption(event: TraceEvent, subject: CaptionSubject, world: World) -> str:
-    request_id = getattr(event, "request_id", None)
-    record = world.clients.get(request_id) if request_id is not None else None
-    client = client_from_record(record) if record else None
-    request = clip(short_request(client.request)) if client else ""
+def _client_caption(event: TraceEvent, subject: CaptionSubject, client: Actor, world: World) -> str:
+    record = world.clients.get(getattr(event, "request_id", 0))
+    card = client_from_record(record) if record else None
+    request = Noun(clip(short_request(card.request)) if card else "", "plain", client.elements)
+    values: Sequence[Actor | Noun | str | int] = (request, client)
     match event:
         case clients.RequestTimedOut() if record and request_kind(record.request).endswith("read"):
-            return f"The request {request} times out without a result."
-        case clients.RequestTimedOut() if client:
-            return f"The request {request} times out: it may or may not take effect."
-        case clients.RequestAnswered() if client and client.response == "OK":
-            return f"{subject} applies {request} and responds to the client: OK."
-        case clients.RequestAnswered() if client:
-            return f"{subject} responds to {request}: {clip(client.response, 6, 40)}."
-        case _ if client and client.response:
-            return (
-                f"{subject} notifies the watcher: {clip(client.response.split(', ')[-1], 6, 40)}."
-            )
+            template = "The request {1} times out without a result."
+        case clients.RequestTimedOut() if card:
+            template = "The request {1} times out: it may or may not take effect."
+        case clients.RequestAnswered() if card and card.response == "OK":
+            template = "{0} applies {1} and responds to {2}: OK."
+        case clients.RequestAnswered() if card:
+            template, values = "{0} responds to {1}: {2}.", [request, clip(card.response, 6, 40)]
+        case _ if card and card.response:
+            template, news = "{0} notifies {1}: {2}.", clip(card.response.split(", ")[-1], 6, 40)
+            values = Actor("the watcher", client.elements), news
         case storage.KeysExpired(keys=keys):
             names = clip(", ".join(key.lstrip("/") for key in keys))
-            return f"{subject.with_verb('delete')} {names}, because the TTL has expired."
+            template, values = "{0} {0:delete} {1}, because the TTL has expired.", [names]
         case membership.ConfigurationChanged(new=new):
-            return f"{subject.with_verb('adopt')} the new membership: {new}."
+            template, values = "{0} {0:adopt} the new membership: {1}.", [str(new)]
         case elections.TimeoutNowSent(target=target):
-            return f"{subject} sends TimeoutNow to make {member_name(target)} start an election."
+            template = "{0} sends TimeoutNow to make {1} start an election."
+            values = [CaptionSubject(target)]
         case v3.KeysCompacted(revision=revision):
-            return f"{subject.with_verb('discard')} the key history before revision {revision}."
+            template, values = "{0} {0:discard} the key history before revision {1}.", [revision]
         case membership.ReadIndexGiven():
-            return f"A majority confirms that {subject} still leads, so the read can proceed."
+            template = "A majority confirms that {0} still leads, so the read can proceed."
         case _:
             return event_sentence(event, subject.members[0])
+    return compose(template, subject, *values)
 
 
 def _is_joint(world: World, member: int) -> bool:
@@ -450,14 +423,30 @@ def _is_durable(world: World, member: int, index: int) -> bool:
     return world.alive(member) and world.member(member).raft.log.durable_index >= index
 
 
+def _holders(world: World, leader: int, index: int) -> list[int]:
+    """The running members that have one of a leader's entries, the leader first."""
+    running = filter(world.alive, world.member_ids)
+    terms = {member: world.member(member).raft.log.term_at(index) for member in running}
+    return [leader, *(m for m in terms if m != leader and terms[m] == terms.get(leader))]
+
+
+def _entries(world: World, members: Sequence[int], first: int, last: int) -> tuple[Noun, str]:
+    """A range of entries in the logs of some members, and its pronoun."""
+    text = _describe_entries(world, members[0], first, last)
+    return Noun(text, "entry", entry_ids(members, first, last)), "it" if first == last else "them"
+
+
 def _describe_entries(world: World, member: int, first: int, last: int) -> str:
-    """`x=1`, `the no-op entry`, or `3 entries`."""
+    """`x=1`, `the no-op`, or `3 entries`."""
     if first != last:
         return f"{last - first + 1} entries"
     raft_log = world.member(member).raft.log if world.alive(member) else None
     if raft_log is None or not raft_log.first_index <= first <= raft_log.last_index:
         return f"entry {first}"
-    text = entry_text(raft_log.entries(first, first)[0])
+    (entry,) = raft_log.entries(first, first)
+    if not isinstance(entry.payload, bytes):
+        return "the membership change"
+    text = entry_text(entry)
     if match := OBJECT_WRITE.fullmatch(text):
         return text.replace(match[1], OBJECT_VERBS[match[1]].noun, 1)
     return "the no-op" if text == "no-op" else clip(text)

@@ -45,9 +45,9 @@ from learnetcd.simulator.invariants.invariant import Violation
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import clip, entry_text, short_text
-from learnetcd.stage.membership import with_membership
 from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
 from learnetcd.stage.model import (
+    NOT_STARTED,
     Client,
     ClientState,
     EntryState,
@@ -64,6 +64,9 @@ MAX_ENTRIES = 12
 """A frame contains this many log indexes, counted from the end of the longest log."""
 
 MAX_CLIENTS = 3
+
+LOOKBACK = 100
+"""How many applied entries are searched for a member's removal."""
 
 ENTRY_STATES: dict[Mark, EntryState] = {
     Mark.STORED: "memory",
@@ -130,7 +133,7 @@ def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> F
     frame = _build_frame(members, world.cuts, meters, diverged_at)
     return replace(
         frame,
-        members=with_membership(frame.members, members, world),
+        members=_with_membership(frame.members, members, world),
         step=world.step,
         now_ms=builder.now,
         messages=tuple(message_from_packet(packet, builder.now) for packet in world.packets()),
@@ -258,6 +261,53 @@ def _connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tu
     return tuple(groups) if len(groups) > 1 else ()
 
 
+def _with_membership(
+    members: Sequence[Member], views: Sequence[MemberView], world: World
+) -> tuple[Member, ...]:
+    """The members, compared with the newest configuration that a running member has applied."""
+    configured = {
+        view.id: world.member(view.id).raft.configuration.members for view in views if view.alive
+    }
+    informed = [view for view in views if configured.get(view.id)]
+    if not informed:
+        return tuple(members)
+    newest = max(informed, key=lambda view: view.applied_index)
+    started = [
+        replace(member, membership=_non_member_label(member, newest))
+        if not member.paused and member.id not in configured[newest.id]
+        else member
+        for member in members
+    ]
+    missing = {*configured[newest.id]} - {*world.member_ids}
+    return tuple(sorted([*started, *map(_unstarted_member, missing)], key=lambda member: member.id))
+
+
+def _non_member_label(member: Member, newest: MemberView) -> str:
+    applied = newest.entries(max(1, newest.applied_index - LOOKBACK), newest.applied_index)
+    if any(f"-{member_name(member.id)}" in entry.text.split() for entry in applied):
+        return "removed"
+    return "outside" if member.last_index else "not added"
+
+
+def _unstarted_member(member_id: int) -> Member:
+    return Member(
+        id=member_id,
+        name=member_name(member_id),
+        role="down",
+        term=0,
+        up=False,
+        paused=False,
+        voted_for=0,
+        timer=None,
+        timer_ms=None,
+        log=(),
+        last_index=0,
+        commit_index=0,
+        snapshot_index=0,
+        membership=NOT_STARTED,
+    )
+
+
 # --- messages and clients -------------------------------------------------------------------------
 
 
@@ -344,8 +394,8 @@ def client_from_record(record: ClientRecord) -> Client:
         revision = requested_revision(record) or found.header.revision
         response = f"{len(found.kvs)} found, resourceVersion {revision}"
     text = read or request_text(request).removesuffix(" (serializable)")  # it would not fit
-    if text.startswith("change ") and text.count(" ") > 1:
-        text = short_text(text.removeprefix("change "))  # the client's box has room for two words
+    if text.startswith("change "):
+        text = short_text(text.removeprefix("change "))
     return Client(record.request_id, record.member, text, state, response)
 
 

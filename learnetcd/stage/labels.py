@@ -1,16 +1,28 @@
-"""Labels: entries and requests in the few words that fit on a tile or into a caption."""
+"""Labels: the few words that fit on a tile, a member or a row, or into a caption."""
 
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
 from learnetcd.core.raft.entry import Entry
 from learnetcd.simulator.formatting import payload_text
+from learnetcd.simulator.language.storyboard import Labels
+from learnetcd.stage.board import Board, Row, Text
+from learnetcd.stage.model import Frame
 
 INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
 """Short names for the entries that etcd writes by itself, by the start of their text."""
+
+CHANGE = re.compile(r"([+-]S\d(?: [+-]S\d)*)( learner)?")
+CHANGE_VERBS = {"+": "add", "-": "remove"}
+"""A membership change such as `+S4 +S5` is written as `add S4, S5`."""
+
+
+class Label(Text):
+    """A row's note that the scene's author wrote."""
 
 
 class ObjectVerb(NamedTuple):
@@ -42,9 +54,10 @@ def short_text(text: str) -> str:
     """The text of an entry without the details that only Inspect shows."""
     if text == "(empty)":
         return "no-op"
-    if re.fullmatch(r"[+-]S\d( [+-]S\d){3,}", text):  # a long membership change: `+S4,5 -S2,3`
-        groups = groupby(text.split(), key=lambda change: change[:2])
-        return " ".join(start + ",".join(item[2:] for item in items) for start, items in groups)
+    if changes := CHANGE.fullmatch(text):
+        groups = groupby(changes[1].split(), key=lambda change: CHANGE_VERBS[change[0]])
+        lists = (f"{verb} {', '.join(one[1:] for one in group)}" for verb, group in groups)
+        return "; ".join(lists) + (changes[2] or "")
     text = short_request(text).removeprefix("put ")
     if OBJECT_WRITE.fullmatch(text):
         return re.sub(r"\S+/", "", text)  # without the namespace
@@ -87,3 +100,27 @@ def abbreviate(text: str) -> str:
     if match := OBJECT_WRITE.match(text.removeprefix("v3 ")):
         return OBJECT_VERBS[match[1]].symbol + short_text(match[0]).partition(" ")[2]
     return text
+
+
+def label_members(frame: Frame, labels: Labels) -> Frame:
+    """Give the members the notes that the scene's author wrote."""
+    members = (replace(one, notes=_texts(labels, one.name)) for one in frame.members)
+    return replace(frame, members=tuple(members))
+
+
+def label_rows(board: Board, labels: Labels) -> Board:
+    """Replace the notes of the labeled rows. A name that the board lacks gets a row of its own."""
+
+    def labeled(row: Row) -> Row:
+        is_bad = any(part and part.tone == "bad" for part in (row.card, *row.notes))
+        notes = (Label(text, "bad" if is_bad else "plain") for text in _texts(labels, row.label))
+        return replace(row, notes=tuple(notes)) if row.label in dict(labels) else row
+
+    known = {row.label for row in board.rows}
+    added = (Row(f"label {name}", name) for name in dict(labels) if name not in known)
+    description = " ".join([board.description, *(f"{n}: {text}." for n, text in labels if text)])
+    return replace(board, rows=tuple(map(labeled, (*board.rows, *added))), description=description)
+
+
+def _texts(labels: Labels, name: str) -> tuple[str, ...]:
+    return tuple(text for owner, text in labels if owner == name and text)

@@ -7,7 +7,7 @@ their state alone would suggest that a commit was undone, and could not explain 
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import field, replace
+from dataclasses import replace
 from typing import NamedTuple
 
 from learnetcd.core.tracing import member_name
@@ -15,13 +15,15 @@ from learnetcd.core.tracing.elections import BecameLeader
 from learnetcd.core.tracing.membership import ReadIndexGiven
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Drop
 from learnetcd.simulator.world import World
-from learnetcd.stage.frames import MAX_ENTRIES, client_records
+from learnetcd.stage.frames import MAX_ENTRIES, client_records, message_from_packet
 from learnetcd.stage.meters import read_meter, vote_meters, voters_in
-from learnetcd.stage.model import Frame, Member, Meter
-from learnetcd.stage.notes import Setbacks, setbacks_after, with_notes
+from learnetcd.stage.model import Frame, Member, Message, Meter
 from learnetcd.stage.reasons import request_kind
 from learnetcd.stage.spans import Span
+
+LOST_POSITION = 0.3
 
 
 class ElectionWin(NamedTuple):
@@ -41,7 +43,8 @@ class Memory:
     """The latest one of each member."""
     committed: frozenset[tuple[int, int, int]] = frozenset()
     """The (member, index, term) of entries that a member knew to be committed before it crashed."""
-    setbacks: Setbacks = field(default_factory=dict)
+    lost: tuple[Message, ...] = ()
+    """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
     read: tuple[int, Meter] | None = None
     """The latest step in which a majority confirmed a leader for a read, and its meter."""
 
@@ -49,7 +52,13 @@ class Memory:
         """The memory at the end of a span."""
         victories = {victory.leader: victory for victory in self.victories}
         read = self.read
+        lost = {(m.sender, m.receiver): m for m in self.lost}
+        lost = {link: message for link, message in lost.items() if link in span.after.cuts}
         for step in span.steps:
+            packet = step.packet if isinstance(step.decision, Drop) else None
+            message = packet and message_from_packet(packet, 0)
+            if packet and message and message.label and span.after.alive(packet.receiver):
+                lost[packet.link] = replace(message, position=LOST_POSITION)
             for member, event in step.events:
                 if isinstance(event, BecameLeader):
                     voters = voters_in(span.after, member)
@@ -66,14 +75,12 @@ class Memory:
                     max(log.first_index, commit_index - MAX_ENTRIES + 1), commit_index + 1
                 )
                 committed |= {(member, index, log.term_at(index) or 0) for index in indexes}
-        setbacks = setbacks_after(span, self.setbacks)
-        return Memory(tuple(victories.values()), committed, setbacks, read)
+        return Memory(tuple(victories.values()), committed, tuple(lost.values()), read)
 
     def annotate_frame(self, frame: Frame, world: World, since: int) -> Frame:
         """The frame with what is remembered. An election is news after the step `since`."""
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
-        meters = [meter for meter in frame.meters if not _is_outdated(meter, frame)]
-        counting = {meter.owner for meter in meters}
+        counting = {meter.owner for meter in frame.meters}
 
         def is_visible(victory: ElectionWin) -> bool:
             has_rival = [*leaders.values()].count(victory.term) > 1
@@ -87,15 +94,11 @@ class Memory:
             meter for victory in self.victories if is_visible(victory) for meter in victory.meters
         ]
         members = tuple(_mark_committed_entries(member, self.committed) for member in frame.members)
-        wins = [
-            m for win in self.victories if leaders.get(win.leader) == win.term for m in win.meters
-        ]
-        meters = [*won, *meters]
+        meters = [*won, *frame.meters]
         if self.read and self.read[1].owner in leaders and _is_reading(world, self.read[0], since):
             read = self.read[1]
             meters = [read, *(meter for meter in meters if meter.owner != read.owner)]
-        frame = replace(frame, members=members, meters=tuple(meters))
-        return with_notes(frame, world, self.setbacks, wins)
+        return replace(frame, members=members, meters=tuple(meters), lost=self.lost)
 
 
 def _is_reading(world: World, confirmed_in: int, since: int) -> bool:
@@ -105,14 +108,6 @@ def _is_reading(world: World, confirmed_in: int, since: int) -> bool:
         for record in client_records(world)
         if request_kind(record.request) == "read"
     )
-
-
-def _is_outdated(meter: Meter, frame: Frame) -> bool:
-    """Whether a new leader counts fewer copies of an old entry than are visibly committed."""
-    owner = next(member for member in frame.members if member.id == meter.owner)
-    old = [tile for tile in owner.log if tile.index == meter.index and tile.term < owner.term]
-    copies = sum(tile in member.log for tile in old for member in frame.members)
-    return meter.reached and copies > len(meter.yes)
 
 
 def _mark_committed_entries(member: Member, committed: Collection[tuple[int, int, int]]) -> Member:

@@ -13,7 +13,7 @@ from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
 from learnetcd.session.views import MemberView
 from learnetcd.simulator.world import World
-from learnetcd.stage.labels import clip, short_text
+from learnetcd.stage.labels import CHANGE, clip, short_text
 from learnetcd.stage.model import Meter
 
 Voters = Mapping[str, Collection[int]]
@@ -88,7 +88,7 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
     reached, has_majorities = entry.index <= leader.commit_index, _has_majorities(voters, yes)
     if reached and not has_majorities:
         return  # an earlier leader or an earlier configuration committed it
-    name = clip(short_text(entry.text))
+    name = "the change" if CHANGE.fullmatch(entry.text) else clip(short_text(entry.text))
     for group, members in voters.items():
         counted, slots = _voters_among(members, yes, leader.id), len(members)
         count = f"{len(counted)} of {slots}" + (f" {group} members" if group else "")

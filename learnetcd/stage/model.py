@@ -53,7 +53,7 @@ class Tile:
     index: int
     term: int
     text: str
-    """`x=1`, `no-op`, `+S4`. It contains user text, so views must escape it."""
+    """`x=1`, `no-op`, `add S4`. It contains user text, so views must escape it."""
     state: EntryState
     applied: bool = False
     conflicts: bool = False
@@ -123,7 +123,7 @@ class Member:
     """Shown instead of the role: "removed", "not added" or "outside" for a member that is not
     in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
     notes: tuple[str, ...] = ()
-    """At most two lines of about 25 characters: what it wrongly believes, or has just lost."""
+    """The lines of the label that the scene's author has given it."""
     was_term: int = 0
     """Its term before this beat, if the beat changed it."""
 

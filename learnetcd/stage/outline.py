@@ -11,7 +11,7 @@ groups the same parts, so the learner can switch pictures without moving in the 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from itertools import groupby
@@ -23,25 +23,27 @@ from learnetcd.simulator.decisions import Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
-from learnetcd.stage.beats import abridge_flights, build_beat, build_still_beat
+from learnetcd.stage.beats import abridge_flights, build_beat, build_still_beat, name_clients
 from learnetcd.stage.board import Board
 from learnetcd.stage.captions import BeatText, beat_text, opening_text
 from learnetcd.stage.foreground import only_closes_connections
 from learnetcd.stage.frames import frame_from_world
+from learnetcd.stage.labels import label_members, label_rows
 from learnetcd.stage.memory import Memory
 from learnetcd.stage.model import Beat
-from learnetcd.stage.notes import label_members, label_rows, with_notes
+from learnetcd.stage.nouns import link_words, names_on_board
 from learnetcd.stage.pictures.catalog import (
     PICTURES,
     RAFT,
     default_picture,
     picture_of_new_cluster,
 )
-from learnetcd.stage.pictures.focus import with_boards
+from learnetcd.stage.pictures.focus import with_boards, with_context
 from learnetcd.stage.pictures.picture import BeatContext, Picture
-from learnetcd.stage.senders import name_clients, name_sender
+from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span, recorded_span
 from learnetcd.stage.steps import MINOR_KINDS
+from learnetcd.stage.subjects import evidence, focus_beat, jargon_in
 
 WINDOW = 1_500
 """A long run is divided into beats only within this many steps of the current one."""
@@ -63,19 +65,22 @@ HEADLINES = (
 )
 """A written beat takes its kind and label from the first of these that it covers."""
 
+FAULTS = frozenset({"crash", "restart", "partition", "action"})
+"""A written beat that covers one of these is about it too."""
+
 
 class BeatPart:
     """A span, with the memory of the parts before it."""
 
     def __init__(self, span: Span, memory: Memory) -> None:
-        """Its text is computed on first use."""
+        """`memory` is as it was before the span."""
         self.span, self.last = span, span.after.step
         self.memory, self.memory_after = memory, memory.after(span)
 
-    @cached_property
-    def text(self) -> BeatText:
-        """What happened in Raft."""
-        return beat_text(self.span)
+    def text(self, client_names: Mapping[int, str]) -> BeatText:
+        """What happened in Raft, and the evidence for it."""
+        text = beat_text(self.span, client_names)
+        return text._replace(subjects=(*text.subjects, *evidence(self.span)))
 
 
 class Passage:
@@ -91,19 +96,28 @@ class Passage:
     ) -> None:
         """`picture` is None for Raft, and `caption` is None unless the author wrote one."""
         self.parts, self.situation, self.last = parts, situation, situation.world.step
-        self._picture, self._previous, self._caption = picture, previous, caption
+        self._picture, self._caption = picture, caption
+        self._previous = previous if picture else None
+        self._earlier_jargon = previous.jargon if previous and not picture else frozenset[str]()
         self._labels = caption.labels if caption and caption.last == self.last else ()
+        self._listed = caption.subjects if caption and caption.last == self.last else ()
+
+    @property
+    def jargon(self) -> frozenset[str]:
+        """The technical terms that the captions have used, up to and including this one."""
+        return self._earlier_jargon | jargon_in(self.text.caption)
 
     @cached_property
     def text(self) -> BeatText:
         """The caption: the author's, or else the picture's, or else Raft's."""
-        if self.parts and self._caption:
-            text = min((part.text for part in reversed(self.parts)), key=_importance)
-        elif self.parts:
+        texts = [part.text(self.situation.client_names) for part in self.parts]
+        if texts and self._caption:
+            text = min(reversed(texts), key=_importance)
+            faults = (subject for one in texts if one.kind in FAULTS for subject in one.subjects)
+            text = text._replace(subjects=(*text.subjects, *faults))
+        elif texts:
             # A part with a label, such as an election or a commit, is the one to report.
-            labeled = [part for part in self.parts if part.text.label] or self.parts
-            text, names = labeled[-1].text, self.situation.client_names
-            text = text._replace(caption=name_sender(text.caption, labeled[-1].span, names))
+            text = ([text for text in texts if text.label] or texts)[-1]
         else:
             text = opening_text(frame_from_world(self.situation.world))
         if self._picture and self.parts and text.kind not in NEWS:
@@ -123,20 +137,26 @@ class Passage:
     @cached_property
     def beat(self) -> Beat:
         """The frames, the flights and the text."""
-        return name_clients(self._build_beat(), self.situation.client_names)
+        beat = name_clients(self._build_beat(), self.situation.client_names)
+        if self.board is None:
+            beat = replace(beat, after=label_members(beat.after, self._labels))
+            return focus_beat(beat, self._listed, self.jargon)
+        names = names_on_board(self.board)
+        is_linked = with_context(self.board, Sentence(beat.caption).elements)
+        caption = beat.caption if is_linked else link_words(beat.caption, names)
+        beat = replace(beat, caption=caption, board=self.board, subjects=())
+        if self._previous and self._previous.board:
+            beat = with_boards(beat, self._previous.board, self.board)
+        listed = (id_ for name in self._listed if name in names for id_ in names[name].elements)
+        return replace(beat, subjects=with_context(self.board, listed) or beat.subjects)
 
     def _build_beat(self) -> Beat:
         situation = self.situation
         if not self.parts:
-            frame = with_notes(frame_from_world(situation.world), situation.world, {}, ())
-            return replace(build_still_beat(frame, self.text), board=self.board)
+            return build_still_beat(frame_from_world(situation.world), self.text)
         span = Span(situation.before, situation.steps, situation.world)
         beat = build_beat(span, self.text, self.parts[0].memory, self.parts[-1].memory_after)
-        if len(self.parts) > 1:
-            beat = replace(beat, flights=abridge_flights(beat.flights))
-        if self.board and self._previous and self._previous.board:
-            return with_boards(beat, self._previous.board, self.board)
-        return replace(beat, after=label_members(beat.after, self._labels))
+        return replace(beat, flights=abridge_flights(beat.flights)) if self.parts[1:] else beat
 
 
 def _importance(text: BeatText) -> tuple[int, bool, bool]:
@@ -366,7 +386,7 @@ class Outline:
             background_until=self._background_until,
             typed_requests=frozenset(r.request_id for r in recent if line and r.asked_in in line),
         )
-        previous = earlier[-1] if earlier and picture != RAFT else None
+        previous = earlier[-1] if earlier else None
         return Passage(parts, situation, PICTURES.get(picture), previous, caption)
 
     @property

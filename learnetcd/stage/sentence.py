@@ -70,15 +70,12 @@ class Sentence(str):
         return tuple(dict.fromkeys(element for noun in nouns for element in noun.elements))
 
 
-@fast_dataclass(frozen=True, slots=True)
 class Actor:
     """The grammatical subject of a sentence: a client, the reader, or some members."""
 
-    name: str
-    """A `Sentence` keeps its nouns."""
-    elements: tuple[str, ...] = ()
-    """If there are any, the name is a noun."""
-    is_plural: bool = False
+    def __init__(self, name: str, elements: tuple[str, ...] = (), is_plural: bool = False) -> None:
+        """With `elements`, the name is a noun. A name that is a `Sentence` keeps its own nouns."""
+        self.name, self.elements, self.is_plural = name, elements, is_plural
 
     def verb(self, plural: str) -> str:
         """The form of a verb that agrees with this actor, given the one that follows "they"."""

@@ -111,7 +111,7 @@ class Stage:
                     for client in queued
                 ]
                 visible = latest_clients([*beat.after.clients, *clients])
-                beat = replace(beat, after=replace(beat.after, clients=visible))
+                beat = replace(beat, after=replace(beat.after, clients=visible), subjects=())
             if outline.origin.setup.beginnings:
                 beat = with_progress(beat, clients)
             return StageView(

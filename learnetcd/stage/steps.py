@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from learnetcd.core.raft.messages import AppendEntries, Heartbeat, HeartbeatReply
+from learnetcd.core.raft.messages import AppendEntries, ForwardProposal, Heartbeat, HeartbeatReply
 from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.core.tracing import replication as log
 from learnetcd.fast_dataclass import fast_dataclass
@@ -157,7 +157,8 @@ class Tracer:
         It is not for a heartbeat, for a dead receiver, or if the sender can do without that link.
         """
         message, world = packet.message, self.world
-        if packet.link in world.cuts and _has_quorum(world, packet.sender):
+        is_needed = isinstance(message, ForwardProposal) or not _has_quorum(world, packet.sender)
+        if packet.link in world.cuts and not is_needed:
             return False
         is_empty = isinstance(message, AppendEntries) and not message.entries
         is_routine = is_empty or isinstance(message, Heartbeat | HeartbeatReply)

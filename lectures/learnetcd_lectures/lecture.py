@@ -374,7 +374,7 @@ def add_option_explanation(parts: list[Part], reason: str) -> None:
 
 def add_expected_result(parts: list[Part], number: int, line: str) -> None:
     """Add an expected result to the preceding part."""
-    if line[0] == scene_file.LABEL:
+    if line[0] in (scene_file.LABEL, scene_file.SUBJECTS):
         raise UserError("a lecture shows the labels of its scenes. Move this line to the scene.")
     (expected,) = scene_file.parse_body_line(number, line)
     match parts[-1:]:

@@ -21,7 +21,7 @@ from dataclasses import dataclass, replace
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Frame, Stage, StageView
 from learnetcd.stage.board import Board, Row
-from learnetcd.stage.notes import Label
+from learnetcd.stage.labels import Label
 from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
@@ -49,7 +49,7 @@ class Spoilers:
     def remove_from_beat(self, beat: Beat) -> Beat:
         """The same beat without the spoilers."""
         if self.is_voting:
-            beat = replace(beat, caption="", why="", citation="")
+            beat = replace(beat, caption="", why="", citation="", subjects=())
         if self.warnings:
             board_before, board = (
                 board and without_warnings(board, is_voting=self.is_voting)

@@ -138,13 +138,12 @@ def test_the_whole_member_is_assembled_in_the_page(
         assert send_request(exercise="17.1", text=text)["done"]
 
 
-def test_each_scene_page_has_its_hint_claim_and_stage():
+def test_each_scene_page_has_its_claim_above_its_stage():
     pages = scene_pages.pages()
     for name in scene_names():
         assert name in pages["scenes/index.md"]
-        heading, watch_for, stage, following = pages[f"scenes/{name}.md"].split("\n\n")[:4]
-        assert re.fullmatch(r"\*\*What to watch for:\*\* .{10,}", watch_for), name
-        assert load_scene(name).claim.removesuffix(".") in heading + following, name
+        _, claim, stage = pages[f"scenes/{name}.md"].split("\n\n")[:3]
+        assert claim == load_scene(name).claim
         assert f'data-run="{name}"' in stage
     path = "_static/thumbnails/split.svg"
     picture = source_files.build_scene("split", has_python=True)[f"source/{path}"]

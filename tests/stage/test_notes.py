@@ -1,6 +1,4 @@
-"""A frame says what went wrong without its caption."""
-
-import pytest
+"""A frame has the evidence for its caption."""
 
 from learnetcd.figures.stage.stage_still import draw_beat
 from learnetcd.stage import Stage
@@ -11,32 +9,6 @@ from learnetcd_lessons.terminal.pages import played
 def decisive(name, chapter=1):
     stage = Stage(played(chapter_by_number(chapter).scene(name)))
     return stage.seek(stage.decisive_beat()).beat
-
-
-@pytest.mark.parametrize(
-    ("scene", "member", "note"),
-    [
-        ("one-change-at-a-time", 1, "rejected a second change"),
-        ("two-membership-changes", 3, "counted 3 of 5 members"),
-        ("fig8-on", 3, "thinks it still leads"),
-        ("one-way-cut", 1, "deposed by S3's term"),
-        ("one-way-cut", 3, "sends, but cannot receive"),
-        ("partial", 1, "deposed 7 times"),
-        ("unknown-committed", 1, "never answered x=1"),
-        ("unknown-lost", 1, "must drop x=1"),
-        ("read-new-leader", 2, "so reads must wait"),
-        ("removed-member-disrupts", 3, "unaware of its removal"),
-    ],
-)
-def test_a_member_says_what_is_wrong_with_it(scene, member, note):
-    beat = decisive(scene)
-    assert note in beat.after.members[member - 1].notes
-    assert f"{note.split()[-1]}<" in draw_beat(beat, 720)[0]
-
-
-def test_a_healthy_cluster_has_no_notes():
-    beats = Stage.open("forwarding", api="scene").beats()
-    assert not any(member.notes for beat in beats for member in beat.after.members)
 
 
 def test_a_meter_never_counts_fewer_copies_of_an_old_entry_than_are_committed():

@@ -13,7 +13,7 @@ from learnetcd.prompt import Prompt
 from learnetcd.session.session import Session, StepSize
 from learnetcd.simulator.invariants import ALL
 from learnetcd.simulator.language import library
-from learnetcd.stage import CLIENT, Beat, Stage, scripts, to_json
+from learnetcd.stage import CLIENT, Beat, Frame, Stage, scripts, to_json
 from learnetcd.stage.frames import VIOLATIONS
 from learnetcd.stage.model import MAX_CAPTION_WORDS
 
@@ -24,6 +24,14 @@ def step_until(stage: Stage, kind: str, presses: int = 10) -> list[Beat]:
         assert len(beats) < presses, [beat.caption for beat in beats]
         beats.append(stage.next().beat)
     return beats
+
+
+def states(frame: Frame) -> list[tuple[object, ...]]:
+    """The members, without the traces and the words that belong to one beat."""
+    return [
+        (one.role, one.term, one.timer, [(tile.index, tile.term, tile.state) for tile in one.log])
+        for one in frame.members
+    ]
 
 
 def elected(members: int = 3) -> tuple[Stage, int]:
@@ -38,7 +46,7 @@ def test_the_beats_of_a_scene_cover_its_run(scene: str) -> None:
     beats = stage.beats()
     for earlier, beat in pairwise(beats):
         assert beat.first == earlier.last + 1 <= beat.last
-        assert beat.before.members == earlier.after.members
+        assert states(beat.before) == states(earlier.after)
         assert 0 < len(beat.caption.split()) <= MAX_CAPTION_WORDS
         assert beat.why
         flights = {flight.message.id: flight for flight in beat.flights}

@@ -80,9 +80,9 @@ def test_a_beat_with_many_elections_shows_only_the_latest():
 def test_long_membership_changes_are_shortened():
     assert (
         Stage.open("joint-commit", api="scene").beats()[0].after.members[0].log[0].text
-        == "+S4,5 -S2,3"
+        == "add S4, S5; remove S2, S3"
     )
-    assert frame_after("elect S1", "change S1 +S4 learner").clients[-1].request == "+S4 learner"
+    assert frame_after("elect S1", "change S1 +S4 learner").clients[-1].request == "add S4 learner"
 
 
 def test_the_logs_show_where_they_diverge_until_they_are_repaired():

@@ -232,7 +232,7 @@ def test_a_written_beat_shows_a_few_hops_and_takes_its_most_important_label():
     assert [beat.kind for beat in beats[1:]] == ["elected", "restart", "commit", "heartbeat"]
     assert beats[1].label.endswith("leads")
     for earlier, beat in pairwise(beats):
-        assert beat.before.members == earlier.after.members
+        assert beat.before.step == earlier.after.step
         assert 0 < len({flight.departs for flight in beat.flights}) <= MAX_WAVES + 1
     messages = [flight.message for flight in beats[3].flights]
     assert CLIENT in {message.sender for message in messages}
@@ -281,10 +281,10 @@ def test_the_scrubber_of_a_board_does_not_label_routine_commits():
 LABELED = LOST_UPDATE.replace('adds b."\n', 'adds b."\n@ Ann: was first\n@ S1: has a+b\n')
 
 
-def test_a_label_replaces_the_notes_of_a_member_for_one_beat():
+def test_a_label_stays_on_its_member_for_one_beat():
     text = f'{HEADER}crash S1\n" One.\n@ S1:\n@ S2: a\n@ S2: b\ncrash S3\n" Two.\n'
     notes = [[member.notes for member in beat.after.members] for beat in stage_of(text).beats()]
-    assert notes[1:] == [[(), ("a", "b"), ()], [("was the leader",), (), ()]]
+    assert notes[1:] == [[(), ("a", "b"), ()], [(), (), ()]]
 
 
 def test_a_label_goes_on_its_row_or_on_a_new_one_and_is_hidden_during_a_vote():

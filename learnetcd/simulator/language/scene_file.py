@@ -23,6 +23,7 @@ one of these symbols:
     #   a note to the reader
     "   the caption of the commands above it; see `storyboard`
     @   a label in the picture of that caption: `@ S2: missed the write`
+    *   the subjects of that caption, if the computed ones do not fit: `* S2, x=1`
     >   the expected state line; `…` matches anything
     |   a trace sentence expected since the last command
     ?   a condition that holds now
@@ -57,17 +58,23 @@ from learnetcd.simulator.language.scene_header import (
     Incident,
     validate_setup_line,
 )
-from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_label
+from learnetcd.simulator.language.stage_lines import (
+    Goal,
+    parse_caption,
+    parse_label,
+    parse_subjects,
+)
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
 
-CAPTION, LABEL = '"', "@"
+CAPTION, LABEL, SUBJECTS = '"', "@", "*"
 
 LINE_SYMBOLS = {
     "#": "a note",
     CAPTION: "a caption",
     LABEL: "a label",
+    SUBJECTS: "a list of subjects",
     ">": "a state line",
     "|": "a sentence",
     "?": "a condition",
@@ -326,9 +333,10 @@ def _find_misplaced_captions(body: Iterable[SceneLine]) -> Iterator[tuple[int, s
     """Report each caption that has no command to describe, and each label without a caption."""
     has_command = has_caption = False
     for line in body:
-        if line.symbol == LABEL and not has_caption:
-            yield line.number, "This label has no caption. Put it directly below one with text."
-        elif line.symbol != LABEL:
+        if line.symbol in (LABEL, SUBJECTS) and not has_caption:
+            name = LINE_SYMBOLS[line.symbol].removeprefix("a ")
+            yield line.number, f"This {name} has no caption. Put it directly below one with text."
+        elif line.symbol not in (LABEL, SUBJECTS):
             has_caption = line.symbol == CAPTION and bool(parse_caption(line.text).text)
         if line.symbol == CAPTION:
             caption = parse_caption(line.text)
@@ -350,9 +358,10 @@ def _find_labels_of_unknown_members(
             members.update(re.findall(r"(?:^start |\+)(S\d+)", command.text))
     known = ", ".join(sorted(members))
     for line in body:
-        name = parse_label(line.text)[0] if line.symbol == LABEL else ""
-        if re.fullmatch(r"[Ss]\d+", name) and name not in members:
-            yield line.number, f"There is no member {name} to label. The members are {known}."
+        names = parse_subjects(line.text) if line.symbol == SUBJECTS else ()
+        for name in parse_label(line.text)[:1] if line.symbol == LABEL else names:
+            if re.fullmatch(r"[Ss]\d+", name) and name not in members:
+                yield line.number, f"There is no member {name} to label. The members are {known}."
 
 
 def _check_state(text: str) -> None:
@@ -375,6 +384,7 @@ def _check_client(text: str) -> None:
 _CHECKS: dict[str, Callable[[str], object]] = {
     CAPTION: parse_caption,
     LABEL: parse_label,
+    SUBJECTS: parse_subjects,
     ">": _check_state,
     "!": _check_verdict,
     "=": _check_client,

@@ -6,6 +6,7 @@
     "! Bob overwrites it.
     " until S2 leads: S2 wins the election.
     @ S1: still thinks it leads
+    * S1, x=2, S1-S2
 
 A caption's text is optional in each form.
 """
@@ -51,6 +52,14 @@ def parse_label(line: str) -> tuple[str, str]:
             f"'@ S2: missed the write', found '@ {line}'."
         )
     return name, text
+
+
+def parse_subjects(line: str) -> tuple[str, ...]:
+    """Parse what follows `*` into the names of objects in the picture."""
+    names = tuple(name.strip() for name in line.split(","))
+    if not all(names):
+        raise UserError(f"Expected names between commas, as in '* S2, x=1', found '* {line}'.")
+    return names
 
 
 class Goal(NamedTuple):

@@ -11,7 +11,8 @@ A `"` line ends a beat, which covers all commands since the previous `"` line, a
 caption. The `#` notes among those commands explain the beat. A bare `"` leaves the commands before
 it as computed beats, and `"!` marks the beat that makes the scene's point. To divide one command
 into several beats, `" until S2 leads: S2 wins.` ends a beat as soon as a condition holds.
-Below a caption, `@ Ann: has an old list` labels a member or a row for that beat.
+Below a caption, `@ Ann: has an old list` labels a member or a row for that beat, and
+`* S2, x=1` replaces the subjects that the stage has computed for it.
 
 A storyboard is not part of the run. It applies only as far as a run makes the same decisions as the
 scene, so a written caption disappears when the learner leaves the script.
@@ -27,9 +28,14 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision, Submit, Sync
 from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language.conditions import Condition
-from learnetcd.simulator.language.scene_file import CAPTION, LABEL, Scene, SceneLine
+from learnetcd.simulator.language.scene_file import CAPTION, LABEL, SUBJECTS, Scene, SceneLine
 from learnetcd.simulator.language.scene_runner import SceneRunner, play_unchecked
-from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_label
+from learnetcd.simulator.language.stage_lines import (
+    Goal,
+    parse_caption,
+    parse_label,
+    parse_subjects,
+)
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
@@ -48,6 +54,7 @@ class Caption:
     why: str = ""
     is_decisive: bool = False
     labels: Labels = ()
+    subjects: tuple[str, ...] = ()
 
     def covers(self, step: int) -> bool:
         """Whether a step is part of this beat."""
@@ -150,6 +157,8 @@ class _StoryboardBuilder:
         elif line.symbol == LABEL and self._is_caption_shown:
             labels = (*self.captions[-1].labels, parse_label(line.text))
             self.captions[-1] = replace(self.captions[-1], labels=labels)
+        elif line.symbol == SUBJECTS and self._is_caption_shown:
+            self.captions[-1] = replace(self.captions[-1], subjects=parse_subjects(line.text))
         self._line_start = step
 
     def _end_beat(self, line: SceneLine, decisions: Sequence[Decision]) -> None:
