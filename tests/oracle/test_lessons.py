@@ -7,17 +7,17 @@ import subprocess
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
+from urllib.request import urlopen
 
 import pytest
 
-from learnetcd.bench.servers import Server, measure_rate
 from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import chapters
-from tests.conformance.clusters import Cluster
+from tests.conformance.clusters import STABLE_LEADER, Cluster
 from tests.oracle.members import Members
 from tests.oracle.terminals import MismatchError, Typist
 from tests.processes import OURS, REAL, Process, environment
-from tests.waiting import TIMEOUT_S
+from tests.waiting import TIMEOUT_S, wait_until
 
 ETCDCTL = """#!/usr/bin/env bash
 case "$*" in *--endpoints*) unset ETCDCTL_ENDPOINTS ;; esac
@@ -172,19 +172,30 @@ def test_members_and_clients_are_controlled_from_their_terminals(name: str, fold
 # --- what no command shows in one line -----------------------------------------------------------
 
 
-def test_many_clients_get_more_throughput_than_one(folder: Path):
-    """C16: entries share messages and fsyncs. Rounds alternate, since a machine's load varies."""
-    cluster = Cluster(folder, [REAL] * 3, "--election-timeout=3000")
-    rates = {1: 0.0, 32: 0.0}
+def test_only_concurrent_writes_share_fsyncs(folder: Path):
+    """C16: this is why many clients get more throughput than one."""
+
+    def request(path: str, data: bytes | None = None) -> str:
+        with urlopen(url + path, data, TIMEOUT_S) as response:
+            return response.read().decode()
+
+    def fsyncs() -> int:
+        return int(re.findall(r"wal_fsync_duration_seconds_count (\d+)", request("/metrics"))[0])
+
+    def fsyncs_for_100_writes(clients: int) -> int:
+        before = fsyncs()
+        with ThreadPoolExecutor(clients) as pool:
+            list(pool.map(request, ["/v2/keys/queue"] * 100, [b"value=1"] * 100))
+        return fsyncs() - before
+
+    cluster = Cluster(folder, [REAL] * 3, STABLE_LEADER)
     try:
         cluster.wait_until_they_serve()
-        leader = cluster.processes[cluster.wait_for_leader()]
-        server = Server("etcd", leader.port, leader.process, 0.0)
-        for clients in [*rates] * 4:
-            rates[clients] += measure_rate(server, "PUT", 0.5, clients).per_second
+        url = cluster.processes[cluster.wait_for_leader()].url
+        assert fsyncs_for_100_writes(clients=1) >= 99  # the last one may still be running
+        wait_until(lambda: fsyncs_for_100_writes(clients=32) < 80, "writes do not share fsyncs")
     finally:
         cluster.kill_all()
-    assert rates[32] > 1.5 * rates[1]
 
 
 def test_etcd_computes_the_ids_that_the_article_prints(
@@ -208,7 +219,7 @@ def test_etcd_computes_the_ids_that_the_article_prints(
 
 def test_the_articles_snapshot_has_five_rows_and_no_key(folder: Path):
     """C11: three members, the version of the cluster and the revision of its users."""
-    cluster = Cluster(folder, [REAL] * 3)
+    cluster = Cluster(folder, [REAL] * 3, STABLE_LEADER)
     try:
         cluster.wait_until_they_serve()
         cluster.processes[1].wait_for_log("set the initial cluster version")
