@@ -11,7 +11,8 @@ from tests.paths import ROOT
 TESTS = ROOT / "tests"
 
 CLOCK_FUNCTIONS = {"time.sleep", "time.monotonic", "time.perf_counter", "asyncio.sleep"}
-EXEMPT = {"waiting.py", "oracle/timing.py"}  # the latter is a measurement, not a test
+EXEMPT = {"waiting.py", "late_runs.py", "warm.py", "oracle/timing.py"}
+"""The last is a measurement, not a test. The two before it stop a server's clock."""
 
 VIRTUAL_TIME = re.compile(r"\b(MockClock|SimulatedTransport|run_on_simulated_cluster)\b")
 """In a file that uses one of these, `trio.sleep` takes no real time."""
@@ -20,7 +21,7 @@ VIRTUAL_TIME_FILES = ("client/faults.py", "recipes/")
 MAY_MEASURE_TIME = {
     # These outlast a timer of the real etcd, or follow a recording of it.
     *("conformance/clusters.py", "conformance/servers.py", "conformance/v3_cases.py"),
-    *("ctl/v3_player.py", "late_runs.py", "oracle/test_in_flight.py", "oracle/test_our_data.py"),
+    *("ctl/v3_player.py", "oracle/test_in_flight.py", "oracle/test_our_data.py"),
     # These outlast a timer of ours, to show that it has no effect.
     *("server/bootstrap/test_discovery.py", "server/transport/test_link.py"),
     *("server/v3/test_grpc_calls.py", "session/real/test_live.py"),

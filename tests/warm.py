@@ -10,6 +10,7 @@ of its own. Only its beginning is another, so where that is tested (`tests/serve
 they start cold.
 """
 
+import math
 import os
 import signal
 import site
@@ -17,10 +18,12 @@ import sys
 import threading
 import time
 from collections.abc import Mapping, Sequence
+from ctypes import c_double
 from multiprocessing import get_context, parent_process
 from pathlib import Path
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 
+from learnetcd.server import clock
 from tests.waiting import wait_until
 
 _context = get_context("forkserver")
@@ -42,7 +45,9 @@ class WarmProcess:
     ) -> None:
         """Start `learnetcd` there with these words; what it says is added to a file, or to two."""
         self.args = ["learnetcd", *args]
-        arguments = (list(args), out, err or out, dict(environment), folder)
+        self.clock_limit = _context.RawValue(c_double, math.inf)
+        """The member's clock stops at this value of `time.monotonic`, until the limit is raised."""
+        arguments = (list(args), out, err or out, dict(environment), folder, self.clock_limit)
         self._process = _context.Process(target=_run_child, args=arguments, daemon=True)
         with _lock:
             # A child would import the parent's main program, which is pytest.
@@ -76,6 +81,7 @@ def _run_child(
     err: Path,
     environment: Mapping[str, str],
     folder: Path | None,
+    clock_limit: c_double,
 ) -> None:
     """The whole life of the child."""
     for number, path in ((1, out), (2, err)):
@@ -90,9 +96,20 @@ def _run_child(
     if folder is not None:
         os.chdir(folder)
     threading.Thread(target=_exit_with_parent, daemon=True).start()
+    _limit_clock(clock_limit)
     from learnetcd.cli import main
 
     sys.exit(main(args))
+
+
+def _limit_clock(limit: c_double) -> None:
+    def lag_ns() -> int:
+        return int(max(0, time.monotonic() - limit.value) * 1e9)
+
+    clock.time = SimpleNamespace(
+        monotonic=lambda: min(time.monotonic(), limit.value),
+        time_ns=lambda: time.time_ns() - lag_ns(),
+    )
 
 
 def _exit_with_parent() -> None:

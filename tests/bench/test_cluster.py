@@ -7,6 +7,8 @@ import pytest
 
 from learnetcd.bench import cluster, servers
 from learnetcd.errors import UserError
+from tests.conformance.clusters import STABLE_LEADER
+from tests.processes import OURS
 
 
 def test_every_cluster_benchmark_is_measured(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
@@ -14,6 +16,7 @@ def test_every_cluster_benchmark_is_measured(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setattr(cluster, "ROUNDS", 1)
     monkeypatch.setattr(cluster, "ROUND_S", 0.3)
     monkeypatch.setattr(cluster, "MISSED_WRITES", 50)
+    monkeypatch.setitem(servers.PROGRAMS, "learnetcd", (*OURS, STABLE_LEADER))
     with cluster.running_cluster("learnetcd", tmp_path) as ours:
         (idle,) = cluster.measure_idle_cpu(ours, ours)
         puts, *_ = cluster.measure_puts(ours, ours)

@@ -12,7 +12,6 @@ import pytest
 from tests.conformance.clusters import Cluster
 from tests.conformance.player import Case, Player
 from tests.conformance.servers import OPTIONS, PROXIES, SocketServer
-from tests.late_runs import first_punctual_run
 from tests.processes import Process
 from tests.waiting import wait_until
 
@@ -83,6 +82,6 @@ def start_proxy(cluster: Cluster, command: Sequence[str], kind: str) -> Process:
 def run_case(server: SocketServer, case: Case) -> str:
     """Play one case: what was not as expected, "" if all was."""
     try:
-        return first_punctual_run(lambda: Player(server, case).play())
+        return Player(server, case).play()
     except Exception:  # nor does a case that breaks down stop the others
         return traceback.format_exc()

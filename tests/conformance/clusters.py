@@ -17,6 +17,7 @@ from tests.conformance.exchange import (
     RawResponse,
     ReadTimeoutError,
 )
+from tests.late_runs import ShortTimers
 from tests.processes import OPENER, Process, free_ports, url_of
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
@@ -122,6 +123,9 @@ class Cluster:
 
         wait_until(lambda: all(map(is_connected, self.processes)), self.server_logs)
         wait_until(elapsed(CONNECTED_FOR_S))
+
+    def short_timers(self) -> ShortTimers:
+        return ShortTimers(member.process for member in self.processes.values())
 
     def kill(self, number: int) -> None:
         self.end(number, signal.SIGKILL)

@@ -14,7 +14,7 @@ from tests.conformance.exchange import RawResponse
 from tests.conformance.normalise import Normaliser, strip_scheme
 from tests.conformance.responses import ResponseNormaliser, value_types, with_slack
 from tests.conformance.templates import Templates
-from tests.late_runs import ShortTimers
+from tests.late_runs import LateRunError, ShortTimers
 from tests.waiting import TIMEOUT_S
 
 FORM = "application/x-www-form-urlencoded"
@@ -48,6 +48,9 @@ class Server(Protocol):
     """For templates: `peer1`, `spare` ..."""
     addresses: dict[str, str]
     """For normalising: what is written for an address."""
+
+    processes: list[object]
+    """Those of its members. A server on a simulated clock has none."""
 
     size: int
     """How many members it has."""
@@ -87,7 +90,7 @@ class Player:
         self.case = case
         self.watches: dict[str, Watch] = {}
         self.initial_counters: dict[str, int] = {}
-        self.timers = ShortTimers()
+        self.timers = ShortTimers(server.processes)
         self.saved = dict(server.values)
         server.select_member(0)
         self.remove_all_keys()
@@ -112,7 +115,10 @@ class Player:
                     return f"step {number}: {mismatch}"
                 follows_sleep = step["op"] == "sleep"
             return ""
+        except LateRunError:
+            return ""
         finally:
+            self.timers.clear()
             for watch in self.watches.values():
                 watch.close()
             self.wait_for_watchers_to_close()

@@ -38,6 +38,7 @@ class SocketServer:
 
     def __init__(self, *members: Process, proxy: Process | None = None) -> None:
         self.members = (*members, proxy) if proxy else members
+        self.processes = [member.process for member in members]
         self.size = len(members)
         self.default_member = self.size if proxy else 0
         self.process = members[0]

@@ -17,7 +17,6 @@ from tests.certificates import pki
 from tests.conformance.clusters import wait_until_a_change_is_applied
 from tests.conformance.normalise import Normaliser, named_addresses, replace_member_ids
 from tests.conformance.templates import Templates
-from tests.late_runs import ShortTimers, first_punctual_run
 from tests.paths import ROOT
 from tests.processes import PATIENT_V2, free_ports, is_asleep
 from tests.waiting import TIMEOUT_S, wait_until
@@ -127,18 +126,8 @@ class Player:
         if {"member", "add"} <= set(step["args"]) and len(self._cluster.clients) > 1:
             self._cluster.wait_until_changes_are_allowed()
         stdin = (step.get("stdin") or "").encode()
-
-        def run() -> dict[str, Any]:
-            timers = ShortTimers()
-            if timeout := re.search(r"-timeout (\d+)s", " ".join(step["args"])):
-                timers.start(int(timeout[1]))
-            command, environment = self._command(step), self._environment(step)
-            result = _result(*self._runner(command, stdin, environment, TIMEOUT_S))
-            if result["exit"] != 0:
-                timers.raise_if_late(str(result))
-            return result
-
-        result = first_punctual_run(run)
+        command, environment = self._command(step), self._environment(step)
+        result = _result(*self._runner(command, stdin, environment, TIMEOUT_S))
         is_change = {"member"} < {"member", "add", "update", "remove"}.intersection(step["args"])
         if is_change and result["exit"] == 0 and len(self._cluster.clients) > 1:
             wait_until_a_change_is_applied(self._cluster.clients)
@@ -204,7 +193,10 @@ class Player:
         timeouts = [*PATIENT_V2]
         if "set" in step["args"] and not self._has_quorum():
             timeouts[0] = "--timeout=1s"  # no response will come
-        return [*self._program, *timeouts, *endpoints, *map(self._fill, step["args"])]
+        args = [*map(self._fill, step["args"])]
+        if args and args[0].endswith("-timeout") and step["expect"]["exit"] == 0:
+            args[1] = f"{TIMEOUT_S}s"  # the recorded one was that of an idle machine
+        return [*self._program, *timeouts, *endpoints, *args]
 
     def _environment(self, step: dict[str, Any]) -> dict[str, str]:
         inherited = {name: text for name, text in os.environ.items() if not name.startswith("ETCD")}

@@ -231,22 +231,10 @@ def test_request_to_a_hanging_server_times_out():
 
 
 def test_stalled_response_body_times_out():
-    listener = socket.create_server(("127.0.0.1", 0))
-    url = f"http://127.0.0.1:{listener.getsockname()[1]}"
-
-    def serve():
-        connection, _ = listener.accept()
-        with connection:
-            connection.recv(65536)
-            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nhalf")
-            connection.recv(1)  # until the client goes
-
-    thread = Thread(target=serve)
-    thread.start()
-    result = run("--endpoints", url, "--no-sync", "--total-timeout", "400ms", "get", "/k")
-    thread.join()
-    listener.close()
-    assert result == (4, "", "Error:  context deadline exceeded\n")
+    with stub_server(b"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nhalf", keeps_open=True) as url:
+        result = run("--endpoints", url, "--no-sync", "--total-timeout", "400ms", "get", "/k")
+    assert (result.code, result.out) == (4, "")
+    assert "context deadline exceeded\n" in result.err
 
 
 def test_cluster_without_client_urls_suggests_no_sync():

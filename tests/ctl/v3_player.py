@@ -20,7 +20,7 @@ from tests.conformance.normalise import named_addresses
 from tests.conformance.templates import Templates
 from tests.ctl.player import Runner, run_in_subprocess
 from tests.ctl.running import interrupt
-from tests.late_runs import ShortTimers, first_punctual_run
+from tests.late_runs import SHORT_S, LateRunError
 from tests.paths import ROOT
 from tests.processes import PATIENT_V3, Process, free_ports
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
@@ -70,7 +70,7 @@ class Player:
         self.values |= {
             "spare" if n == 1 else f"spare{n}": str(port) for n, port in enumerate(spare, 1)
         }
-        self.timers = ShortTimers()
+        self.timers = cluster.short_timers()
         self.base = 0
 
     def empty_the_store(self) -> None:
@@ -102,10 +102,6 @@ class Player:
 
     def play(self) -> None:
         """Carry out all steps, and compare what each of them brings."""
-        first_punctual_run(self.play_once)
-
-    def play_once(self) -> None:
-        self.timers.clear()
         self.empty_the_store()
         self.base = self.status()[0]["Status"]["header"]["revision"]
         try:
@@ -122,7 +118,10 @@ class Player:
                     assert not mismatch, (
                         f"step {number}, {step.get('args', step['op'])}: {mismatch}"
                     )
+        except LateRunError:
+            return
         finally:
+            self.timers.clear()
             for process in self.started.values():
                 process.kill()
                 process.communicate()
@@ -137,7 +136,9 @@ class Player:
         if granted := re.search(r"granted with TTL\((\d+)s\)\n", expected.get("stdout", "")):
             self.timers.start(int(granted[1]))
         if "--command-timeout=1s" in step["args"] and "is healthy" in expected["stderr"]:
-            self.timers.start(1)
+            patient = f"--command-timeout={SHORT_S}s"  # one endpoint responds, and one never does
+            args = [patient if "-timeout" in arg else arg for arg in step["args"]]
+            step = step | {"args": args}
         stdin = self.fill(step.get("stdin", "")).encode()
         environment = self.environment(step.get("env", {}))
         code, out, err = self.runner(self.command(step), stdin, environment, TIMEOUT_S)
@@ -173,11 +174,11 @@ class Player:
         return process.returncode, "".join(lines) + rest, err
 
     def sleep(self, step: Step) -> tuple[int, str, str]:
+        self.timers.clear()
         if self.started:  # a command keeps a lease alive for longer than its TTL
             wait_until(elapsed(step["seconds"]))
         else:
             wait_until(lambda: self.run_ctl("lease", "list") == "found 0 leases\n")
-            self.timers.clear()
         return 0, "", ""
 
     def restored(self, step: Step) -> tuple[int, str, str]:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.conformance.clusters import STABLE_LEADER, Cluster
 from tests.conformance.exchange import Connection, ConnectionClosedError, RawResponse
 from tests.processes import OURS, REAL
 from tests.waiting import wait_until
@@ -221,7 +221,7 @@ def test_accounts_written_by_one_implementation_are_read_by_the_other(order, tmp
 
 
 def test_mixed_cluster_shares_its_accounts(tmp_path: Path):
-    cluster = Cluster(tmp_path, [OURS, REAL, OURS])
+    cluster = Cluster(tmp_path, [OURS, REAL, OURS], STABLE_LEADER)
     try:
         cluster.wait_until_they_serve()
         ports = [spec.ports[0] for spec in cluster.specs]

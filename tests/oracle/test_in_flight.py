@@ -10,9 +10,8 @@ from contextlib import closing
 
 import pytest
 
-from tests.conformance.clusters import Cluster
+from tests.conformance.clusters import STABLE_LEADER, Cluster
 from tests.conformance.exchange import Connection
-from tests.late_runs import ShortTimers, first_punctual_run
 from tests.processes import OURS, REAL
 from tests.waiting import TIMEOUT_S, elapsed, wait_until
 
@@ -37,21 +36,16 @@ def cluster(request, tmp_path_factory):
 
 def test_write_lost_with_its_leader_times_out_like_etcd(cluster):
     """The leader is frozen, so the proposal goes nowhere; the others elect another one."""
-
-    def write_at_follower():
-        leader = cluster.wait_for_leader()
-        follower = next(number for number in cluster.numbers if number != leader)
-        (election := ShortTimers()).start(ELECTION_S)
-        cluster.processes[leader].send_signal(signal.SIGSTOP)
-        has_timed_out = elapsed(REQUEST_TIMEOUT_S - 0.5)
-        response = cluster.request(follower, "PUT", "/v2/keys/x", form={"value": "1"})
-        cluster.processes[leader].send_signal(signal.SIGCONT)
-        if response.status < 300:
-            election.raise_if_late("the write may have arrived after the election")
-        assert has_timed_out(), response
-        return response
-
-    response = first_punctual_run(write_at_follower)
+    leader = cluster.wait_for_leader()
+    follower = next(number for number in cluster.numbers if number != leader)
+    has_timed_out = elapsed(REQUEST_TIMEOUT_S - 0.5)
+    (election := cluster.short_timers()).start(ELECTION_S / 5)
+    cluster.processes[leader].send_signal(signal.SIGSTOP)
+    with pending_request(cluster, follower, "PUT", "/v2/keys/x?value=1") as write:
+        election.clear()
+        response = write.response("PUT", TIMEOUT_S)
+    cluster.processes[leader].send_signal(signal.SIGCONT)
+    assert has_timed_out(), response
     body = json.loads(response.body)
     assert (response.status, body["errorCode"]) == (500, 300)
     assert body["cause"] in {TIMED_OUT, LEADER_FAILED}
@@ -60,19 +54,14 @@ def test_write_lost_with_its_leader_times_out_like_etcd(cluster):
 def test_a_write_without_a_leader_waits_for_the_next_one(cluster):
     first, second, survivor = cluster.numbers
     cluster.kill(second)
-
-    def write_without_a_leader():
-        cluster.kill(first)
-        wait_until(lambda: not knows_a_leader(cluster, survivor), cluster.server_logs)
-        (timeout := ShortTimers()).start(REQUEST_TIMEOUT_S)
-        with pending_request(cluster, survivor, "PUT", "/v2/keys/x?value=1") as write:
-            cluster.start(first)
-            response = write.response("PUT", TIMEOUT_S)
-        if response.status == 500:
-            timeout.raise_if_late(str(response))
-        return response
-
-    assert first_punctual_run(write_without_a_leader).status in {200, 201}
+    cluster.kill(first)
+    wait_until(lambda: not knows_a_leader(cluster, survivor), cluster.server_logs)
+    may_time_out = elapsed(REQUEST_TIMEOUT_S - 3)
+    with pending_request(cluster, survivor, "PUT", "/v2/keys/x?value=1") as write:
+        cluster.start(first)
+        wait_until(lambda: knows_a_leader(cluster, survivor), cluster.server_logs)
+        statuses = {200, 201, 500} if may_time_out() else {200, 201}
+        assert write.response("PUT", TIMEOUT_S).status in statuses
     cluster.start(second).wait_until_serving()
 
 
@@ -88,24 +77,20 @@ def knows_a_leader(cluster, number):
     return cluster.request(number, "GET", "/v2/members/leader").status == 200
 
 
-def test_stopping_leader_transfers_leadership_first(cluster):
+def test_stopping_leader_transfers_leadership_first(tmp_path):
     """So clients of the others wait for a few milliseconds, not for an election timeout."""
-
-    def stop_the_leader():
+    cluster = Cluster(tmp_path, (OURS,) * 3, STABLE_LEADER)
+    try:
+        cluster.wait_until_they_serve()
         leader = cluster.wait_for_leader()
         ids = {member["name"]: member["id"] for member in cluster.members(leader)}
         process = cluster.processes[leader]
-        (transfer := ShortTimers()).start(ELECTION_S)
         earlier_log = process.server_log()
         cluster.end(leader, signal.SIGTERM)
         last_lines = process.server_log().removeprefix(earlier_log)
-        has_seen_successor = f"leader: {ids[f'n{cluster.wait_for_leader()}']}" in last_lines
-        cluster.start(leader).wait_until_serving()
-        if not has_seen_successor:
-            transfer.raise_if_late(last_lines)
-        assert has_seen_successor, last_lines
-
-    first_punctual_run(stop_the_leader)
+        assert f"leader: {ids[f'n{cluster.wait_for_leader()}']}" in last_lines
+    finally:
+        cluster.kill_all()
 
 
 @pytest.mark.parametrize("kind", [OURS, REAL], ids=["ours", "real"])

@@ -71,10 +71,10 @@ def test_member_in_a_mixed_cluster_replays_from_its_recording(folder: Path):
     try:
         cluster.wait_until_they_serve()
         for number in range(40):
-            cluster.processes[number % 3 + 1].put(f"/k{number % 7}", str(number))
+            cluster.put(number % 3 + 1, f"/k{number % 7}", str(number))
         cluster.kill(1)  # it may have led
         for number in range(20):
-            put_when_there_is_a_leader(cluster.processes[2], f"/last{number % 3}", str(number))
+            cluster.put(2, f"/last{number % 3}", str(number))
         data = cluster.specs[1].data
         cluster.end(2)
     finally:
@@ -82,7 +82,3 @@ def test_member_in_a_mixed_cluster_replays_from_its_recording(folder: Path):
     member = replay_member(folder / "part")
     assert_same_log(member, data)
     assert {f"/k{n}" for n in range(7)} | {f"/last{n}" for n in range(3)} <= {*keys_of(member)}
-
-
-def put_when_there_is_a_leader(server: Process, key: str, value: str) -> None:
-    wait_until(lambda: server.put(key, value), ignoring=(OSError, AssertionError))

@@ -19,7 +19,6 @@ from tests.etcd.api.in_memory_server import (
     ReversingHasher,
     peer_url,
 )
-from tests.late_runs import first_punctual_run
 
 FACTS: dict[str, dict[str, object]] = {
     "main": {},
@@ -41,7 +40,7 @@ CASES = [
 @pytest.mark.parametrize("case", CASES, ids=[case["name"] for case in CASES])
 def test_api_responds_as_etcd_did(case: Case):
     server = DirectCallServer(InMemoryServer(**FACTS[case["server"]]))
-    assert first_punctual_run(lambda: Player(server, case).play()) == ""
+    assert Player(server, case).play() == ""
 
 
 def test_over_90_percent_of_v2_cases_run_without_a_connection():
@@ -51,6 +50,7 @@ def test_over_90_percent_of_v2_cases_run_without_a_connection():
 class DirectCallServer:
     """A server that is only called."""
 
+    processes = ()
     size = 1
     default_member = 0
 
