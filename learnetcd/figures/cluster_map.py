@@ -16,7 +16,12 @@ from collections.abc import Sequence
 from learnetcd.core.tracing import member_name
 from learnetcd.figures import logs, ring, timeline
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import Markup, draw_text, group, picture, value_text
+from learnetcd.figures.svg import (
+    Markup,
+    draw_text,
+    picture,
+    shift_down,
+)
 from learnetcd.figures.symbols import (
     LANDMARKS,
     MARKS,
@@ -59,11 +64,6 @@ def title_of(view: ClusterView) -> str:
     """Return a title that names the cluster, time and step."""
     name = view.scene or f"{len(view.members)} members"
     return f"{name}, profile {view.profile}, at {format_ms(view.now_ms)}, step {view.step}"
-
-
-def shift_down(part: Markup, down: float) -> Markup:
-    """Translate `part` downward."""
-    return group(part, transform=f"translate(0,{value_text(down)})")
 
 
 # --- its parts, for the notebook's widget ---------------------------------------------------------

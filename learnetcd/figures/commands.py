@@ -20,7 +20,12 @@ from textwrap import wrap
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import draw_text, line, picture, width_of
+from learnetcd.figures.svg import (
+    draw_text,
+    line,
+    picture,
+    width_of,
+)
 from learnetcd.session.session import Session
 from learnetcd.session.views import EntryView, KeyspaceView, KeyView
 from learnetcd.text import printable_lines
@@ -146,7 +151,8 @@ def draw_table(rows: list[Row]) -> str:
     for row in rows:
         parts.append(line((MARGIN, y - 2), (edges[-1], y - 2)))
         cells = [
-            wrap_lines(text, width) for text, (_, width) in zip(cells_of(row), COLUMNS, strict=True)
+            wrap_lines(cell, width)
+            for cell, (_, width) in zip(([row.command], row.store, [row.log]), COLUMNS, strict=True)
         ]
         for x, cell in zip(edges, cells, strict=False):
             parts += [
@@ -157,11 +163,6 @@ def draw_table(rows: list[Row]) -> str:
     return picture(edges[-1], y + 8, "Commands and their effects", description, *parts)
 
 
-def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:
-    """Return the contents of a row's three cells."""
-    return (one.command,), one.store, (one.log,)
-
-
-def wrap_lines(said: tuple[str, ...], width: int) -> list[str]:
+def wrap_lines(said: Sequence[str], width: int) -> list[str]:
     """Wrap lines to `width` characters."""
     return [part for text in said for part in wrap(text, width)]

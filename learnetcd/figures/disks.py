@@ -15,10 +15,10 @@ from learnetcd.figures.svg import (
     draw_text,
     group,
     line,
+    outlined,
     picture,
-    tinted_box,
+    shift_down,
     truncate_to_width,
-    value_text,
     width_of,
 )
 from learnetcd.figures.symbols import ROLES, after_crash_text
@@ -36,7 +36,7 @@ FSYNC = "left of the line: synced · right of it, dashed: may be lost in a crash
 def disks(view: ClusterView) -> Figure:
     """Draw the disk of each member."""
     rows = [
-        group(*_draw_disk_row(member), transform=f"translate(0,{value_text(TOP + ROW * index)})")
+        shift_down(group(*_draw_disk_row(member)), TOP + ROW * index)
         for index, member in enumerate(view.members)
     ]
     lines = [_describe_disk(member) for member in view.members]
@@ -82,7 +82,7 @@ def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float)
     text = _short_label(record.text)
     width = min(width_of(text, 13) + 12, room)
     color, tint, dash = ("durable", 0.12, None) if record.synced else ("fault", 0.03, "4 3")
-    frame = tinted_box(color, tint, x=x, width=width, height=32, rx=4, stroke_dasharray=dash)
+    frame = outlined("rect", color, tint, x=x, width=width, height=32, rx=4, stroke_dasharray=dash)
     label = draw_text(
         x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13
     )

@@ -15,11 +15,11 @@ from learnetcd.figures.svg import (
     Markup,
     Point,
     draw_backed_text,
-    element,
+    filled,
     group,
     line,
-    polygon,
-    value_text,
+    outlined,
+    points_text,
     width_of,
 )
 from learnetcd.figures.symbols import arrival_text
@@ -82,10 +82,10 @@ def draw_packet(view: PacketView, start: Point, end: Point, before: int) -> Mark
             draw_arrowhead(start, end, color, view.copy),
             tip=f"{member_name(sender)} → {member_name(receiver)} {view.text}, "
             f"{arrival_text(view)}",
-            transform=f"translate({value_text(at[0])},{value_text(at[1])})",
+            transform=f"translate({points_text(at)})",
             data_id=name,
-            data_from=f"{value_text(start[0])},{value_text(start[1])}",
-            data_to=f"{value_text(end[0])},{value_text(end[1])}",
+            data_from=points_text(start),
+            data_to=points_text(end),
             data_target=f"message {sender} {receiver} {view.number}",
             class_="message",
         )
@@ -100,16 +100,14 @@ def draw_arrowhead(start: Point, end: Point, color: str, is_copy: bool) -> Marku
         (along * ahead[0] + aside * right[0], along * ahead[1] + aside * right[1])
         for along, aside in ((9, 0), (-7, 7), (-4, 0), (-7, -7))
     ]
-    if not is_copy:
-        return polygon(corners, color)
-    points = " ".join(f"{value_text(x)},{value_text(y)}" for x, y in corners)
-    return element("polygon", points=points, class_=color, fill="none", stroke="currentColor")
+    return (outlined if is_copy else filled)("polygon", color, points=points_text(*corners))
 
 
 def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
     """Label a lane with the kinds of its messages."""
     label = " + ".join(dict.fromkeys(message.kind for message in sent))
-    label = f"{'*' if any(message.new for message in sent) else ''}{label}{blocked_symbol(sent[0])}"
+    obstacle = " ✕" if sent[0].blocked else " ‖" if sent[0].held else ""
+    label = f"{'*' if any(message.new for message in sent) else ''}{label}{obstacle}"
     if len(sent) > 1 and "+" not in label:
         label += f" ({len(sent)})"
     right = right_normal(start, end)
@@ -128,8 +126,3 @@ def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
 
 LABEL_POSITION = 0.35
 """Labels sit closer to the start of a lane, so that those of opposite lanes don't overlap."""
-
-
-def blocked_symbol(view: PacketView) -> str:
-    """Return the symbol for whatever prevents a message from arriving."""
-    return " ✕" if view.blocked else " ‖" if view.held else ""

@@ -7,7 +7,7 @@ S3  ⇄  S2          messages keep to the right, so a request and its response d
 
 from __future__ import annotations
 
-from math import cos, hypot, pi, sin
+from math import cos, dist, hypot, pi, sin
 
 from learnetcd.figures.svg import Point
 from learnetcd.session.views import ClusterView
@@ -52,11 +52,6 @@ def member_radius(count: int) -> float:
     return 41 if count <= MAX_LABELED_MEMBERS else 34
 
 
-def midpoint(point: Point, other: Point) -> Point:
-    """Return the midpoint of two points."""
-    return ((point[0] + other[0]) / 2, (point[1] + other[1]) / 2)
-
-
 def interpolate(start: Point, end: Point, part: float) -> Point:
     """Return the point that is a part of the way from `start` to `end`."""
     return (start[0] + part * (end[0] - start[0]), start[1] + part * (end[1] - start[1]))
@@ -72,11 +67,7 @@ def right_normal(start: Point, end: Point) -> Point:
 def lane(positions: dict[int, Point], sender: int, receiver: int) -> tuple[Point, Point]:
     """The two ends of a lane, at the edges of the members."""
     start, end = positions.get(sender, REMOVED_POSITION), positions.get(receiver, REMOVED_POSITION)
-    across, down = end[0] - start[0], end[1] - start[1]
-    length, right = hypot(across, down) or 1, right_normal(start, end)
-    edge = member_radius(len(positions)) + 14
-    aside = (LANE * right[0], LANE * right[1])
-    return (
-        (start[0] + across * edge / length + aside[0], start[1] + down * edge / length + aside[1]),
-        (end[0] - across * edge / length + aside[0], end[1] - down * edge / length + aside[1]),
-    )
+    gap = (member_radius(len(positions)) + 14) / (dist(start, end) or 1)
+    across, down = (LANE * part for part in right_normal(start, end))
+    start, end = (start[0] + across, start[1] + down), (end[0] + across, end[1] + down)
+    return interpolate(start, end, gap), interpolate(end, start, gap)

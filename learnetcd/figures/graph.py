@@ -22,10 +22,10 @@ from learnetcd.figures.svg import (
     arrowhead,
     draw_backed_text,
     draw_text,
-    element,
     opaque_box,
+    outlined,
     picture,
-    value_text,
+    points_text,
     width_of,
 )
 
@@ -164,19 +164,12 @@ def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
     """Draw a curved arrow and its label."""
     points = [_translate(point, left) for point in route.points]
     start, *rest = points
-    path = f"M{_format_point(start)}C{' '.join(map(_format_point, rest))}"
+    path = f"M{points_text(start)}C{points_text(*rest)}"
     dash = "5 4" if arrow.dashed else None
     color = "dim" if arrow.dashed else "ink"
-    curve = element(
-        "path", d=path, class_=color, fill="none", stroke="currentColor", stroke_width=1.4,
-        stroke_dasharray=dash,
-    )  # fmt: skip
+    curve = outlined("path", color, d=path, stroke_width=1.4, stroke_dasharray=dash)
     _, head = arrowhead(points[-3] if points[-2] == points[-1] else points[-2], points[-1], color)
     return Markup(curve + head + _draw_arrow_label(arrow, route, left))
-
-
-def _format_point(point: Point) -> str:
-    return ",".join(map(value_text, point))
 
 
 def _draw_arrow_label(arrow: Arrow, route: Route, left: float) -> Markup:

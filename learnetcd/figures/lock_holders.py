@@ -21,7 +21,14 @@ from dataclasses import dataclass
 
 from learnetcd.errors import UserError
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import Markup, draw_backed_text, draw_text, element, line, picture
+from learnetcd.figures.svg import (
+    Markup,
+    draw_backed_text,
+    draw_text,
+    filled,
+    line,
+    picture,
+)
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
 
@@ -172,7 +179,7 @@ def draw_run(moments: Sequence[LockEvent], lock: str, title: str, top: float) ->
 def _draw_write(event: LockEvent, x: float, y: float) -> Iterator[Markup]:
     color = "ink" if event.succeeded else "fault"
     if event.succeeded:
-        yield element("circle", cx=x, cy=y, r=6, class_=color, fill="currentColor")
+        yield filled("circle", color, cx=x, cy=y, r=6)
     else:
         yield draw_text(x, y, outcome_symbol(event), color, at="middle", size=20)
     yield draw_backed_text(x + 12, y - 13, f"{event.key}={event.writer}", color, size=SMALL)

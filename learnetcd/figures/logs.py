@@ -19,7 +19,8 @@ from learnetcd.figures.svg import (
     element,
     group,
     line,
-    tinted_box,
+    outlined,
+    shift_down,
     truncate_to_width,
     value_text,
     width_of,
@@ -67,15 +68,10 @@ def draw_logs(view: ClusterView) -> Markup:
         for index in columns
     ]
     rows = [
-        group(
-            *draw_row(member, columns),
-            transform=f"translate(0,{value_text(HEAD + ROW * position)})",
-        )
+        shift_down(group(*draw_row(member, columns)), HEAD + ROW * position)
         for position, member in enumerate(view.members)
     ]
-    legend = group(
-        *draw_legend(), transform=f"translate(0,{value_text(figure_height(view) - FOOT + 8)})"
-    )
+    legend = shift_down(group(*draw_legend()), figure_height(view) - FOOT + 8)
     return Markup(draw_text(8, HEAD / 2, "index", "dim") + "".join(numbers + rows) + legend)
 
 
@@ -99,18 +95,18 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     _, shape = ROLES[member.role]
     color = member.role.removeprefix("pre-")
     name = element("g", draw_text(8, 16, f"{shape} {member.name}", color), font_weight="bold")
-    entries = {
-        entry_view.index: entry_view for entry_view in member.entries(columns[0], columns[-1])
-    }
+    entries = {entry.index: entry for entry in member.entries(columns[0], columns[-1])}
     cells = []
     for column, index in enumerate(columns):
         x = column_left_edge(column)
-        if entry_view := entries.get(index):
-            cells.append(draw_entry(member, entry_view, x))
+        if entry := entries.get(index):
+            cells.append(draw_entry(member, entry, x))
         elif member.first_index > index <= member.snapshot_index:
             cells.append(draw_text(x + CELL / 2 - 3, 16, "≡≡≡", "dim", at="middle"))
         else:
-            cells.append(tinted_box("rule", x=x, width=CELL - 6, height=32, rx=5, opacity=0.4))
+            cells.append(
+                outlined("rect", "rule", x=x, width=CELL - 6, height=32, rx=5, opacity=0.4)
+            )
     return [
         group(name, data_target=f"member {member.id}"),
         *cells,
@@ -118,38 +114,31 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
     ]
 
 
-def draw_entry(member: MemberView, entry_view: EntryView, x: float) -> Markup:
+def draw_entry(member: MemberView, entry: EntryView, x: float) -> Markup:
     """Draw an entry and its mark in a box, with the term below it."""
-    width, color = CELL - 6, "fault" if entry_view.conflicts else MARK_COLORS[entry_view.mark]
-    frame = tinted_box(
-        color, 0.28 if entry_view.mark is Mark.APPLIED else 0.06, width=width, height=32, rx=5,
-        stroke_width=1.4 if entry_view.mark in (Mark.STORED, Mark.DURABLE) else 3,
-        stroke_dasharray="4 3" if entry_view.mark is Mark.STORED else None,
+    width, color = CELL - 6, "fault" if entry.conflicts else MARK_COLORS[entry.mark]
+    frame = outlined(
+        "rect", color, 0.28 if entry.mark is Mark.APPLIED else 0.06, width=width, height=32, rx=5,
+        stroke_width=1.4 if entry.mark in (Mark.STORED, Mark.DURABLE) else 3,
+        stroke_dasharray="4 3" if entry.mark is Mark.STORED else None,
     )  # fmt: skip
-    hatch = (
-        [line((x, 32), (x + 16, 0), "fault", 1) for x in (4, 16, 28)]
-        if entry_view.conflicts
-        else []
-    )
-    label = truncate_to_width(entry_view.text.strip("()"), width - 15, 13)
+    hatch = [line((x, 32), (x + 16, 0), "fault", 1) for x in (4, 16, 28)] if entry.conflicts else []
+    label = truncate_to_width(entry.text.strip("()"), width - 15, 13)
     parts = [
         *(frame, *hatch),
         draw_text((width - 10) / 2, 16, label, at="middle", size=13),
-        draw_text(width - 8, 16, MARKS[entry_view.mark], color, at="middle", size=11),
-        draw_text(width / 2, 41, f"t{entry_view.term}", "dim", at="middle", size=12),
+        draw_text(width - 8, 16, MARKS[entry.mark], color, at="middle", size=11),
+        draw_text(width / 2, 41, f"t{entry.term}", "dim", at="middle", size=12),
     ]
-    if entry_view.changed:
+    if entry.changed:
         parts.append(draw_text(width - 2, 1, "*", "leader", at="middle", size=18))
-    state = (
-        f"{entry_view.mark.value}{', conflicts with the leader' if entry_view.conflicts else ''}"
-    )
+    state = f"{entry.mark.value}{', conflicts with the leader' if entry.conflicts else ''}"
     return group(
         *parts,
-        tip=f"entry {entry_view.index} at {member.name}: {entry_view.text}, term "
-        f"{entry_view.term}, {state}",
+        tip=f"entry {entry.index} at {member.name}: {entry.text}, term {entry.term}, {state}",
         transform=f"translate({value_text(x)},0)",
-        data_id=f"entry-{member.id}-{entry_view.index}-{entry_view.term}",
-        data_target=f"entry {member.id} {entry_view.index}",
+        data_id=f"entry-{member.id}-{entry.index}-{entry.term}",
+        data_target=f"entry {member.id} {entry.index}",
         class_="entry",
     )
 

@@ -18,10 +18,12 @@ from learnetcd.figures.svg import (
     Point,
     draw_text,
     element,
+    filled,
     group,
     opaque_box,
+    outlined,
+    points_text,
     polygon,
-    value_text,
     width_of,
 )
 from learnetcd.figures.symbols import (
@@ -38,17 +40,12 @@ from learnetcd.session.views import ClusterView, MemberView
 
 def draw_members(view: ClusterView, positions: dict[int, Point], selected: int) -> Markup:
     """Draw all members."""
-    longest = longest_timer(view)
+    longest = max((member.timer.full_ms for member in view.members if member.timer), default=1)
     shapes = (
         MemberShape(member, positions, longest, is_selected=member.id == selected)
         for member in view.members
     )
     return Markup("".join(shape.draw() for shape in shapes))
-
-
-def longest_timer(view: ClusterView) -> int:
-    """Return the duration that a full circle represents."""
-    return max((member.timer.full_ms for member in view.members if member.timer), default=1)
 
 
 class MemberShape:
@@ -66,7 +63,7 @@ class MemberShape:
     def draw(self) -> Markup:
         """Draw the member; later elements cover earlier ones."""
         view, at = self.view, self.at
-        background = element("circle", r=self.radius + 11, class_="paper", fill="currentColor")
+        background = filled("circle", "paper", r=self.radius + 11)
         parts = [
             background,
             self.body(),
@@ -80,7 +77,7 @@ class MemberShape:
         return group(
             *parts,
             tip=f"{view.name}, {role_label(view)}, term {view.term}",
-            transform=f"translate({value_text(at[0])},{value_text(at[1])})",
+            transform=f"translate({points_text(at)})",
             data_id=f"member-{view.id}",
             data_target=f"member {view.id}",
             class_="member",
@@ -97,12 +94,10 @@ class MemberShape:
 
     def body(self) -> Markup:
         """Draw the circle, which is thick for a leader and dotted for a member that is down."""
-        return element(
-            "circle", r=self.radius, class_=self.color, stroke="currentColor",
-            fill="currentColor", fill_opacity=0.1,
-            stroke_width=4 if self.view.role == "leader" else 2,
-            stroke_dasharray=None if self.view.alive else "3 5",
-        )  # fmt: skip
+        edge, dash = 4 if self.view.role == "leader" else 2, None if self.view.alive else "3 5"
+        return outlined(
+            "circle", self.color, 0.1, r=self.radius, stroke_width=edge, stroke_dasharray=dash
+        )
 
     def name(self) -> Markup:
         """Draw the role symbol, name and term, and the role's name if there is room."""
@@ -129,15 +124,14 @@ class MemberShape:
     def timer(self) -> Markup:
         """Draw the time until the timer fires as an arc, clockwise from the top."""
         view, radius = self.view, self.radius + 7
-        track = element("circle", r=radius, class_="rule", stroke="currentColor", fill="none")
+        track = outlined("circle", "rule", r=radius)
         if view.timer is None:
             return track
         part = min(1.0, view.timer.fires_in_ms / max(1, self.longest))
-        arc = element(
-            "circle", r=radius, transform="rotate(-90)", fill="none", stroke="currentColor",
-            stroke_width=6, pathLength=100, stroke_dasharray="100 100",
+        arc = outlined(
+            "circle", "leader" if view.timer.kind == "heartbeat" else "candidate", r=radius,
+            transform="rotate(-90)", stroke_width=6, pathLength=100, stroke_dasharray="100 100",
             stroke_dashoffset=100 * (1 - part), data_id=f"timer-{view.id}",
-            class_="leader" if view.timer.kind == "heartbeat" else "candidate",
         )  # fmt: skip
         return group(track, arc, tip=timer_text(view), data_target=f"timer {view.id}")
 

@@ -29,9 +29,10 @@ from learnetcd.figures.figure import Figure
 from learnetcd.figures.svg import (
     Markup,
     draw_text,
-    element,
+    filled,
     group,
     line,
+    outlined,
     picture,
     polygon,
     truncate_to_width,
@@ -139,14 +140,14 @@ class Chart:
 
     def svg(self) -> str:
         """Draw a row for each operation."""
-        below = [row for text in self.verdict_lines() for row in wrap(text, COLUMNS)]
+        below = wrap(self.conclusion(), COLUMNS)
         bottom = TOP + ROW * len(self.visible) + 22
         summary = truncate_to_width(self.hidden_summary(), WIDTH - 2 * MARGIN, 13)
         return picture(
             WIDTH,
             bottom + 20 * len(below),
             self.title(),
-            " ".join(self.verdict_lines()),
+            self.conclusion(),
             draw_text(MARGIN, 24, truncate_to_width(self.title(), WIDTH - 2 * MARGIN)),
             draw_text(MARGIN, 48, summary, "dim", size=13),
             *map(self._draw_operation_bar, self.visible),
@@ -190,10 +191,8 @@ class Chart:
         if id(operation) not in self.numbers:
             return Markup()
         x = self.x(self.linearization_points[id(operation)])
-        background = element("circle", cx=x, cy=y, r=9, class_="paper", fill="currentColor")
-        ring = element(
-            "circle", cx=x, cy=y, r=9, class_="commit", fill="none", stroke="currentColor"
-        )
+        background = filled("circle", "paper", cx=x, cy=y, r=9)
+        ring = outlined("circle", "commit", cx=x, cy=y, r=9)
         number = draw_text(x, y, str(self.numbers[id(operation)]), "commit", at="middle", size=12)
         return Markup(background + ring + number)
 
@@ -217,28 +216,24 @@ class Chart:
             f"{describe_key_state(held)}"
         )
 
-    def verdict_lines(self) -> tuple[str, ...]:
-        """The conclusion in words."""
+    def conclusion(self) -> str:
+        """The verdict in words."""
         match self.verdict.finding:
             case Linearizable.LINEARIZABLE:
-                return ("In the numbered order, every response is correct.",)
+                return "In the numbered order, every response is correct."
             case Linearizable.UNKNOWN:
                 return (
-                    (
-                        "The search reached its limit, so it is unknown whether the history is "
-                        "linearizable."
-                    ),
+                    "The search reached its limit, so it is unknown whether the history is "
+                    "linearizable."
                 )
             case Linearizable.NOT_LINEARIZABLE:
                 stuck = self.verdict.stuck
                 assert stuck is not None, "a search that failed says where"
                 held = self.values[id(self.verdict.order[-1])] if self.verdict.order else None
                 return (
-                    (
-                        f"✕ {describe_operation(stuck)} fits nowhere. After the others the key "
-                        f"{describe_key_state(held)}, and no other order explains more of the "
-                        "responses."
-                    ),
+                    f"✕ {describe_operation(stuck)} fits nowhere. After the others the key "
+                    f"{describe_key_state(held)}, and no other order explains more of the "
+                    "responses."
                 )
 
     def text_lines(self) -> Iterable[str]:
@@ -254,7 +249,7 @@ class Chart:
                 yield f"    ✕  {describe_operation(operation)}, {times_of(operation)}: fits nowhere"
             elif id(operation) not in self.numbers:
                 yield f"    -  {describe_operation(operation)}, {times_of(operation)}: not placed"
-        yield from self.verdict_lines()
+        yield self.conclusion()
 
 
 def select_operations(

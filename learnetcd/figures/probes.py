@@ -22,7 +22,14 @@ from itertools import pairwise
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import Markup, draw_text, group, line, picture, tinted_box
+from learnetcd.figures.svg import (
+    Markup,
+    draw_text,
+    group,
+    line,
+    outlined,
+    picture,
+)
 from learnetcd.session.session import Session
 
 LEFT, CELL, ROW, STAIR = 60, 38, 36, 24
@@ -149,7 +156,7 @@ def cell(index: int, y: float, terms: Terms, leaders: Terms) -> Markup:
     """Draw an entry as its term, hatched if the leader's entry is different or missing."""
     differs = terms[:index] != leaders[:index]
     x, color = column_center(index) - 16, "fault" if differs else "ink"
-    frame = tinted_box(color, x=x, y=y - 14, width=32, height=28, rx=4)
+    frame = outlined("rect", color, x=x, y=y - 14, width=32, height=28, rx=4)
     hatch = [line((x + at, y + 14), (x + at + 12, y - 14), "fault") for at in (2, 10, 18)]
     label = draw_text(column_center(index), y, f"{terms[index - 1]}", color, at="middle")
     return Markup("".join([frame, *([group(*hatch, opacity=0.4)] if differs else []), label]))

@@ -21,7 +21,13 @@ from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import Markup, draw_text, element, line, picture
+from learnetcd.figures.svg import (
+    Markup,
+    draw_text,
+    line,
+    outlined,
+    picture,
+)
 
 MAX_SETS = 10
 """Five members have ten majorities. Seven have 35, whose 595 pairs are too many to read."""
@@ -114,5 +120,5 @@ def _draw_cell(row: int, column: int, members: Set) -> Markup:
     )
     if len(members) > 1:
         return label
-    ring = element("circle", cx=x, cy=y, r=12, class_="leader", fill="none", stroke="currentColor")
+    ring = outlined("circle", "leader", cx=x, cy=y, r=12)
     return Markup(ring + label)

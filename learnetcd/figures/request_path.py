@@ -32,7 +32,13 @@ from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.svg import Markup, draw_text, element, group, picture
+from learnetcd.figures.svg import (
+    Markup,
+    draw_text,
+    group,
+    outlined,
+    picture,
+)
 from learnetcd.session.build_views.request_outcomes import locate_entries
 from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
@@ -172,20 +178,9 @@ def _draw_path(title: str, text: str, members: list[int], found: tuple[RequestSt
 
 def _draw_component(x: float, y: float, height: float, stages: list[RequestStage]) -> Markup:
     """Draw one component of one member, highlighted if it has stages and dimmed otherwise."""
-    frame = element(
-        "rect",
-        x=x,
-        y=y,
-        width=COLUMN - 12,
-        height=height,
-        rx=6,
-        class_="leader" if stages else "rule",
-        fill="currentColor" if stages else "none",
-        fill_opacity=0.18 if stages else None,
-        stroke="currentColor",
-        stroke_width=2 if stages else 1,
-        stroke_dasharray=None if stages else "3 4",
-    )
+    bounds = {"x": x, "y": y, "width": COLUMN - 12, "height": height, "rx": 6}
+    if not stages:
+        return group(outlined("rect", "rule", 0, stroke_dasharray="3 4", **bounds))
     labels = []
     for index, stage in enumerate(stages):
         middle = y + 6 + LINE * (index + 0.5)
@@ -193,4 +188,4 @@ def _draw_component(x: float, y: float, height: float, stages: list[RequestStage
             draw_text(x + 24, middle, str(stage.number), "leader", at="end"),
             draw_text(x + 34, middle, stage.action, size=14),
         ]
-    return group(frame, *labels)
+    return group(outlined("rect", "leader", 0.18, stroke_width=2, **bounds), *labels)

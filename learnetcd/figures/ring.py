@@ -19,8 +19,8 @@ from learnetcd.figures.geometry import (
     HEIGHT,
     MAX_LABELED_MEMBERS,
     WIDTH,
+    interpolate,
     member_positions,
-    midpoint,
     right_normal,
 )
 from learnetcd.figures.members import draw_members
@@ -60,9 +60,9 @@ def draw_links(view: ClusterView, positions: dict[int, Point]) -> Markup:
 
 def draw_partition_wall(start: Point, end: Point, first: float, last: float) -> Markup:
     """Draw a bar and a cross at the middle of a link, between offsets `first` and `last`."""
-    middle, right = midpoint(start, end), right_normal(start, end)
+    middle, right = interpolate(start, end, 0.5), right_normal(start, end)
     ends = [(middle[0] + side * right[0], middle[1] + side * right[1]) for side in (first, last)]
-    at = midpoint(*ends)
+    at = interpolate(ends[0], ends[1], 0.5)
     return group(
         line(ends[0], ends[1], "fault", 5),
         draw_text(at[0] + 12, at[1] - 12, "✕", "fault", at="middle"),

@@ -30,7 +30,7 @@ from learnetcd.figures.svg import (
     arrow,
     draw_backed_text,
     draw_text,
-    element,
+    filled,
     group,
     line,
     opaque_box,
@@ -231,7 +231,7 @@ class Diagram:
             involved |= {message.link[0] for message in self.rows.sent[step.step]}
             for member in sorted(involved - {marker.member for marker in markers}):
                 x, y = self.x(member), self.y[step.step]
-                yield element("circle", cx=x, cy=y, r=4, class_="ink", fill="currentColor")
+                yield filled("circle", "ink", cx=x, cy=y, r=4)
 
     def _draw_member_marker(self, marker: MarkerView, y: float) -> Markup:
         """Draw a marker on its member's line."""

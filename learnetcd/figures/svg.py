@@ -127,19 +127,21 @@ def draw_text(
     )
 
 
+def filled(shape: str, look: str, **attributes: str | float | None) -> Markup:
+    """Draw a solid shape."""
+    return element(shape, class_=look, fill="currentColor", **attributes)
+
+
+def outlined(shape: str, look: str, tint: float = 0, **attributes: str | float | None) -> Markup:
+    """Draw an outline, whose inside has the same color at an opacity of `tint`."""
+    paint = {"stroke": "currentColor", "fill": "currentColor" if tint else "none"}
+    return element(shape, class_=look, fill_opacity=tint or None, **paint, **attributes)
+
+
 def line(start: Point, end: Point, look: str = "rule", width: float = 1, dash: str = "") -> Markup:
     """Draw a line, optionally dashed."""
-    return element(
-        "line",
-        x1=start[0],
-        y1=start[1],
-        x2=end[0],
-        y2=end[1],
-        class_=look,
-        stroke="currentColor",
-        stroke_width=width,
-        stroke_dasharray=dash or None,
-    )
+    ends = {"x1": start[0], "y1": start[1], "x2": end[0], "y2": end[1]}
+    return outlined("line", look, stroke_width=width, stroke_dasharray=dash or None, **ends)
 
 
 def arrow(
@@ -160,22 +162,20 @@ def arrowhead(start: Point, end: Point, look: str) -> tuple[Point, Markup]:
     return (x, y), polygon(corners, look)
 
 
-def tinted_box(look: str, tint: float = 0, **attributes: str | float | None) -> Markup:
-    """Draw an outlined rectangle, whose inside has the same color at an opacity of `tint`."""
-    paint = {"stroke": "currentColor", "fill": "currentColor" if tint else "none"}
-    return element("rect", class_=look, fill_opacity=tint or None, **paint, **attributes)
-
-
 def opaque_box(look: str, edge: float | None = None, dash: str = "", **bounds: float) -> Markup:
     """Draw an outlined rectangle that hides whatever is behind it."""
-    outline = tinted_box(look, stroke_width=edge, stroke_dasharray=dash or None, **bounds)
-    return Markup(element("rect", class_="paper", fill="currentColor", **bounds) + outline)
+    outline = outlined("rect", look, stroke_width=edge, stroke_dasharray=dash or None, **bounds)
+    return Markup(filled("rect", "paper", **bounds) + outline)
 
 
 def polygon(corners: Iterable[Point], look: str = "ink") -> Markup:
     """A filled shape."""
-    points = " ".join(f"{value_text(x)},{value_text(y)}" for x, y in corners)
-    return element("polygon", points=points, class_=look, fill="currentColor")
+    return filled("polygon", look, points=points_text(*corners))
+
+
+def points_text(*points: Point) -> str:
+    """Format points for an attribute: `1,2 3,4`."""
+    return " ".join(f"{value_text(x)},{value_text(y)}" for x, y in points)
 
 
 HEAD = 9
@@ -188,22 +188,19 @@ def draw_backed_text(
     """Draw text on a background strip, so that lines don't run through it."""
     width = width_of(said, size)
     left = {"start": x, "middle": x - width / 2, "end": x - width}[at]
-    background = element(
-        "rect",
-        x=left - 2,
-        y=y - size / 2 - 1,
-        width=width + 4,
-        height=size + 2,
-        class_="paper",
-        fill="currentColor",
-        fill_opacity="0.85",
-    )
+    bounds = {"x": left - 2, "y": y - size / 2 - 1, "width": width + 4, "height": size + 2}
+    background = filled("rect", "paper", fill_opacity="0.85", **bounds)
     return Markup(background + draw_text(x, y, said, look, at=at, size=size))
 
 
 def group(*inside: str, tip: str = "", **attributes: str | float | None) -> Markup:
     """Group elements, with an optional tooltip."""
     return element("g", element("title", tip) if tip else Markup(), *inside, **attributes)
+
+
+def shift_down(part: Markup, down: float) -> Markup:
+    """Translate `part` downward."""
+    return group(part, transform=f"translate(0,{value_text(down)})")
 
 
 # --- a whole picture ------------------------------------------------------------------------------
@@ -217,9 +214,7 @@ def picture(
     Use the role `group` if the image has selectable elements, because an `img` has no accessible
     children.
     """
-    background = element(
-        "rect", width=width, height=height, rx=8, class_="paper", fill="currentColor"
-    )
+    background = filled("rect", "paper", width=width, height=height, rx=8)
     return element(
         *("svg", element("title", title), element("desc", description), STYLE, background),
         *inside,

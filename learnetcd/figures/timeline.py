@@ -12,7 +12,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.figures.svg import Markup, draw_text, element, group, line
+from learnetcd.figures.svg import (
+    Markup,
+    draw_text,
+    element,
+    filled,
+    group,
+    line,
+)
 from learnetcd.figures.symbols import LANDMARKS
 from learnetcd.session.views import BranchView, ClusterView, LandmarkView
 
@@ -110,7 +117,7 @@ def draw_branch(
 
 def draw_landmark(x: float, mark: LandmarkView) -> Markup:
     """Draw a landmark's letter on the line."""
-    background = element("circle", cx=x, cy=18, r=7, class_="paper", fill="currentColor")
+    background = filled("circle", "paper", cx=x, cy=18, r=7)
     symbol = draw_text(
         x, 17, LANDMARKS[mark.kind], LANDMARK_COLORS[mark.kind], at="middle", size=12
     )

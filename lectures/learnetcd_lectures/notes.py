@@ -47,7 +47,6 @@ class NotesApp(TerminalApp[int]):
     """The second terminal."""
 
     TITLE = "notes"
-    ENABLE_COMMAND_PALETTE = False
     BINDINGS = [("q,ctrl+c,ctrl+q", "quit", "Quit"), ("t", "light", "Light or dark")]
 
     def __init__(self, *, light: bool = False) -> None:

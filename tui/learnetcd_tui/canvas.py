@@ -17,24 +17,9 @@ from dataclasses import dataclass
 
 from rich.cells import cell_len, chop_cells, set_cell_size
 
-from learnetcd.controller.target import Target
-from learnetcd.figures.symbols import format_ms
+from learnetcd.controller.target import Target as Target
+from learnetcd.figures.symbols import format_ms as format_ms
 from learnetcd.text import printable
-
-__all__ = [
-    "Line",
-    "Span",
-    "Target",
-    "fill",
-    "fit",
-    "format_ms",
-    "last_lines",
-    "paragraph",
-    "split_to_width",
-    "visible_lines",
-    "width_of",
-    "wrap",
-]
 
 
 @dataclass(frozen=True, slots=True)

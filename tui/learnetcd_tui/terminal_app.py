@@ -26,6 +26,9 @@ Result = TypeVar("Result")
 class TerminalApp(App[Result]):
     """An application that uses `TolerantDriver` in a terminal."""
 
+    TITLE = "learnetcd"
+    ENABLE_COMMAND_PALETTE = False
+
     def get_driver_class(self) -> type[Driver]:
         """Keep any driver that `TEXTUAL_DRIVER` names, such as the browser's."""
         driver = super().get_driver_class()
@@ -35,9 +38,7 @@ class TerminalApp(App[Result]):
 class SinglePaneApp(TerminalApp[int]):
     """An application whose only pane fills the terminal."""
 
-    TITLE = "learnetcd"
     CSS = "Screen { overflow: hidden; }"
-    ENABLE_COMMAND_PALETTE = False
 
     def __init__(self, *, light: bool, ascii_only: bool) -> None:
         super().__init__()

@@ -16,9 +16,9 @@ from learnetcd.figures.stage.board_layout import (
     text_width,
 )
 from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.svg import Point
 from learnetcd.stage.board import Arrow, Board, Marker
 
-Point = tuple[float, float]
 LABEL_HEIGHT = 22
 
 

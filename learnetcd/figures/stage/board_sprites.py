@@ -20,19 +20,21 @@ from learnetcd.figures.stage.board_layout import (
     has_boxed_notes,
     short_label,
 )
-from learnetcd.figures.stage.board_routes import Point, Route, marker_x, place_labels, route_arrows
+from learnetcd.figures.stage.board_routes import Route, marker_x, place_labels, route_arrows
 from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
 from learnetcd.figures.stage.stage_layout import Box
 from learnetcd.figures.stage.stage_sprites import (
     MONO,
     Sprite,
+    arrowhead,
     cross,
     draw_rectangle,
+    draw_timer_arc,
     fitted_text,
     text,
     value,
 )
-from learnetcd.figures.svg import Markup, element
+from learnetcd.figures.svg import Markup, Point, element
 from learnetcd.stage import Frame
 from learnetcd.stage.board import Board, ColumnBand, CountdownRing, Line, Marker, Row, Text, Tile
 
@@ -77,9 +79,7 @@ def board_sprites(
         shapes[marker.id] = Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
-    parts = board.rows + board.tiles + board.lines + board.markers + board.arrows
-    bands = [band.id for band in board.bands if band.style != "tinted"]
-    for part in [one.id for one in parts] + bands:
+    for part in (one.id for one in board.parts if getattr(one, "style", "") != "tinted"):
         for key in shapes.keys() & {part, label_id(part), f"notes of {part}"}:
             shapes[key] = shapes[key]._replace(markup=in_focus(shapes[key].markup, part, subjects))
     return shapes
@@ -196,13 +196,9 @@ def draw_arrow(route: Route) -> Markup:
         radius = min(14, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
         start, end = (_point_toward(corner, other, radius) for other in (before, after))
         path += "L{:.1f},{:.1f}Q{:.1f},{:.1f} {:.1f},{:.1f}".format(*start, *corner, *end)
-    (x0, y0), (x, y) = points[-2:]
-    path += "L{:.1f},{:.1f}".format(*_point_toward((x, y), (x0, y0), 6))
-    heading = f"translate({x:.1f} {y:.1f}) rotate({math.degrees(math.atan2(y - y0, x - x0)):.0f})"
-    return Markup(
-        element("path", d=path, fill="none", stroke=color, stroke_width=2.5)
-        + element("path", d="M0,0L-11,-6V6Z", fill=color, transform=heading)
-    )
+    path += "L{:.1f},{:.1f}".format(*_point_toward(points[-1], points[-2], 6))
+    shaft = element("path", d=path, fill="none", stroke=color, stroke_width=2.5)
+    return Markup(shaft + arrowhead(points[-2], points[-1], color))
 
 
 def _point_toward(start: Point, goal: Point, distance: float) -> Point:
@@ -232,11 +228,8 @@ def draw_row_header(row: Row, box: Box) -> Markup:
 
 def draw_countdown_ring(ring: CountdownRing) -> Markup:
     """A countdown."""
-    color, length = colors.VOTE if ring.fraction > 0 else colors.FAULT, 2 * math.pi * 22
-    arc = element(
-        "circle", r=22, fill="none", stroke=color, stroke_width=5, transform="rotate(-90)",
-        stroke_dasharray=f"{length * max(0, ring.fraction):.1f} {length:.1f}",
-    )  # fmt: skip
+    color = colors.VOTE if ring.fraction > 0 else colors.FAULT
+    arc = draw_timer_arc(16, min(1, max(0, ring.fraction)), color)
     track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)
     if ring.was is not None:  # a notch where it was before it was refilled
         turn = f"rotate({360 * ring.was:.0f})"

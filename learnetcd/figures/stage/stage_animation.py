@@ -158,7 +158,7 @@ class AnimationBuilder(KeyframeAnimation):
         timelines, ring = super()._keyframe_rules(), 2 * math.pi * (self.layout.radius + 6)
         for member, lengths in self.arcs.items():
             at = keyframe_css(Keyframe(0, self.layout.positions[member], 1))
-            shape = Markup(draw_timer_arc(self.layout, 1).replace(' stroke-dashoffset="0"', ""))
+            shape = draw_timer_arc(self.layout.radius, 1)
             steps = [(ms, f"{at};stroke-dashoffset:{ring * (1 - n):.0f}") for ms, n in lengths]
             timelines.append((Layer.TIMER, shape, steps))
         return timelines

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from learnetcd.figures.stage import colors, stage_layout
 from learnetcd.figures.stage.colors import DIM, FAULT, GROUND, INK, RULE, WHITE, WIRE, in_focus
 from learnetcd.figures.stage.stage_layout import Box, Layout, prose_width, shorten_to_width
-from learnetcd.figures.svg import Markup, element
+from learnetcd.figures.svg import Markup, Point, element
 from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter, Tile
 
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
@@ -93,10 +93,7 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     marks = [cross(a.toward(b, 0.5), 6)] * is_cut
     if link.a_to_b != link.b_to_a:
         start, end = (a, b) if link.a_to_b else (b, a)
-        tip = end.toward(start, gap)
-        degrees = math.degrees(math.atan2(end.y - start.y, end.x - start.x))
-        heading = f"translate({tip.x:.1f} {tip.y:.1f}) rotate({degrees:.0f})"
-        marks.append(element("path", d="M0,0L-11,-6V6Z", fill=WIRE, transform=heading))
+        marks.append(arrowhead(start[:2], end.toward(start, gap)[:2], WIRE))
         marks.append(cross(start.toward(end, gap * 1.2), 6))  # what comes back stops here
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
@@ -143,13 +140,12 @@ def draw_notes(rows: list[str], box: Box) -> Markup:
     return Markup(draw_rectangle(box, 4, GROUND) + "".join(lines))
 
 
-def draw_timer_arc(layout: Layout, left: float) -> Markup:
-    """What is left of an election timer, as a fraction of the ring."""
-    circumference = 2 * math.pi * (layout.radius + 6)
+def draw_timer_arc(radius: float, left: float, color: str = WIRE) -> Markup:
+    """What is left of a timer, as a fraction of the ring around a disc."""
+    circumference = 2 * math.pi * (radius + 6)
     return element(
-        "circle", r=layout.radius + 6, fill="none", stroke=WIRE, stroke_width=5,
-        stroke_dasharray=circumference, stroke_dashoffset=circumference * (1 - left),
-        transform="rotate(-90)",
+        "circle", r=radius + 6, fill="none", stroke=color, stroke_width=5, transform="rotate(-90)",
+        stroke_dasharray=circumference, stroke_dashoffset=circumference * (1 - left) or None,
     )  # fmt: skip
 
 
@@ -199,9 +195,7 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
     for member in frame.members:
         boxes = [layout.tile(member.id, column) for column in range(layout.columns)]
         name = text(-cell.width / 2 - 18, 0, shorten_to_width(member.name, 30), font_weight=700)
-        slots = (element("g", draw_rectangle(cell, 6, "none", RULE),
-                         transform=f"translate({dx:.1f})")
-                 for dx in (box.x - cell.x for box in boxes))  # fmt: skip
+        slots = (draw_rectangle(cell, 6, "none", RULE, Box(box.x - cell.x, 0)) for box in boxes)
         yield Sprite(Layer.BACKDROP, Markup(name + "".join(slots)), boxes[0])
         for entry in member.log:
             if entry.index in indexes:
@@ -266,6 +260,13 @@ def draw_rectangle(
         "rect", x=x - size.width / 2, y=y - size.height / 2, width=size.width, height=size.height,
         rx=rx, fill=fill, stroke=stroke or None,
     )  # fmt: skip
+
+
+def arrowhead(start: Point, tip: Point, color: str) -> Markup:
+    """The head of an arrow that comes from `start`."""
+    degrees = math.degrees(math.atan2(tip[1] - start[1], tip[0] - start[0]))
+    heading = f"translate({tip[0]:.1f} {tip[1]:.1f}) rotate({degrees:.0f})"
+    return element("path", d="M0,0L-11,-6V6Z", fill=color, transform=heading)
 
 
 def cross(at: Box, size: float, color: str = FAULT) -> Markup:

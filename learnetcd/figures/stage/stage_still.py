@@ -40,9 +40,7 @@ def thumbnail(stage: Stage) -> Markup:
     width = max(layout.width, layout.height * THUMBNAIL_RATIO)
     height = width / THUMBNAIL_RATIO
     corner = Box((width - layout.width) / 2, (height - layout.height) / 2)
-    return image(
-        width, height, beat.caption, element("g", markup, transform=translate_transform(corner))
-    )
+    return image(width, height, beat.caption, placed(corner, markup))
 
 
 def captioned_frame(beat: Beat, width: float) -> Markup:
@@ -75,7 +73,7 @@ def film_strip(stage: Stage) -> Markup:
         divider = element("path", d=f"M0,0V{height}", stroke=RULE) if index else Markup()
         below, _ = caption(beat.caption, layout, 14)
         parts = divider, picture(beat.after, layout, beat.subjects), below
-        panels.append(element("g", *parts, transform=f"translate({index * NARROW})"))
+        panels.append(placed(Box(index * NARROW, 0), *parts))
     return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
 
@@ -89,9 +87,7 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
         below, height = caption(beat.caption, layout, 16)
         divider = element("path", d=f"M0,0H{layout.width:.0f}", stroke=RULE) if top else Markup()
         shapes = assemble(board_sprites(board, layout, beat.after, beat.subjects).values())
-        panels.append(
-            element("g", divider, shapes, below, transform=translate_transform(Box(0, top)))
-        )
+        panels.append(placed(Box(0, top), divider, shapes, below))
         top += height
     return image(layouts[0].width, top, " ".join(beat.caption for beat in beats), *panels)
 
@@ -129,7 +125,8 @@ def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
             shapes.append(Sprite(Layer.NOTE, sprites.cross(Box(0, 0), 8), end))
     for member, left in timers(frame, longest_timeout([frame])).items():
         if left:
-            arc = in_focus(sprites.draw_timer_arc(layout, left), f"member-{member}", subjects)
+            arc = sprites.draw_timer_arc(layout.radius, left)
+            arc = in_focus(arc, f"member-{member}", subjects)
             shapes.append(Sprite(Layer.TIMER, arc, layout.positions[member]))
     return assemble(shapes)
 
@@ -147,8 +144,7 @@ def draw_beat(beat: Beat, width: float) -> tuple[Markup, Layout | BoardLayout]:
 def assemble(shapes: Iterable[Sprite]) -> Markup:
     """Put sprites in their places, from back to front."""
     ordered = sorted(shapes, key=lambda shape: shape.depth)
-    groups = (element("g", one.markup, transform=translate_transform(one.at)) for one in ordered)
-    return Markup("".join(groups))
+    return Markup("".join(placed(shape.at, shape.markup) for shape in ordered))
 
 
 def timers(frame: Frame, longest_ms: int) -> dict[int, float]:
@@ -161,9 +157,10 @@ def longest_timeout(frames: Sequence[Frame]) -> int:
     return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
 
 
-def translate_transform(at: Box) -> str | None:
-    """The transform that puts a sprite in its place."""
-    return f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
+def placed(at: Box, *parts: Markup) -> Markup:
+    """Shapes that were drawn around the origin, moved to a place."""
+    transform = f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
+    return element("g", *parts, transform=transform)
 
 
 def image(width: float, height: float, title: str, *parts: Markup) -> Markup:

@@ -55,13 +55,11 @@ SCREENCAST_STEPS = 200
 class Application(TerminalApp[int]):
     """The TUI."""
 
-    TITLE = "learnetcd"
     CSS = """
     PaneScreen { layers: panes over; overflow: hidden; }
     Pane { position: absolute; layer: panes; }
     #over { layer: over; }
     """
-    ENABLE_COMMAND_PALETTE = False
 
     def __init__(
         self,

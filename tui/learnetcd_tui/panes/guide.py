@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from learnetcd.transcript_format import COMMAND
-from learnetcd_tui.canvas import Line, fill, split_to_width, visible_lines, wrap
+from learnetcd_tui.canvas import Line, fill, paragraph, split_to_width, visible_lines, wrap
 from learnetcd_tui.guide import Page
 from learnetcd_tui.picture import Picture
 
@@ -66,30 +66,20 @@ def page_down_distance(picture: Picture, width: int, height: int) -> int:
 
 def text_lines(page: Page, width: int) -> list[Line]:
     """The title and the text of a page."""
-    room = text_width(width)
-    lines = [Line(f" {row}", "strong") for row in wrap(page.title, room)]
-    for paragraph in page.text.split("\n\n"):
-        lines.append(Line())
-        lines += paragraph_lines(paragraph, room)
+    lines = paragraph(page.title, width, "strong")
+    for text in page.text.split("\n\n"):
+        lines += [Line(), *paragraph_lines(text, width - 2)]
     return lines
 
 
 def verdict_lines(verdict_text: str, width: int) -> list[Line]:
     """Draw the verdict on the reader's last action."""
-    rows = [
-        row for paragraph in verdict_text.split("\n") for row in wrap(paragraph, text_width(width))
-    ]
-    return [Line(f" {row}", "good") for row in rows]
+    return [line for text in verdict_text.split("\n") for line in paragraph(text, width, "good")]
 
 
-def text_width(width: int) -> int:
-    """Return the number of characters per line of text."""
-    return max(10, width - 2)
-
-
-def paragraph_lines(paragraph: str, room: int) -> list[Line]:
+def paragraph_lines(text: str, room: int) -> list[Line]:
     """Wrap a paragraph, preserving the structure of code and lists."""
-    rows = paragraph.split("\n")
+    rows = text.split("\n")
     if all(row.startswith("    ") or not row for row in rows):
         return [code_line(line) for row in rows for line in code_lines(row[4:], room)]
     if any(map(ITEM.match, rows)):

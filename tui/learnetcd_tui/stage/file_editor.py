@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 KEYS = "Just type · Ctrl+S saves and closes · Ctrl+W finds · Ctrl+C discards"
 COMMAND = "Type :wq to save, :q! to discard, /TEXT to find, or i to type: "
+LINE_KEYS = ("home", "end", "ctrl+a", "ctrl+e", "ctrl+k", "ctrl+u")
 MOVES = {"up": -1, "down": 1, "pageup": -15, "pagedown": 15}
 
 
@@ -37,14 +38,7 @@ class FileEditor:
             self._move(MOVES[pressed])
         elif self._command is None and pressed == "enter":
             text.before += "\n"
-        elif self._command is None and pressed in (
-            "home",
-            "end",
-            "ctrl+a",
-            "ctrl+e",
-            "ctrl+k",
-            "ctrl+u",
-        ):
+        elif self._command is None and pressed in LINE_KEYS:
             line = LineEditor()
             line.before, line.after = text.before.rpartition("\n")[2], text.after.partition("\n")[0]
             above, below = (

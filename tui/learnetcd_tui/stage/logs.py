@@ -81,22 +81,14 @@ def _log_cell(member: Member, index: int, width: int, *, shows_term: bool) -> li
     if tile is None:
         is_compacted = index <= member.snapshot_index
         return [(center_text("snap", width, "▒"), "good") if is_compacted else ("╌", "rule")]
-    style, below = (
-        "conflict" if tile.conflicts else TILE_STYLES[tile.state],
-        f"term {tile.term}" * shows_term,
-    )
+    style = "conflict" if tile.conflicts else TILE_STYLES[tile.state]
+    below = f"term {tile.term}" * shows_term
     if OBJECT_WRITE.match(tile.text):  # the object's name takes the place of the term
         kind, name = abbreviate(tile.text).split(" ", 1)
-        tile, below = (
-            replace(tile, text=kind),
-            name if len(name) <= width else f"…{name[1 - width :]}",
-        )
-    rows = (
-        (_tile_text(tile, width), style),
-        (below, style),
-        (tile.was and f"was {tile.was}", "comment"),
-    )
-    return [row for row in rows if row[0]]
+        tile = replace(tile, text=kind)
+        below = name if len(name) <= width else f"…{name[1 - width :]}"
+    rows = [(text, style) for text in (_tile_text(tile, width), below) if text]
+    return rows + [(f"was {tile.was}", "comment")] * bool(tile.was)
 
 
 def _tile_text(tile: Tile, width: int) -> str:
@@ -121,10 +113,8 @@ def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) 
             mark = line.width
             line.add("┃", "strong" + weight).add(gap)
     heading = Line(meter.heading, "strong" + weight)
-    result = Line(
-        meter.wording(width),
-        (("vote" if is_vote else "committed") if meter.reached else "") + weight,
-    )
+    result_style = ("vote" if is_vote else "committed") if meter.reached else ""
+    result = Line(meter.wording(width), result_style + weight)
     majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
     layouts = [[line], [heading, line], [heading, line, result], [heading, majority, line, result]]
     rows = layouts[max(0, min(room, len(layouts)) - 1)]

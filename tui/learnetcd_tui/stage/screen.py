@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from learnetcd.stage import Frame, StageView
 from learnetcd.stage.sentence import Noun, Sentence
 from learnetcd_tui.canvas import Line, Target, fill, width_of, wrap
+from learnetcd_tui.panes.explain import STYLES as REASON_STYLES
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.board import draw_board, draw_cluster_badge
 from learnetcd_tui.stage.code import draw_code
@@ -194,9 +195,7 @@ def _draw_caption(picture: Picture, state: StageState, width: int, height: int) 
     if picture.focus == "explain" and picture.explanation:
         lines += _rows(picture.explanation.title, width, "title")
         for symbol, sentence, _ in picture.explanation.lines:
-            lines += _rows(
-                f"{symbol} {sentence}", width, {"+": "good", "-": "warn"}.get(symbol, "")
-            )
+            lines += _rows(f"{symbol} {sentence}", width, REASON_STYLES.get(symbol, ""))
     elif state.shows_why:
         lines += _rows(beat.why + (f" [{beat.citation}]" if beat.citation else ""), width, "")
     elif picture.card:
