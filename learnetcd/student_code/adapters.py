@@ -51,6 +51,7 @@ from learnetcd.core.tracing.replication import (
 from learnetcd.core.tracing.rule import Facts
 from learnetcd.simulator.setup import Setup
 from learnetcd.student_code.disk import StudentDisk
+from learnetcd.student_code.feedback import first_difference
 from learnetcd.student_code.file import StudentCode
 from learnetcd.student_code.parts import PARTS
 from learnetcd.student_code.store_adapter import Invoker, build_store_adapter
@@ -177,10 +178,7 @@ def apply_append_result(
         f"your append_entries decreased the commit index from {follower.commit_index} to "
         f"{result.commit_index}"
     )
-    pairs = zip(follower.log, result.log, strict=False)
-    same = next((i for i, (old, new) in enumerate(pairs) if old != new), None)
-    if same is None:
-        same = min(len(follower.log), len(result.log))
+    same = first_difference(follower.log, result.log)
     first = before + same + 1
     if same < len(follower.log):
         old, new = follower.log[same].term, message.term

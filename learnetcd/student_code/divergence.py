@@ -188,32 +188,26 @@ Run = tuple[str, Setup, Callable[[World], Iterator[Decision]]]
 
 def runs(scenes: Iterable[str | Scene], seeds: Iterable[int]) -> Iterator[Run]:
     """Yield all the runs that exercise your code."""
-    for scene in scenes:
-        loaded_scene = load_scene(scene) if isinstance(scene, str) else scene
-        # Only v2 requests reach your store.
-        loaded_scene = replace(loaded_scene, setup=replace(loaded_scene.setup, api=V2))
-        yield f"the scene {loaded_scene.name}", loaded_scene.setup, scene_decisions(loaded_scene)
+    for scene in (load_scene(one) if isinstance(one, str) else one for one in scenes):
+        setup = replace(scene.setup, api=V2)  # only v2 requests reach your store
+        decisions = partial(scene_decisions, replace(scene, setup=setup))
+        yield f"the scene {scene.name}", setup, decisions
     for seed in seeds:
         decisions = partial(random_workload.decisions, seed=seed)
         yield f"random run {seed}", random_workload.random_setup(seed), decisions
 
 
-def scene_decisions(scene: Scene) -> Callable[[World], Iterator[Decision]]:
+def scene_decisions(scene: Scene, _: World) -> Iterator[Decision]:
     """Plan the decisions for a scene's commands on a copy that runs the reference."""
-
-    def decisions(_: World) -> Iterator[Decision]:
-        world = World(scene.setup)
-        commands = [*scene.start, *(line.command for line in scene.body if line.command)]
-        for command in commands:
-            try:
-                plan = command.plan(world, scene.grain)
-            except UserError:
-                return
-            for decision in plan:
-                world.decide(decision)
-                yield decision
-
-    return decisions
+    world = World(scene.setup)
+    for command in [*scene.start, *(line.command for line in scene.body if line.command)]:
+        try:
+            plan = command.plan(world, scene.grain)
+        except UserError:
+            return
+        for decision in plan:
+            world.decide(decision)
+            yield decision
 
 
 def find_divergence_in_run(

@@ -8,6 +8,7 @@ The table in `parts` assigns these helpers to the functions that a student can r
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE
@@ -251,8 +252,8 @@ def describe_bytes(result: bytes, other: bytes) -> str:
     return f"wrote {result[start : at + 4].hex(' ') or 'nothing'} at byte {start}"
 
 
-def first_difference(data: bytes, other: bytes) -> int:
-    """Return the first offset at which two byte strings differ."""
+def first_difference(data: Sequence[object], other: Sequence[object]) -> int:
+    """Return the length of the common prefix of two byte strings or logs."""
     shorter = min(len(data), len(other))
     return next((i for i in range(shorter) if data[i] != other[i]), shorter)
 

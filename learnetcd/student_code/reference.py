@@ -269,11 +269,8 @@ def must_sync(before: HardState, after: HardState, entries: tuple[Entry, ...]) -
     A member's term, vote and log must survive a crash (Raft Figure 2, persistent state). It can
     relearn the commit index from the leader.
     """
-    return send_after_sync.must_sync(_hard_state_fields(before), _hard_state_fields(after), entries)
-
-
-def _hard_state_fields(state: HardState) -> tuple[int, int, int]:
-    return state.term, state.vote, state.commit_index
+    old, new = ((state.term, state.vote, state.commit_index) for state in (before, after))
+    return send_after_sync.must_sync(old, new, entries)
 
 
 def read_log(log: bytes, running: int = 0) -> ReadLog:

@@ -19,7 +19,7 @@ from learnetcd.core.store.event import Event
 from learnetcd.core.store.node import Node
 from learnetcd.core.store.path import split_key
 from learnetcd.core.store.store import Store
-from learnetcd.core.store.tree import Directory, Item
+from learnetcd.core.store.tree import Directory, Item, find
 from learnetcd.student_code import reference
 from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.values import Command, Key, Refuse, Remove, Write
@@ -65,9 +65,7 @@ def is_file_path(store: Store, path: str) -> bool:
 
 def key_at(store: Store, path: str) -> Key | None:
     """Return the key in the form that your function receives."""
-    item: Item | None = store.root
-    for name in split_key(path):
-        item = item.children.get(name) if isinstance(item, Directory) else None
+    item = find(store.root, path)
     return Key(item.value or "", item.modified_index) if isinstance(item, Node) else None
 
 

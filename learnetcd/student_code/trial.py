@@ -61,21 +61,14 @@ def run_trial(
 
     With `alone`, also raise `UserError` if the file leaves a thread or process running.
     """
+    search: Any = {"scenes": scenes, "storms": storms, "cases": cases, "without": list(without)}
     if sys.platform == "emscripten":  # a browser has no subprocesses; the user can reload the page
-        return first_divergence(load(path), scenes, storms, cases=cases, without=without)
-    options = {
-        "path": str(path),
-        "scenes": scenes,
-        "storms": storms,
-        "cases": cases,
-        "without": list(without),
-        "seconds": seconds,
-        "alone": alone,
-    }
+        return first_divergence(load(path), **search)
+    options = json.dumps([str(path), seconds, alone, search])
     with tempfile.TemporaryDirectory(prefix="learnetcd-own-") as folder:
         report = Path(folder) / "report.json"
         # -P prevents a module next to your file from shadowing one of ours.
-        args = [sys.executable, "-P", "-c", CHILD, json.dumps(options), str(report)]
+        args = [sys.executable, "-P", "-c", CHILD, options, str(report)]
         ended = run_isolated(args, seconds + TIME_LIMIT_S)
         if ended.code != 0 or not report.is_file():
             return timeout_divergence(path, ended.printed, seconds)
@@ -117,15 +110,14 @@ def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
 
 def child() -> None:
     """The entry point of the trial process."""
-    options = json.loads(sys.argv[1])
-    path, seconds, alone = options.pop("path"), options.pop("seconds"), options.pop("alone")
+    path, seconds, alone, search = json.loads(sys.argv[1])
     set_resource_limits(MEMORY_LIMIT)
     faulthandler.dump_traceback_later(seconds, exit=True)
     try:
         student_code = load(Path(path))
         if alone:
             call_each_once(student_code)
-        found = first_divergence(student_code, **options)
+        found = first_divergence(student_code, **search)
         report = divergence_json(found) if found else {}
     except UserError as error:
         report = {"refused": str(error)}
