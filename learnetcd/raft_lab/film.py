@@ -284,7 +284,8 @@ class Camera:
         is_new_snapshot = member.snapshot.index != step.before.snapshot.index
         changes = ["installs it"] if is_new_snapshot and step.event.packet else []
         if dropped:
-            changes.append(f"drops {name_entries(dropped)}")
+            command = dropped[0].command if len(dropped) == 1 else ""
+            changes.append(f"drops {name_entries(dropped)}" + f" ({command})" * bool(command))
             kept = [entry for entry in kept if entry.index > dropped[0].index]
         if kept and (dropped or is_new_snapshot):
             changes.append(f"keeps {name_entries(kept)}")

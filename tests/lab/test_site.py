@@ -120,6 +120,8 @@ def test_an_edit_of_raft_is_run_and_outlasts_an_endless_loop_and_a_reload(site: 
     edit, run = (page.get_by_role("button", name=name, exact=True) for name in ("Edit", "Run"))
     edit.click()
     editor.wait_for(timeout=PYTHON_MS)
+    run.click()
+    expect(outcome).to_contain_text("unchanged")
     editor.evaluate(SET_TEXT, editor.evaluate(GET_TEXT).replace(EDITS[1].old, EDITS[1].new))
     run.click()
     expect(page.locator(".reason")).to_contain_text("first mistake", timeout=PYTHON_MS)

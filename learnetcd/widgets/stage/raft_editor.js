@@ -94,8 +94,9 @@ export function openWalk(parent, walk, host) {
       say(message, outcome);
       const [, line] = message.match(/\.py, line (\d+)/) ?? [];
       if (line) editor.showLine(Number(line)); // the reader has a line to repair
-      if (script) removed = undefined;
+      if (script || outcome === "passed") removed = undefined;
       if (script) show(script, Boolean(line));
+      else if (outcome === "passed" && !back.hidden) show({ ...walk, number: left }, true); // not an old failure
     }
   };
   const restore = async (/** @type {EditorHost} */ host) => {
