@@ -80,7 +80,7 @@ def _candidate_is_up_to_date(facts: VoteFacts) -> bool:
     return theirs >= (facts.last_term, facts.last_index)
 
 
-def _compare_logs(facts: VoteFacts) -> str:
+def _compare(facts: VoteFacts) -> str:
     index, own_index = facts.candidate_last_index, facts.last_index
     if not index and not own_index:
         return "both logs are empty"
@@ -96,12 +96,7 @@ GRANT_VOTE: Rule[VoteFacts] = Rule(
     citation="Raft §5.2, §5.4.1; Figure 2, RequestVote",
     clauses=(
         Clause("one vote per term", _can_vote, _explain_can_vote, _explain_cannot_vote),
-        Clause(
-            "candidate's log is up to date",
-            _candidate_is_up_to_date,
-            _compare_logs,
-            _compare_logs,
-        ),
+        Clause("candidate's log is up to date", _candidate_is_up_to_date, _compare, _compare),
     ),
 )
 
