@@ -9,6 +9,7 @@ on:
 
 permissions:
   contents: read
+  pages: read
 
 # A deployment that has started is allowed to finish.
 concurrency:
@@ -29,8 +30,12 @@ jobs:
           node-version: 22
       - name: Install learnetcd
         run: python -m pip install --constraint .ci/constraints.txt -e '.[site]'
+      - id: pages
+        uses: actions/configure-pages@v5
       - name: Build the site
-        run: learnetcd site build/site --source-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
+        env:
+          BASE_URL: ${{ steps.pages.outputs.base_url }}
+        run: learnetcd site build/site --base-url "$BASE_URL" --source-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
       - uses: actions/upload-pages-artifact@v5
         with:
           path: build/site

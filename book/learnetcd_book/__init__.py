@@ -1,13 +1,12 @@
 """The book: the chapters as web pages, built by `learnetcd book`.
 
-    pages/    the book's own pages: the title page, the glossary and the indexes
+    pages/    the book's own pages: the menu, the glossary and the indexes
     manual/   turns `docs/` and the parsers of the commands into the manual
     printed/  the PDF for `learnetcd book --pdf`
-    templates/  the search page
+    templates/  the start page, the search page, and the previews of shared links
     theme/    a style sheet and a script that extend the furo theme
 
-To change a sentence of the title page, edit `pages/index.md`; to change a chapter, edit its
-`lesson.md` in `lessons/`.
+To change a chapter, edit its `lesson.md` in `lessons/`.
 
 Modules, in reading order: `command`, `workspace` (reuses the last build), `source_files` (what
 Sphinx reads), `chapter_page` (renders a chapter), `listing_runs` (beats in which a listing runs),

@@ -48,7 +48,7 @@ def check_output_folder(out: Path) -> None:
         raise UserError(f"{out} is not empty and is not a book. Choose another folder.")
 
 
-def build(work: Workspace, *, has_python: bool, source_url: str = "") -> Path:
+def build(work: Workspace, *, has_python: bool, source_url: str = "", base_url: str = "") -> Path:
     """Let Sphinx build the pages that have changed, and return the folder of all pages."""
     from sphinx.application import Sphinx  # these imports need the `book` extra
     from sphinx.builders.html import StandaloneHTMLBuilder
@@ -64,11 +64,11 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "") -> Path:
     with show_elapsed("Building the pages"), work.stamp_on_success("Sphinx", ""):
         sphinx = Sphinx(
             source, source, html, doctrees, "html", status=None, warning=warnings,
-            parallel=os.cpu_count() or 1,
+            parallel=os.cpu_count() or 1, confoverrides={"html_context": {"base_url": base_url}},
         )  # fmt: skip
         assert isinstance(sphinx.builder, StandaloneHTMLBuilder)
         sphinx.builder.search = False  # see `search_page`
-        sphinx.connect("html-page-context", add_build_version)
+        sphinx.connect("html-page-context", prepare_page)
         sphinx.build()
         if found := warnings.getvalue().strip():
             raise UserError(f"Sphinx reported problems:\n{found}")
@@ -82,9 +82,10 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "") -> Path:
     return html
 
 
-def add_build_version(
+def prepare_page(
     _sphinx: object, page: str, _template: str, context: dict[str, object], _doctree: object
-) -> None:
-    """Let the search page add the version to the addresses of its scripts."""
-    if page == "search":
+) -> str | None:
+    """Give our own templates the version of their scripts, and choose the start page's."""
+    if page in ("index", "search"):
         context["build_version"] = build_version()
+    return "start.html" if page == "index" else None

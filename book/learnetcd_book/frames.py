@@ -170,10 +170,8 @@ def collapsible_stepper(name: str) -> str:
     return f'<details class="frames" data-run="{name}" data-at-start>{summary}</details>'
 
 
-def stage_element(
-    name: str, invitation: str = "", following: str = "", *, has_poster: bool = False
-) -> str:
-    """The open stage of a run. With an invitation, it plays up to the first crash and offers it.
+def stage_element(name: str, *, following: str = "", has_poster: bool = False) -> str:
+    """The open stage of a run.
 
     `following` is the address of the page that it offers at the end. With `has_poster`, it shows
     the scene's point until the reader starts it.
@@ -181,8 +179,7 @@ def stage_element(
     summary = element("summary", f"The run {name}")
     return element(
         "details", summary, class_="frames stage", open="", data_run=name,
-        data_invitation=invitation or None, data_following=following or None,
-        data_at_start=None if has_poster else "",
+        data_following=following or None, data_at_start=None if has_poster else "",
     )  # fmt: skip
 
 

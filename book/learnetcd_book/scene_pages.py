@@ -48,6 +48,7 @@ You can do the exercises right on these pages. Your answers are stored in this b
 ```
 """
 
+MENU = "```{toctree}\n:hidden:\n:caption: Explore\n\nplayground\non-call\nwalk\nscenes/index\n```\n"
 ON_CALL = """\
 # On call
 
@@ -65,6 +66,7 @@ def pages() -> dict[str, str]:
     """The texts, by the names of their files."""
     return {
         "lists/files.md": FILES,
+        "lists/explore.md": MENU,
         "scenes/index.md": "\n".join(scene_list()),
         "run.md": ORPHAN + RUN,
         **incident_pages(),

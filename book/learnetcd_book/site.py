@@ -26,9 +26,8 @@ def run(args: Namespace) -> int:
     require_optional_dependencies("site", "jupyterlite_core", "jupyterlite_pyodide_kernel")
     command.check_output_folder(out)
     with workspace("site") as work:
-        html = command.build(
-            work, has_python=True, source_url=getattr(args, "source_url", None) or ""
-        )
+        urls = {name: getattr(args, name, None) or "" for name in ("source_url", "base_url")}
+        html = command.build(work, has_python=True, **urls)
         add_python(work, html, args.pyodide)
         shutil.copytree(html, out, dirs_exist_ok=True)
     print(f"Built the site in {out}. To view it: python3 -m http.server -d {out}")

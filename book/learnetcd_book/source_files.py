@@ -77,15 +77,14 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
     scene_jobs = [
         Job(f"scene {name}", "", partial(build_scene, name, has_python)) for name in names
     ]
-    work.run("Recording the scenes", scene_jobs)
+    work.run("Recording the scenes", [Job("start page", "", start_page.files), *scene_jobs])
 
     texts = {
         **indexes.lists(),
         "lists/walk.md": walk_block(),
         "lists/evening.md": raw_html(evening.excerpt_list()),
-        "lists/start.md": start_page.text(has_python=has_python),
         **({"playground.md": playground_page.page()} if has_python else {}),
-        **(scene_pages.pages() if has_python else {"lists/files.md": ""}),
+        **(scene_pages.pages() if has_python else {"lists/files.md": "", "lists/explore.md": ""}),
         "_static/widget.css": styles.style_sheet(),
         "_static/book.js": bundle_script(has_python=has_python),
         "_static/version.txt": build_version(),
@@ -107,9 +106,7 @@ def library_scenes_in_book() -> list[str]:
     """Return the names of the library's scenes that a chapter or the appendix shows."""
     names = {name for chapter in chapters() for name in chapter.referenced_scenes()}
     names |= {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
-    return [
-        name for name in LIBRARY if name in {*names, start_page.OPENING_SCENE, *start_page.TOPICS}
-    ]
+    return [name for name in LIBRARY if name in names]
 
 
 def build_chapter(number: int, has_python: bool) -> Texts:
@@ -138,7 +135,7 @@ def build_v2(has_python: bool) -> Texts:
 def build_scene(name: str, has_python: bool) -> Texts:
     """Make the run of a library scene, and its thumbnail if a page shows it."""
     stage = Stage(played(load_scene(name)))
-    is_listed = name in start_page.TOPICS or (has_python and name not in INCIDENTS)
+    is_listed = has_python and name not in INCIDENTS
     texts = {f"source/_static/thumbnails/{name}.svg": str(thumbnail(stage))} if is_listed else {}
     command = f"learnetcd tui --scene {name}"
     return texts | {run_path(name): frames.run_script(name, stage, command, has_python)}

@@ -1,84 +1,136 @@
-"""The start page below its first paragraph: four choices, a running election, and other topics."""
+"""The start page: a story in four clicks, recorded from the real code.
+
+    start_story.txt         a scene in five acts, of which the last two are alternative endings
+    templates/start.html    the page, with each act's heading and button
+    stage/story.js          plays the acts (in `learnetcd.widgets`)
+
+The last act runs in a process whose source lacks one line of the voting rule.
+
+Left out of the picture: terms, timers, no-op entries, heartbeats, and steps without a caption.
+"""
 
 from __future__ import annotations
 
-from learnetcd.figures.svg import Markup, element
-from learnetcd_book import evening, frames
-from learnetcd_book.chapter_page import raw_html
-from learnetcd_lessons.content.chapter import chapter_by_number
-from learnetcd_lessons.content.course import EVENING
+import json
+import os
+import pickle
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
 
-OPENING_SCENE = "first-leader"
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.language.scene_runner import play
+from learnetcd.source_lookup import source_of
+from learnetcd.stage import Beat, Frame, Member, Stage, to_json
+from learnetcd.stage.nouns import link_words
+from learnetcd.stage.sentence import Look, Noun
+from learnetcd.verification.mutation.mutant import LEADER_COMPLETENESS, Mutant
+from learnetcd.widgets import scripts, styles
+from learnetcd_book.workspace import Texts
+from learnetcd_lessons.terminal.pages import played
 
-TOPICS = {
-    "v3-history": (10, "Every change gets a revision"),
-    "v3-watch-resumes": (11, "A watch misses nothing"),
-    "v3-lease": (15, "A lease expires with its owner"),
-}
-"""For each scene that is shown as a picture: its chapter and its title."""
+STORY = Path(__file__).with_name("start_story.txt").read_text(encoding="utf-8")
+*BEGINNING, ENDING, ENDING_WITHOUT_LINE = STORY.split("---\n")
+MESSAGE_KINDS = ("request", "response", "entry", "ack", "vote-request", "ballot", "crossed-ballot")
 
-MENU = """
-```{toctree}
-:hidden:
-:caption: Explore
-
-playground
-on-call
-walk
-scenes/index
-```
+CHILD = """\
+import pickle, sys
+from learnetcd.verification.mutation.patching import patch
+patch(pickle.load(sys.stdin.buffer))
+from learnetcd_book.start_page import BEGINNING, ENDING_WITHOUT_LINE, last_act
+pickle.dump(last_act([*BEGINNING, ENDING_WITHOUT_LINE]), sys.stdout.buffer)
 """
 
 
-def text(*, has_python: bool) -> str:
-    """Return `lists/start.md`."""
-    place = "Here it runs in your browser, where you can" if has_python else "Here you can"
-    topics = (topic_card(name, has_python=has_python) for name in TOPICS)
-    return "\n\n".join(
-        [
-            f"{place} watch it work, step by step{', and break it' * has_python}.",
-            raw_html(element("div", *choices(has_python=has_python), class_="scene-cards choices")),
-            raw_html(frames.stage_element(OPENING_SCENE, "Crash the leader")),
-            "That is Raft, which keeps the copies identical. etcd builds a database on top of it:",
-            raw_html(element("div", *topics, class_="scene-cards")),
-            MENU * has_python,
-        ]
-    )
+def files() -> Texts:
+    """Return the page's script, which contains the story, its style sheet and its line of code."""
+    story = json.dumps(to_json(acts()), separators=(",", ":"))
+    return {
+        "source/_static/start.js": f"{scripts.script('stage/story.js')}.tell({story});",
+        "source/_static/stage.css": styles.stage_style_sheet(),
+        "source/templates/deleted_line.txt": deleted_line().strip(),
+    }
 
 
-def choices(*, has_python: bool) -> list[Markup]:
-    """Return the ways to begin. The playground and the incidents need Python."""
-    if has_python:
-        middle = [
-            card("playground.html", "Open the playground", "Slow a disk, cut a link, see the cost"),
-            card("on-call.html", "Go on call", "Find the cause of an alert, and repair it"),
-        ]
-    else:
-        middle = [
-            card(chapter_address(1), "Take the course", "From a first cluster to your own Raft"),
-            card(chapter_address(19), "Prepare for on-call", "What goes wrong, and the repairs"),
-        ]
-    parts = f"{len(EVENING.excerpts)} parts, about {EVENING.time}"
-    return [
-        card(evening.OVERVIEW, "Learn etcd in one evening", f"Start here: {parts}"),
-        *middle,
-        card("walk.html", "Read the code", "Follow one run through a tiny etcd"),
+def deleted_line() -> str:
+    """Return the line that denies a vote to a stale candidate."""
+    *_, lines = source_of("learnetcd.core.raft.rules:GRANT_VOTE")
+    (line,) = (line for line in lines if BROKEN_RULES["up-to-date"].clause in line)
+    return line
+
+
+def acts() -> list[list[Beat]]:
+    """Run the story, and return the beats of the opening and of each click."""
+    parts, line = [*BEGINNING, ENDING], deleted_line()
+    mutant = Mutant("", "", "", LEADER_COMPLETENESS, "core.raft.rules", old=f"{line}\n", new="")
+    command, plain = [sys.executable, "-c", CHILD], os.environ | {"LEARNETCD_COMPILED": "0"}
+    output = subprocess.check_output(command, input=pickle.dumps(mutant), env=plain)
+    (opening,), *clicks = (last_act(parts[: end + 1]) for end in range(len(parts)))
+    return [[replace(opening, subjects=())], *clicks, pickle.loads(output)]
+
+
+def last_act(parts: list[str]) -> list[Beat]:
+    """Run some parts of the story, check their claims, and return the beats of the last one."""
+    scene = parse("start", "".join(parts))
+    assert not (mismatches := play(scene).mismatches), "\n".join(map(str, mismatches))
+    session = played(scene)
+    captions = session.history.storyboard.captions[-parts[-1].count('\n" ') :]
+    beats = {beat.last: beat for beat in Stage(session).beats()}
+    return [simplify(beats[caption.last], beats[captions[0].last].before) for caption in captions]
+
+
+def simplify(beat: Beat, opening: Frame) -> Beat:
+    """Reduce a beat to writes and votes. An AppendEntries is labeled with the leader's value."""
+    ready, after = (simplify_frame(frame, opening) for frame in (beat.ready, beat.after))
+    labels = {("entry", member.id): member.log[-1].text for member in after.members}
+    flights = [
+        replace(flight, start=0, message=replace(message, label=label))
+        for flight in beat.flights
+        if (message := flight.message).kind in MESSAGE_KINDS
+        and (flight.fate == "arrives" or (flight.fate == "lost" and beat.kind == "timeout"))
+        and (label := labels.get((message.kind, message.sender), message.label))
     ]
+    caption = link_words(str(beat.caption), nouns(after))
+    senders = (f"member-{flight.message.sender}" for flight in flights)
+    return replace(
+        beat, before=ready, ready=ready, after=after, flights=tuple(flights),
+        caption=caption, subjects=(*caption.elements, *senders),
+    )  # fmt: skip
 
 
-def card(address: str, title: str, subtitle: str) -> Markup:
-    """Return one choice."""
-    return element("a", element("strong", title), element("span", subtitle), href=address)
+def nouns(frame: Frame) -> dict[str, Noun]:
+    """Return the words that name something in the picture. A member includes its value."""
+    found: dict[str, Noun] = {}
+
+    def add(word: str, look: Look, *elements: str) -> None:
+        earlier = found[word].elements if word in found else ()
+        found[word] = Noun(word, look, earlier + elements)
+
+    add("shop", "plain", f"client-{frame.clients[-1].id}")
+    for member in frame.members:
+        tile, leads = member.log[-1], member.role == "leader"
+        value = f"entry-{member.id}-{tile.index}"
+        for word in [member.name, *["leader"] * leads]:
+            add(word, "leader" if leads else "member", f"member-{member.id}", value)
+        add(tile.text.partition("=")[2], "committed", value)
+        if tile.was:
+            add(tile.was.partition("=")[2], "fault", value)
+    return found
 
 
-def topic_card(scene: str, *, has_python: bool) -> Markup:
-    """Return a scene's picture, which links to the scene's page or else to its chapter."""
-    number, title = TOPICS[scene]
-    picture = element("img", src=f"_static/thumbnails/{scene}.svg", alt="", loading="lazy")
-    address = f"scenes/{scene}.html" if has_python else chapter_address(number)
-    return element("a", picture, element("strong", title), href=address)
+def simplify_frame(frame: Frame, opening: Frame) -> Frame:
+    """Reduce a frame to roles and writes, and mark each write that was lost since `opening`."""
 
+    def simplify_member(member: Member, earlier: Member) -> Member:
+        old, new = ([tile for tile in one.log if "=" in tile.text] for one in (earlier, member))
+        was = old[-1].text if len(old) > len(new) else ""
+        log = [replace(tile, index=n, state="committed", was=was) for n, tile in enumerate(new, 1)]
+        return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=(), was_term=0)
 
-def chapter_address(number: int) -> str:
-    """Return the relative address of a chapter."""
-    return f"{chapter_by_number(number).slug}.html"
+    members = tuple(map(simplify_member, frame.members, opening.members))
+    return replace(
+        frame, members=members, messages=(), lost=(), meters=(), shows_terms=False,
+        first_index=1, last_index=2, diverges_at=0,
+    )  # fmt: skip

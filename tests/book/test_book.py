@@ -76,7 +76,7 @@ def test_every_chapter_and_register_has_a_page(pages: dict[str, Page]):
 def test_every_file_of_the_docs_and_every_command_has_a_page_in_the_menu(pages: dict[str, Page]):
     expected = {f"manual/{path.stem}.html" for path in (ROOT / "docs").glob("*.md")}
     expected |= {f"manual/commands/{command.name.split()[0]}.html" for command in COMMANDS}
-    assert expected <= pages.keys() & {*pages["index.html"].links}
+    assert expected <= pages.keys() & {*pages["course.html"].links}
 
 
 def test_no_picture_or_script_is_missing(book: Path, pages: dict[str, Page]):

@@ -11,11 +11,12 @@ from unittest.mock import patch
 from sphinx.application import Sphinx
 
 from learnetcd.simulator.language.library import INCIDENTS
-from learnetcd_book import command, source_files, start_page
+from learnetcd_book import command, source_files
 from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.course import EVENING
 
+BASE_URL = "https://example.org/etcd/"
 CHAPTER = chapter_by_number(3)
 EXCERPT = EVENING.excerpts[0]
 INCIDENT = INCIDENTS[0]
@@ -28,7 +29,7 @@ PAGES = (
 
 def sample_sphinx(*args, **options) -> Sphinx:
     """A Sphinx that reads only our pages, and so is not alarmed by links to the others."""
-    overrides = {"include_patterns": [f"{page}.*" for page in PAGES]}
+    overrides = options["confoverrides"] | {"include_patterns": [f"{page}.*" for page in PAGES]}
     return Sphinx(*args, **options | {"warning": io.StringIO(), "confoverrides": overrides})
 
 
@@ -36,6 +37,6 @@ if __name__ == "__main__":
     with (
         patch("sphinx.application.Sphinx", sample_sphinx),
         patch.object(source_files, "chapters", lambda: [EXCERPT.chapter, CHAPTER]),
-        patch.object(source_files, "LIBRARY", (start_page.OPENING_SCENE, INCIDENT)),
+        patch.object(source_files, "LIBRARY", ("first-leader", INCIDENT)),
     ):
-        command.build(Workspace(Path(sys.argv[1])), has_python=True)
+        command.build(Workspace(Path(sys.argv[1])), has_python=True, base_url=BASE_URL)

@@ -1,5 +1,6 @@
 """axe-core, with all of its default rules, finds nothing serious on any kind of page."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -7,11 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Page, Response, expect
 
 from learnetcd.bench.site import serve_folder
 from learnetcd_book import evening
-from tests.lab.sample_site import CHAPTER, EXCERPT, INCIDENT
+from tests.lab.sample_site import BASE_URL, CHAPTER, EXCERPT, INCIDENT
 from tests.paths import ROOT
 from tests.waiting import TIMEOUT_S
 
@@ -27,7 +28,7 @@ AUDIT = """async (selector) => {
 }"""
 
 KINDS = {
-    "start": ("index.html", ".le-stage"),
+    "start": ("index.html", ".member.leader"),
     "course": ("course.html", ".own-files button"),
     "evening": ("evening.html", ".excerpt-list"),
     "excerpt": (evening.address(EXCERPT), ".excerpt-header"),
@@ -89,6 +90,50 @@ def test_a_page_is_accessible(kind: str, page: Page):
     page.goto(address)
     expect(page.locator(ready).first).to_be_visible()
     check_both_themes(page)
+
+
+@pytest.mark.parametrize(("width", "height"), [(1366, 768), (390, 844)])
+def test_the_start_pages_story_fits_the_screen_and_needs_only_a_keyboard(
+    width: int, height: int, page: Page
+):
+    responses: list[Response] = []
+    page.on("response", lambda response: responses.append(response))
+    page.set_viewport_size({"width": width, "height": height})
+    page.goto("index.html")
+    button = page.get_by_role("button", name="Crash the leader")
+    while not button.evaluate("button => button === document.activeElement"):
+        page.keyboard.press("Tab")
+    for click, crashed in enumerate([0, 1, 2, 1, 0]):
+        if click:
+            page.keyboard.press("Enter")
+        expect(page.locator(".member.crashed")).to_have_count(crashed)
+        for selector in (".picture", ".act:visible", "#next"):
+            expect(page.locator(selector)).to_be_in_viewport(ratio=1)
+        assert page.evaluate("scrollY") == 0
+    expect(page.locator("del")).to_contain_text("log is up to date")
+    expect(page.locator(".erased")).to_have_count(2)
+    check_both_themes(page)
+    assert sum(len(response.body()) for response in responses) < 500_000
+
+
+def test_an_act_of_the_start_page_plays_to_its_end(page: Page):
+    page.emulate_media(reduced_motion="no-preference")
+    page.goto("index.html")
+    page.get_by_role("button", name="Crash the leader").press("Enter")
+    expect(page.get_by_role("button", name="Crash another")).to_be_focused()
+    expect(page.locator(".leader .name")).to_have_text("S2")
+
+
+@pytest.mark.parametrize("kind", ["start", "walk", "playground", "on-call list", "incident"])
+def test_a_shared_link_has_a_preview(kind: str, context: BrowserContext):
+    address, _ = KINDS[kind]
+    html = context.request.get(address).text()
+    tags = dict(re.findall(r'<meta property="og:(\w+)" content="([^"]+)">', html))
+    assert {"title", "description"} <= tags.keys()
+    assert tags["url"] == BASE_URL + address
+    assert tags["image"].startswith(BASE_URL)
+    picture = context.request.get(tags["image"].removeprefix(BASE_URL))
+    assert picture.headers["content-type"] == "image/jpeg"
 
 
 def open_exercise(page: Page) -> None:

@@ -62,7 +62,6 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         "scene.html": frames.stage_element("first-leader"),
         "poster.html": frames.stage_element("first-leader", has_poster=True),
         "exercise.html": work_area_block("3.2", exercise_by_id("3.2")[1]),
-        "start.html": frames.stage_element("first-leader", "Crash the leader"),
         "listing.html": listing_runs.run_element(chapter_by_number(3), GRANT_VOTE),
         "editor.html": walk_block().split("\n")[1],
         "incident.html": frames.stage_element(INCIDENT),
@@ -152,18 +151,6 @@ def test_a_page_that_is_opened_as_a_file_steps_the_recorded_run(folder: Path, pa
     expect(page.locator(".verdict")).to_contain_text("Python could not start")
     page.get_by_role("button", name="Next", exact=True).click()
     expect(page.locator(".candidate .name")).to_have_text("S2")
-
-
-def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page: Page):
-    page.clock.install()
-    page.goto((folder / "start.html").as_uri())
-    expect(page.get_by_role("button", name="Pause")).to_be_visible()
-    invitation = page.get_by_role("button", name="Crash the leader")
-    while not invitation.is_visible():
-        page.clock.fast_forward(3000)
-    expect(page.locator(".leader .name")).to_have_text("S2")
-    invitation.click()
-    expect(page.locator(".crashed .name")).to_have_text("S2")
 
 
 def test_a_scene_shows_its_point_until_the_reader_starts_it(site: str, page: Page):

@@ -1,9 +1,11 @@
 """The animation at the top of the README: `make picture`."""
 
+from dataclasses import replace
 from xml.etree import ElementTree
 
-from learnetcd.figures.stage.stage_animation import animation
-from learnetcd.stage import Stage
+from learnetcd.figures.stage.stage_animation import animate_beats
+from learnetcd.stage import Beat
+from learnetcd_book import start_page
 from tests.paths import ROOT
 
 PICTURE = ROOT / "docs" / "stage.svg"
@@ -16,10 +18,15 @@ def words_in(svg: str) -> set[str]:
     return {word for text in texts for word in "".join(text.itertext()).split()}
 
 
-def lost_lock() -> str:
-    """The whole SVG."""
-    return animation(Stage.open("v3-lock-lost", api="scene").session) + "\n"
+def story(acts: list[list[Beat]]) -> str:
+    """The start page's story as one SVG. A caption replaces the page's last button."""
+    *safe, broken = acts
+    deletion = "Now delete the line of code that made S3 refuse."
+    pause = replace(safe[-1][-1], caption=deletion, flights=(), subjects=())
+    beats = [*(beat for act in safe for beat in act), pause, *broken]
+    poster = replace(beats[-1], caption="With one line of code deleted, the confirmed 42 is lost.")
+    return animate_beats(beats, poster=poster) + "\n"
 
 
 if __name__ == "__main__":
-    PICTURE.write_text(lost_lock(), encoding="utf-8")
+    PICTURE.write_text(story(start_page.acts()), encoding="utf-8")

@@ -18,7 +18,6 @@ from learnetcd.widgets import Cluster, scripts
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.stage_bridge import PRELOADED_BEATS
 from learnetcd.widgets.stage_script import build_recorded_script, build_script_since
-from tests.widgets.readme_picture import PICTURE, REFRESH, lost_lock, words_in
 
 
 def command(bridge: BrowserBridge, **fields: object) -> dict[str, Any]:
@@ -138,10 +137,6 @@ def test_a_strip_shows_three_different_moments_in_order():
     assert [beat.kind for beat in beats] == ["request", "step-down", "overwrite"]
     assert "stale value" in beats[0].caption  # the decisive beat
     assert texts_of(stage_still.film_strip(stage)).count("leader") == 2 + 1 + 1
-
-
-def test_the_animation_in_the_readme_has_the_current_text():
-    assert words_in(PICTURE.read_text(encoding="utf-8")) == words_in(lost_lock()), REFRESH
 
 
 @pytest.mark.parametrize("form", ["html", "animation"])

@@ -141,6 +141,9 @@ def add_site_options(parser: ArgumentParser) -> None:
         metavar="URL",
         help="where the repository's files are on the web, so that the manual can link to them",
     )
+    parser.add_argument(
+        "--base-url", type=web_address, metavar="URL", help="the site's address, for link previews"
+    )
 
 
 def web_address(text: str) -> str:

@@ -15,6 +15,7 @@ export const NARROW = 600;
 const MARGIN = 14;
 const HEADER = 22;
 const METER = 82;
+const VALUE = 40;
 
 /**
  * @param {number} width
@@ -35,7 +36,7 @@ export function layOut(width, height, ids, layers, longestEntry) {
   const below = logsHeight + (layers.includes("votes") ? METER : 0) + (hasLogs ? 0 : 20);
   const cluster = {
     width: hasPanel && !isNarrow ? width - side : width,
-    height: hasPanel && isNarrow ? height - below : height,
+    height: hasPanel && isNarrow ? height - below : height - (layers.includes("values") ? VALUE : 0),
   };
   const panel = isNarrow
     ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }

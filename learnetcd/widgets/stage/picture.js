@@ -11,6 +11,7 @@ import { notes } from "./notes.js";
 import { schedule } from "./schedule.js";
 import { clickable, div, html, patch, shape } from "./shapes.js";
 import { useFonts } from "./typesetting.js";
+import { values } from "./values.js";
 
 /** The font size at which one unit of the picture is one pixel. A larger font enlarges the picture. */
 const BASE_FONT = 16;
@@ -141,6 +142,7 @@ export class Picture {
       messages(moment),
       members(moment),
       layout.hasLogs ? logs(moment) : [],
+      this.layers.includes("values") ? values(moment) : [],
       layout.hasPanel ? meters(moment) : [],
     ];
     const attributes = { viewBox: `0 0 ${width} ${height}`, role: "group", "aria-label": "The cluster" };

@@ -79,15 +79,6 @@ export class Stage {
   #back = button("Back", () => this.#press(() => this.back()), "back");
   #next = button("Next", () => this.#step(), "next");
   #play = button("Play", () => this.toggle(), "play");
-  #invitation = button(
-    "",
-    () => {
-      this.#invitation.textContent = "";
-      this.element.focus({ preventScroll: true });
-      this.toggle();
-    },
-    "invitation",
-  );
   #undo = button(
     "Undo",
     () => {
@@ -110,14 +101,7 @@ export class Stage {
     "div",
     { className: "le-stage", tabIndex: 0, role: "group" },
     this.#header,
-    div(
-      "scene",
-      this.#goals.element,
-      this.#notice,
-      this.#picture.element,
-      this.#invitation,
-      this.#popup.element,
-    ),
+    div("scene", this.#goals.element, this.#notice, this.#picture.element, this.#popup.element),
     div("sentence", this.#caption.element, this.#reason, this.#why),
     div("controls", this.#back, this.#next, this.#play, this.#scrubber.element),
     this.#prompt.element,
@@ -197,7 +181,6 @@ export class Stage {
       const from = isAhead ? script.stops.findIndex(({ step }) => step > played) : script.number;
       const canFollow = script.number - from <= MOST_BEHIND && this.#beatAt(from) && !prefersStillness();
       this.#seen = canFollow ? from : script.number;
-      this.#invitation.hidden = true;
       if (old?.question) this.#popup.close();
       this.#enter(this.#seen, isAhead, script.number - this.#seen);
     }
@@ -269,12 +252,8 @@ export class Stage {
     this.#update();
   }
 
-  /**
-   * Start playing after the first caption, unless the user prefers reduced motion.
-   * @param {string} invitation With it, playing stops before the first crash and offers this button.
-   */
-  autoplay(invitation = "") {
-    this.#invitation.textContent = invitation;
+  /** Start playing after the first caption, unless the user prefers reduced motion. */
+  autoplay() {
     if (prefersStillness()) return;
     this.isPlaying = this.#stopsAtEnd = true;
     this.#update();
@@ -340,7 +319,6 @@ export class Stage {
     [this.number, this.beat, this.#behind] = [number, beat, behind];
     this.#seen = Math.max(this.#seen, number);
     this.#hasEnded = false;
-    this.#invitation.hidden = true;
     this.#reason.textContent = this.script?.is_guided ? beat.why : "";
     this.#caption.show(beat);
     this.#pointAt(null);
@@ -380,10 +358,8 @@ export class Stage {
     this.#prompt.release();
     this.#goals.show(this.script?.goals ?? []);
     const question = this.script?.question;
-    const invites = Boolean(this.#invitation.textContent) && this.#beatAt(this.number + 1)?.kind === "crash";
-    this.#invitation.hidden = !invites;
     this.#hasEnded ||= this.isPlaying && this.#isAtEnd && this.#stopsAtEnd;
-    if (invites || question || this.#hasEnded) this.pause();
+    if (question || this.#hasEnded) this.pause();
     if (this.#hasEnded && !question) this.#timer = setTimeout(() => this.#offerMore(), reading);
     if (question) this.#popup.open("Question", prediction(question, this.#predict.bind(this)));
     if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);

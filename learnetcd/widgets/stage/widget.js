@@ -98,7 +98,6 @@ function render({ model, el }) {
   show();
   const poster = model.get("shown").stage?.poster;
   if (poster && !("atStart" in el.dataset)) stage.showPoster(poster);
-  if (el.dataset.invitation) stage.autoplay(el.dataset.invitation);
   return () => {
     model.off("change:shown", show);
     clearTimeout(alarm);
