@@ -69,7 +69,7 @@ def _draw_disk_row(member: MemberView) -> list[Markup]:
     room = (WIDTH - LEFT - 30) / max(1, len(synced) + len(others))
     for record in synced:
         x += _draw_record(parts, record, x, room)
-    parts.append(line((x + 3, -7), (x + 3, 39), "commit", 4))
+    parts.append(line((x + 3, -7), (x + 3, 39), "durable", 4))
     x += 12
     for record in others:
         x += _draw_record(parts, record, x, room)
@@ -81,7 +81,7 @@ def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float)
     """Add a record at `x`, and return the width that it occupies."""
     text = _short_label(record.text)
     width = min(width_of(text, 13) + 12, room)
-    color, tint, dash = ("durable", 0.12, None) if record.synced else ("fault", 0.03, "4 3")
+    color, tint, dash = ("durable", 0.12, None) if record.synced else ("dim", 0.03, "4 3")
     frame = outlined("rect", color, tint, x=x, width=width, height=32, rx=4, stroke_dasharray=dash)
     label = draw_text(
         x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13

@@ -14,6 +14,8 @@ Left out: the logs (`logs`).
 
 from __future__ import annotations
 
+from itertools import combinations
+
 from learnetcd.figures.flight import draw_messages
 from learnetcd.figures.geometry import (
     HEIGHT,
@@ -44,17 +46,11 @@ def ring(view: ClusterView, chosen: int = 0) -> Markup:
 def draw_links(view: ClusterView, positions: dict[int, Point]) -> Markup:
     """Draw each link, with a wall if it is partitioned, or half a wall if only in one direction."""
     parts = []
-    for member, start in positions.items():
-        for other, end in positions.items():
-            if member < other:
-                cut = [pair in view.cuts for pair in ((member, other), (other, member))]
-                parts.append(line(start, end, "rule", 1, "2 5" if any(cut) else ""))
-                if all(cut):
-                    parts.append(draw_partition_wall(start, end, -17, 17))
-                elif cut[0]:
-                    parts.append(draw_partition_wall(start, end, 2, 17))
-                elif cut[1]:
-                    parts.append(draw_partition_wall(start, end, -17, -2))
+    for (a, start), (b, end) in combinations(sorted(positions.items()), 2):
+        there, back = (a, b) in view.cuts, (b, a) in view.cuts
+        parts.append(line(start, end, "rule", 1, "2 5" if there or back else ""))
+        if there or back:
+            parts.append(draw_partition_wall(start, end, -17 if back else 2, 17 if there else -2))
     return Markup("".join(parts))
 
 

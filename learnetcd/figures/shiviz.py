@@ -37,17 +37,15 @@ Clock = dict[str, int]
 
 def shiviz(span: SpanView) -> str:
     """The events of a span with their clocks."""
-    return "\n".join([PARSER, "", *_log_lines(span)]) + "\n"
-
-
-def _log_lines(span: SpanView) -> Iterator[str]:
     texts: dict[int, list[str]] = defaultdict(list)
     for sentence in span.sentences:
         texts[sentence.step].append(sentence.text)
+    lines = [PARSER, ""]
     for step, host, clock in vector_clocks(span):
         event = " ".join(" ".join(texts[step.step]).split())
-        yield f"{step.step} {step.at_ms} {event}"
-        yield f"{host} {json.dumps(dict(sorted(clock.items())))}"
+        lines.append(f"{step.step} {step.at_ms} {event}")
+        lines.append(f"{host} {json.dumps(dict(sorted(clock.items())))}")
+    return "\n".join(lines) + "\n"
 
 
 def vector_clocks(span: SpanView) -> Iterator[tuple[StepView, str, Clock]]:

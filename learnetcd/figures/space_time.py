@@ -272,16 +272,9 @@ def pill_width(sign: MarkerView) -> float:
 
 def marker_color(sign: MarkerView) -> str:
     """Return a marker's color."""
-    match sign.kind:
-        case "role":
-            roles = {"L": "leader", "C": "candidate", "P": "candidate"}
-            return roles.get(sign.text[0], "follower")
-        case "commit":
-            return "commit"
-        case "client":
-            return "durable"
-        case _:
-            return "fault"
+    if sign.kind == "role":
+        return {"L": "leader", "C": "candidate", "P": "candidate"}.get(sign.text[0], "follower")
+    return {"commit": "commit", "client": "durable"}.get(sign.kind, "fault")
 
 
 def name_of(message: MessageView) -> str:

@@ -15,10 +15,6 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from string import ascii_uppercase
 
-from rich.text import Text
-from textual.app import ComposeResult
-from textual.widgets import Static
-
 from learnetcd.errors import UserError
 from learnetcd_lectures.class_record import ClassRecord, read_records, record_paths
 from learnetcd_lectures.lecture import (
@@ -32,9 +28,10 @@ from learnetcd_lectures.lecture import (
     parse,
 )
 from learnetcd_lectures.rehearsal import RehearsedLecture, rehearse
-from learnetcd_tui.canvas import Line, wrap
-from learnetcd_tui.terminal_app import TerminalApp
-from learnetcd_tui.theme import COLORS, style_of
+from learnetcd_tui.canvas import Line, visible_lines, wrap
+from learnetcd_tui.pane import Pane
+from learnetcd_tui.terminal import is_ascii_only
+from learnetcd_tui.terminal_app import SinglePaneApp
 
 POLLS_PER_SECOND = 5
 
@@ -43,7 +40,7 @@ WAIT = "Let the class vote first: what follows may give away the answer."
 KEYS = "Keys: Page Up goes back, b blanks, digits enter counts, Q shows the QR code, q quits."
 
 
-class NotesApp(TerminalApp[int]):
+class NotesApp(SinglePaneApp):
     """The second terminal."""
 
     TITLE = "notes"
@@ -51,44 +48,31 @@ class NotesApp(TerminalApp[int]):
 
     def __init__(self, *, light: bool = False) -> None:
         """Follow the latest class."""
-        super().__init__()
-        self.light = light
+        super().__init__(light=light, ascii_only=is_ascii_only())
+        self.skipped_rows = 0
         self.lectures: dict[str, RehearsedLecture] = {}
         """The lectures by their text, so that each is rehearsed only once."""
-        self.text_widget = Static()
-
-    def compose(self) -> ComposeResult:
-        """One text."""
-        yield self.text_widget
 
     def on_mount(self) -> None:
         """Start polling the record."""
-        self.set_interval(1 / POLLS_PER_SECOND, self.refresh_notes)
-        self.refresh_notes()
+        self.set_interval(1 / POLLS_PER_SECOND, self.redraw)
 
-    def on_resize(self) -> None:
-        """Fill the new width."""
-        self.refresh_notes()
+    def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
+        """Scroll with the mouse wheel."""
+        self.skipped_rows += event.lines
 
     def action_light(self) -> None:
         """Toggle between the light and dark themes."""
-        self.light = not self.light
-        self.refresh_notes()
+        self.pane.light = not self.pane.light
 
-    def refresh_notes(self) -> None:
-        """Show the notes for the current position in the lecture."""
-        width = self.size.width
+    def draw(self, width: int, height: int) -> list[Line]:
+        """The notes for the current position in the lecture, as far as they fit."""
         try:
             lines = self.lines(width)
         except UserError as error:
             lines = [Line(row) for row in wrap(str(error), width)]
-        text = Text()
-        for line in lines:
-            for span in line.fit(width).spans:
-                text.append(span.text, style_of(span.style, self.light))
-            text.append("\n")
-        self.screen.styles.background = COLORS["ground"][not self.light]
-        self.text_widget.update(text)
+        self.skipped_rows = max(0, min(self.skipped_rows, len(lines) - height))
+        return visible_lines(lines, self.skipped_rows, height)
 
     def lines(self, width: int) -> list[Line]:
         """All lines."""

@@ -1,6 +1,7 @@
 """The stage in the terminal: its pictures, keys, mouse, tour and animation."""
 
 import random
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,7 +17,9 @@ from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.geometry import member_boxes
 from learnetcd_tui.stage.network import draw_network
+from learnetcd_tui.stage.screen import TEXT_ROWS
 from learnetcd_tui.stage.state import StageState, duration_s
+from learnetcd_tui.theme import style_of
 from tests.tui.test_terminal import COMMAND, Tmux
 
 SIZES = [(80, 24), (120, 40), (200, 60)]
@@ -54,6 +57,25 @@ def click_on(app: Application, *texts: str):
 def test_the_stage_matches_its_snapshot(scene: str, beats: int, size: tuple[int, int]):
     text = press(on_stage(Stage.open(scene, api="scene").session), "right " * beats, size)
     assert_looks_like(f"stage-{scene}-{size[0]}x{size[1]}", text)
+
+
+@pytest.mark.parametrize("light", [False, True])
+def test_only_the_subjects_are_bold(light: bool):
+    view = Stage.open("one-write", api="scene").view()
+    state = StageState(replace(view, beat=replace(view.beat, subjects=("member-2",))))
+    spans = [span for line in draw_network(state, 60, 20) for span in line.spans]
+    bold = [span for span in spans if style_of(span.style, light).bold]
+    assert {span.target.member for span in bold} == {2}
+
+
+def test_why_leaves_the_picture_as_it_is():
+    plain, explained = (
+        press(on_stage(Stage.open("one-write", api="scene").session), f"right right {keys}")
+        for keys in ("", "?")
+    )
+    picture = slice(24 - 1 - TEXT_ROWS)
+    assert plain != explained
+    assert plain.splitlines()[picture] == explained.splitlines()[picture]
 
 
 def test_the_ascii_stage_matches_its_snapshot():

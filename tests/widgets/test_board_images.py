@@ -39,6 +39,15 @@ def test_an_image_has_every_text_of_its_board(name: str):
     assert set(texts_in(draw(SAMPLES[name]))) == set(texts_on(SAMPLES[name]))
 
 
+@pytest.mark.parametrize("name", SAMPLES)
+def test_only_the_subject_keeps_its_strength(name: str):
+    board = SAMPLES[name]
+    (layout,), subject = lay_out_boards([board], 720), board.rows[0].id
+    plain, focused = (board_sprites(board, layout, None, ids) for ids in ((), (subject,)))
+    parts = [part.id for part in (*board.rows, *board.tiles)]
+    assert [part for part in parts if plain[part] == focused[part]] == [subject]
+
+
 @pytest.mark.parametrize("width", [320, 560, 800])
 @pytest.mark.parametrize("name", SAMPLES)
 def test_nothing_overlaps_or_leaves_the_image(name: str, width: int):

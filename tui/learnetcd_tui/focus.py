@@ -32,7 +32,8 @@ class FocusState:
 
     def focus_pane(self, name: str) -> None:
         """Bring a pane to the front and focus it; an empty name restores the initial layout."""
-        name_of_tab = "next" if name == "story" and "story" not in self.tabbed_panes() else name
+        is_tab = any(name in group for group in self.plan.groups)
+        name_of_tab = "next" if name == "story" and not is_tab else name
         others = tuple(other for other in self.recent if other != name_of_tab)
         self.recent = (name_of_tab, *others) if name else ()
         self.focus = name or "next"
@@ -42,10 +43,6 @@ class FocusState:
         self.recent = tuple(other for other in self.recent if other != name)
         if self.focus == name:
             self.focus = "next"
-
-    def tabbed_panes(self) -> tuple[str, ...]:
-        """Return all the panes that share their position as tabs."""
-        return tuple(name for group in self.plan.groups for name in group)
 
     def jump(self, letter: str) -> None:
         """Focus the pane with this letter; any other key just leaves jump mode."""

@@ -36,11 +36,6 @@ GUIDE_KEYS = {
 """The keys that a lesson adds, which its last line lists."""
 
 
-def no_check(session: Session) -> str:
-    """The default check, since most pages check nothing."""
-    return ""
-
-
 @fast_dataclass(frozen=True, slots=True)
 class Page:
     """One page."""
@@ -50,7 +45,7 @@ class Page:
     """Paragraphs separated by blank lines; indented lines are shown verbatim."""
     open_session: Callable[[], Session] | None = None
     """Opens this page's cluster; if None, the previous cluster remains."""
-    check_run: Callable[[Session], str] = no_check
+    check_run: Callable[[Session], str] = lambda session: ""
     """Called after each action; returns a verdict on the run so far."""
     check_answer: Callable[[str], AnswerResult] | None = None
     """Returns the verdict on an answer."""
@@ -70,11 +65,6 @@ class Lesson:
     """Its first cluster and its pages."""
 
 
-def no_lessons() -> Sequence[Lesson]:
-    """The default when no lessons are available."""
-    return ()
-
-
 @fast_dataclass(frozen=True, slots=True)
 class SearchResult:
     """A section of a lesson, a term of the glossary, or else the scene that has this name."""
@@ -87,11 +77,6 @@ class SearchResult:
 
 
 CourseSearch = Callable[[str], Sequence[SearchResult]]
-
-
-def no_search(query: str) -> Sequence[SearchResult]:
-    """The default when no lessons are available."""
-    return ()
 
 
 class Guide:

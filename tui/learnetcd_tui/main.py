@@ -25,7 +25,7 @@ from learnetcd.garbage_collection import import_at_startup
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui import recovery
-from learnetcd_tui.guide import CourseSearch, Guide, Lesson, no_lessons, no_search
+from learnetcd_tui.guide import CourseSearch, Guide, Lesson
 from learnetcd_tui.options import has_no_session_options, open_session
 from learnetcd_tui.preferences import load_preferences, starts_on_stage
 from learnetcd_tui.saved_score import SavedScore
@@ -115,11 +115,11 @@ def run_on_screen(
     *,
     light: bool,
     guide: Guide | None = None,
-    lessons: Callable[[], Sequence[Lesson]] = no_lessons,
+    lessons: Callable[[], Sequence[Lesson]] = lambda: (),
     is_new: bool = False,
     view: str | None = None,
     animates: bool = True,
-    search: CourseSearch = no_search,
+    search: CourseSearch = lambda query: (),
 ) -> int:
     """Run the TUI, and then print the name of the recovery file, if a run was saved to one.
 

@@ -97,9 +97,7 @@ def parse_members(text: str | None) -> list[int]:
 def open_live_session(args: argparse.Namespace) -> Session:
     """Start real members in their data directory."""
     from learnetcd.session.real.filtered import FilteredSession
-    from learnetcd.session.real.live import (
-        LiveSession,  # the simulator needs neither sockets nor trio
-    )
+    from learnetcd.session.real.live import LiveSession  # the simulator needs no sockets or trio
     from learnetcd.session.real.real_scene import real_scene
 
     wall_ms = time.time_ns() // 1_000_000
@@ -167,8 +165,7 @@ def reject_conflicting_options(args: argparse.Namespace) -> None:
     if args.attach and (wrong := [name for name in others if getattr(args, name)]):
         raise UserError(
             f"{flag_for_attribute(wrong[0])} cannot be used with --attach, because those "
-            "servers are already "
-            "running."
+            "servers are already running."
         )
     if args.live:
         names = ("recording", "members", "own")

@@ -126,7 +126,7 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
 def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Markup]]:
     for band in board.bands:
         if band.label:
-            color = {"tinted": colors.COMMITTED, "hatched": DIM, "framed": ENTRY}[band.style]
+            color = ENTRY if band.style == "framed" else DIM
             yield band.id, text(0, 0, short_label(band.label), color, font_weight=700)
     for marker in board.markers:
         if marker.label:
@@ -155,14 +155,14 @@ def draw_cluster_badge(frame: Frame) -> Markup:
         fill = {"leader": colors.LEADER, "candidate": colors.VOTE}.get(member.role, colors.FOLLOWER)
         x, y = at[member.id][:2]
         dot = element("circle", cx=x, cy=y, r=6 if count <= 4 else 4.5, fill=fill, stroke=INK)
-        parts.append(dot if member.up else cross(at[member.id], 4))
+        parts.append(dot if member.up or member.membership else cross(at[member.id], 4))
     return element("g", *parts, stroke_width=1.2)
 
 
 def draw_band(band: ColumnBand, box: Box) -> Markup:
     """A tinted, hatched or framed range of columns."""
     if band.style == "tinted":
-        return draw_rectangle(box._replace(width=box.width - 2), 8, colors.PRESENT)
+        return draw_rectangle(box._replace(width=box.width - 2), 8, colors.BAND)
     if band.style == "framed":
         frame = draw_rectangle(box._replace(width=box.width - 4), 8, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
@@ -174,7 +174,7 @@ def draw_band(band: ColumnBand, box: Box) -> Markup:
             f"L{offset - y - width / 2:.0f},{y - height / 2:.0f}"
         )
     return Markup(
-        draw_rectangle(box, 0, colors.GONE) + element("path", d="".join(strokes), stroke=RULE)
+        draw_rectangle(box, 0, colors.BAND) + element("path", d="".join(strokes), stroke=RULE)
     )
 
 
@@ -228,7 +228,7 @@ def draw_row_header(row: Row, box: Box) -> Markup:
 
 def draw_countdown_ring(ring: CountdownRing) -> Markup:
     """A countdown."""
-    color = colors.VOTE if ring.fraction > 0 else colors.FAULT
+    color = ENTRY if ring.fraction > 0 else colors.FAULT
     arc = draw_timer_arc(16, min(1, max(0, ring.fraction)), color)
     track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)
     if ring.was is not None:  # a notch where it was before it was refilled

@@ -17,11 +17,11 @@ LIGHT = {name: color.light for name, color in PALETTE.items()}
 GROUND, WHITE, INK, DIM = LIGHT["ground"], LIGHT["surface"], LIGHT["ink"], LIGHT["dim"]
 RULE, WIRE, FOLLOWER, LEADER = LIGHT["rule"], LIGHT["wire"], LIGHT["follower"], LIGHT["leader"]
 VOTE, ENTRY, COMMITTED, FAULT = LIGHT["vote"], LIGHT["entry"], LIGHT["commit"], LIGHT["fault"]
-PRESENT, GONE = LIGHT["commit-receded"], LIGHT["follower-receded"]
+BAND = LIGHT["follower-receded"]
 ON_LEADER = LIGHT["on-leader"].upper()
 """Spelled differently from `INK`, so that the dark theme does not replace it."""
 
-BANDS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
+TERMS = ("#d9cdfb", "#eef2f6", "#ffd9c2", "#b9eef0")
 """The backgrounds that tell an entry's term from its neighbor's."""
 
 OUTLINES = {
@@ -47,7 +47,7 @@ def _recede_tag(tag: re.Match[str]) -> str:
     def recede_color(paint: re.Match[str]) -> str:
         attribute, color = paint.groups()
         table = AREAS if attribute == "fill" and tag[1] in ("rect", "circle") else OUTLINES
-        faint = table[color].light if color in table else "none" if color in BANDS else color
+        faint = table[color].light if color in table else "none" if color in TERMS else color
         return f'{attribute}="{DIM if tag[1] == "text" else faint}"'
 
     return re.sub(r'(fill|stroke)="(#\w+)"', recede_color, tag[0]).replace(' font-weight="700"', "")

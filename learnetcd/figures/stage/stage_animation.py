@@ -166,12 +166,10 @@ class AnimationBuilder(KeyframeAnimation):
     @staticmethod
     def _pause_at_majority(beat: Beat, member: int) -> int:
         """A meter that reaches the majority is seen for a moment before its effect."""
-        old = {
-            (meter.kind, meter.owner, meter.index) for meter in beat.ready.meters if meter.reached
-        }
-        new = {
-            (meter.kind, meter.owner, meter.index) for meter in beat.after.meters if meter.reached
-        }
+        old, new = (
+            {(meter.kind, meter.owner, meter.index) for meter in frame.meters if meter.reached}
+            for frame in (beat.ready, beat.after)
+        )
         return HOLD_MS * any(owner == member for _, owner, _ in new - old)
 
     def _move_message(self, beat: Beat, flight: Flight, departs: float) -> float:

@@ -102,10 +102,8 @@ def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
     """A member in the color of its role. A small disc has room for only one line."""
     radius, role = layout.radius, member.role if member.up and not member.paused else ""
     is_crashed = not (member.up or member.membership)
-    plain = (
-        (GROUND, FAULT) if is_crashed else (GROUND if member.membership else colors.FOLLOWER, INK)
-    )
-    fill, ink = ROLE_COLORS.get(role, plain)
+    fill = GROUND if is_crashed or member.membership else colors.FOLLOWER
+    fill, ink = ROLE_COLORS.get(role, (fill, FAULT if is_crashed else INK))
     outline, dashes = (FAULT, "6 5") if is_crashed else (INK, "2 4" if member.membership else None)
     parts = [element("circle", r=radius, fill=fill, stroke=outline, stroke_dasharray=dashes)]
     if member.timer is not None:
@@ -195,6 +193,7 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
     for member in frame.members:
         boxes = [layout.tile(member.id, column) for column in range(layout.columns)]
         name = text(-cell.width / 2 - 18, 0, shorten_to_width(member.name, 30), font_weight=700)
+        name = in_focus(name, f"member-{member.id}", subjects)
         slots = (draw_rectangle(cell, 6, "none", RULE, Box(box.x - cell.x, 0)) for box in boxes)
         yield Sprite(Layer.BACKDROP, Markup(name + "".join(slots)), boxes[0])
         for entry in member.log:
@@ -216,7 +215,7 @@ def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
         if box.height >= 38 and not entry.was:
             band, term = Box(0, box.height / 2 - 10, box.width - 4, 16), f"term {entry.term}"
             inside = Box(0, -8, box.width - 4)
-        parts.append(draw_rectangle(band, 4, colors.BANDS[entry.term % 4], at=band))
+        parts.append(draw_rectangle(band, 4, colors.TERMS[entry.term % 4], at=band))
         parts.append(text(band.x, band.y, term, colors.ON_LEADER))
     label, was = (shorten_to_width(words, inside.width) for words in (entry.text, entry.was))
     parts.append(value(inside, label, was * (box.height >= 30), ink))

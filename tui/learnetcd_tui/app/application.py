@@ -28,7 +28,7 @@ from learnetcd_tui.app.commands import Commands
 from learnetcd_tui.app.pane_screen import PaneScreen
 from learnetcd_tui.app.stage_input import ON_CALL_KEYS, StageInput
 from learnetcd_tui.app.state import UiState
-from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson, no_lessons, no_search
+from learnetcd_tui.guide import GUIDE_KEYS, CourseSearch, Guide, Lesson
 from learnetcd_tui.pane import Pane
 from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.recovery import EXIT_CODES, save_recovery_file
@@ -68,12 +68,12 @@ class Application(TerminalApp[int]):
         light: bool = False,
         ascii_only: bool = False,
         guide: Guide | None = None,
-        lessons: Callable[[], Sequence[Lesson]] = no_lessons,
+        lessons: Callable[[], Sequence[Lesson]] = lambda: (),
         is_new: bool = False,
         stage: bool = False,
         animates: bool = True,
         preferences: Preferences | None = None,
-        search: CourseSearch = no_search,
+        search: CourseSearch = lambda query: (),
     ) -> None:
         """Display a controller, with a lesson's guide next to it if there is one.
 

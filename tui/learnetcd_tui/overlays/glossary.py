@@ -109,9 +109,8 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
         yield "quorum", make_location(f"needs {member.votes_needed} votes", "vote")
     for peer in member.peers:
         progress = f"match→next {picture.name_of(peer.member)}:{peer.match_index}→{peer.next_index}"
-        yield "match index", make_location(progress)
-        yield "next index", make_location(progress)
-        yield "peer", make_location(progress)
+        for term in ("match index", "next index", "peer"):
+            yield term, make_location(progress)
     if last := member.last_index:
         yield "log", at_entry(f"entries {member.first_index} to {last}", last)
         yield "entry", at_entry(f"entry {last}", last)

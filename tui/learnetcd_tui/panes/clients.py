@@ -15,11 +15,11 @@ from learnetcd_tui.canvas import Line, Target, fit, last_lines, wrap
 from learnetcd_tui.picture import Picture
 
 STYLES = {
-    "pending": "candidate",
+    "pending": "entry",
     "done": "good",
-    "refused": "wall",
+    "refused": "warn",
     "unknown": "warn",
-    "watching": "candidate",
+    "watching": "entry",
     "told": "good",
     "ended": "warn",
 }

@@ -91,7 +91,7 @@ def draw_fsync_boundary(width: int) -> Line:
     text = " fsync: a crash may lose the rest "
     if width < len(text) + 6:
         text = " fsync "
-    return Line("─" * max(0, width - len(text) - 2), "good").add(text, "good")
+    return Line("─" * max(0, width - len(text) - 2), "durable").add(text, "durable")
 
 
 def draw_files(member: MemberView, width: int, room: int) -> list[Line]:

@@ -20,7 +20,16 @@ from itertools import groupby
 from learnetcd.figures.symbols import client_response_text
 from learnetcd.session.views import ClientView, PieceView
 from learnetcd.text import printable
-from learnetcd_tui.canvas import Line, Target, fit, paragraph, visible_lines, width_of, wrap
+from learnetcd_tui.canvas import (
+    Line,
+    Target,
+    fit,
+    paragraph,
+    split_to_width,
+    visible_lines,
+    width_of,
+    wrap,
+)
 from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.picture import Picture
 
@@ -78,7 +87,7 @@ def draw_shell_commands(lines: Sequence[str], width: int) -> list[Line]:
     for line in filter(None, lines):
         rows = [""]
         for word in SHELL_WORD.findall(line):
-            first, *others = split_evenly(word, width - 7)
+            first, *others = split_to_width(word, width - 7)
             if rows[-1] and width_of(f"{rows[-1]} {first}") > width - 7:
                 rows[-1] += " \\"
                 rows.append("")
@@ -112,7 +121,7 @@ def draw_text(symbol: str, pieces: Sequence[PieceView], width: int, target: Targ
         if not piece.text:
             lines += [
                 Line(f" {symbol}", "dim", target).add(row, "durable", target)
-                for row in split_evenly(text, width - 4)
+                for row in split_to_width(text, width - 4)
             ]
         elif width_of(text) + 4 < beside:
             line.add(text, "durable", target).pad_to(beside)
@@ -120,7 +129,7 @@ def draw_text(symbol: str, pieces: Sequence[PieceView], width: int, target: Targ
             lines.append(line.add(first, "", target))
             lines += [Line("", "", target).pad_to(beside).add(row, "", target) for row in others]
         else:
-            rows = split_evenly(text, width - 4)
+            rows = split_to_width(text, width - 4)
             lines.append(line.add(rows[0], "durable", target))
             lines += [Line("   ").add(row, "durable", target) for row in rows[1:]]
             lines.append(Line(fit(f"     {piece.text}", width), "", target))
@@ -131,8 +140,3 @@ def escape_line(data: bytes) -> str:
     r"""Format a line with its terminator visible: `value=1`, `HTTP/1.1 200 OK\r\n`."""
     text = printable(data[:MAX_LINE_BYTES].decode("utf-8", "backslashreplace"))
     return text + (f" … {len(data)} bytes" if len(data) > MAX_LINE_BYTES else "")
-
-
-def split_evenly(text: str, width: int) -> list[str]:
-    """Split text into rows of equal width, preserving every character, including spaces."""
-    return [text[at : at + width] for at in range(0, max(1, len(text)), width)]

@@ -22,7 +22,6 @@ from learnetcd_tui.canvas import Line, Target, fit, visible_lines
 from learnetcd_tui.picture import Picture
 
 GAUGE_WIDTH = 6
-"""The width of the gauge that shows how full the event buffer is."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
@@ -61,10 +60,13 @@ def draw_events(keyspace: KeyspaceView, width: int, target: Target) -> list[Line
     oldest, count = keyspace.ring
     if not count or not keyspace.ring_size:
         return []
-    full = -(-count * GAUGE_WIDTH // keyspace.ring_size)
-    line = (
-        Line(" ").add("▓" * full, "timer", target).add("╌" * (GAUGE_WIDTH - full), "rule", target)
-    )
+    line = Line(" ").append(gauge(count, keyspace.ring_size, "▓", target))
     text = f" {count}/{keyspace.ring_size} events since {oldest}"
     last = fit(f" {' · '.join(keyspace.events)}", width)
     return [line.add(fit(text, width - line.width), "dim", target), Line(last, "dim", target)]
+
+
+def gauge(part: int, whole: int, glyph: str, target: Target) -> Line:
+    """Draw a bar that is empty only if `part` is 0."""
+    full = -(-part * GAUGE_WIDTH // whole)
+    return Line(glyph * full, "timer", target).add("╌" * (GAUGE_WIDTH - full), "rule", target)

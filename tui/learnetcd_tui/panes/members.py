@@ -27,7 +27,7 @@ MAX_NAME_WIDTH = 10
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw all rows, with gaps between them if there is room."""
     view = picture.view
-    left = status_column_width(width)
+    left = 38 if width < 86 else 44  # the columns before the logs
     selected = (
         picture.selected.index if picture.selected and picture.selected.kind == "entry" else 0
     )
@@ -44,11 +44,6 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
             lines.append(draw_gap(view, view.members[number - 1], member, width))
         lines += draw_row(picture, member, window, left, row_height)
     return [*lines[:height], *proxy_lines]
-
-
-def status_column_width(width: int) -> int:
-    """Return the number of columns before the logs."""
-    return 38 if width < 86 else 44
 
 
 def preferred_heights(members: int, has_proxy: bool = False) -> tuple[int, int, int]:

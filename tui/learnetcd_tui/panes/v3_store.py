@@ -21,6 +21,7 @@ from learnetcd.session.views.v3_store import LeaseView, V3KeyView, V3StoreView
 from learnetcd.simulator.setup import V3
 from learnetcd.text import count, format_lease_id
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
+from learnetcd_tui.panes.keyspace import gauge
 from learnetcd_tui.picture import Picture
 
 MAX_KEYS = 200
@@ -29,8 +30,6 @@ MAX_WATCHERS = 5
 """The watchers that were just notified come first, marked with a star."""
 TWO_COLUMNS = (70, 30)
 """Two columns are used from this width upward, and below this height."""
-TTL_BAR_WIDTH = 6
-"""The width of a lease's TTL bar."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
@@ -159,10 +158,7 @@ def draw_lease(lease: LeaseView, picture: Picture, width: int) -> list[Line]:
     line = Line(" ").add(f"lease {format_lease_id(lease.id)}", style, target)
     line.add(" ", "", target)
     if lease.left is not None:
-        filled = -(-TTL_BAR_WIDTH * lease.left // lease.ttl)
-        line.add("━" * filled, "timer", target).add(
-            "╌" * (TTL_BAR_WIDTH - filled) + " ", "rule", target
-        )
+        line.append(gauge(lease.left, lease.ttl, "━", target)).add(" ", "", target)
     keys, room = ", ".join(lease.keys), width - line.width
     text = f"{lease.clock}: {keys}" if keys else lease.clock
     if not keys or len(text) <= room:

@@ -45,10 +45,10 @@ FILLS = {
     "active": "entry-fill",
     "bad": "bad",
 }
-BAND_STYLES = {"tinted": "committed", "hatched": "dim", "framed": "entry"}
+BAND_STYLES = {"tinted": "dim", "hatched": "dim", "framed": "entry"}
 BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "dashed": "╭╮╰╯╌╎"}
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
-ROLE_STYLES = {"leader": "leader", "candidate": "vote"}
+BADGES = {"leader": ("★", "leader"), "candidate": ("○", "vote"), "crashed": ("✕", "wall")}
 
 
 def draw_board(
@@ -99,8 +99,7 @@ def draw_cluster_badge(frame: Frame) -> Line:
     """The cluster in miniature. A click on it shows Raft."""
     line, target = Line(), Target("press", name="tab")
     for member in frame.members:
-        symbol = "✕" if not member.up else "★" if member.role == "leader" else "○"
-        line.add(symbol, ROLE_STYLES.get(member.role, "link") if member.up else "wall", target)
+        line.add(*BADGES.get(member.status, ("○", "link")), target)
     return line
 
 
@@ -189,7 +188,7 @@ def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
         full = min(4, max(ring.fraction > 0, round(4 * ring.fraction)))
         bar = ("▒" * min(full - 1, ceil(4 * (ring.was or 0)))).ljust(full, "▇").ljust(4, "▁")
         countdown = clip_text(f"{bar} {ring.text} ", max(0, width - 1 - x))
-        grid.put(x, place.top, countdown, "vote" if full else "wall")
+        grid.put(x, place.top, countdown, "entry" if full else "wall")
     lines = card_lines(row, place.height - 1 - layout.density.has_boxed_cards)
     if not lines and place.is_empty:  # a card of one line continues on its row
         for line in card_lines(row, 1):

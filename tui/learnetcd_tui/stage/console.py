@@ -15,7 +15,8 @@ from learnetcd.prompt import Prompt, PromptLine
 from learnetcd.prompt.shell.shell import PS1
 from learnetcd.prompt.tables import fit_tables
 from learnetcd.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
-from learnetcd_tui.canvas import Line, width_of, wrap
+from learnetcd.text import printable
+from learnetcd_tui.canvas import Line, split_to_width, width_of, wrap
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.stage.file_editor import FileEditor
 from learnetcd_tui.stage.grid import clip_text
@@ -163,14 +164,7 @@ def _break_line(line: PromptLine, width: int) -> list[str]:
     """Output breaks at the edge, as in a terminal. Hints break between words."""
     if line.kind == "hint":
         return list(wrap(line.text, width))
-    rows, used = [""], 0
-    for character in (line.ps1 + line.text)[: 50 * width]:
-        used += width_of(character)
-        if used > width:
-            rows.append("")
-            used = width_of(character)
-        rows[-1] += character
-    return rows
+    return split_to_width(printable((line.ps1 + line.text)[: 50 * width]), width)
 
 
 def _draw_input(state: ConsoleState, width: int) -> Line:

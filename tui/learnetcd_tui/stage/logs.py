@@ -67,6 +67,8 @@ def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int)
         own = [Line(fit(member.name, names - 1) + " ", style), Line(" " * names), Line(" " * names)]
         for index, gap in zip(indexes, gaps, strict=True):
             cell = _log_cell(member, index, tile_width, shows_term=frame.shows_terms)
+            if len(cell) > rows > 1:
+                del cell[1]  # the change matters more than the term
             target = Target("entry", member=member.id, index=index) if member.has_started else None
             weight = emphasis(f"entry-{member.id}-{index}", subjects)
             for line, (text, style) in zip(own, [*cell, ("", ""), ("", "")], strict=False):

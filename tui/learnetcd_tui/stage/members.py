@@ -23,7 +23,7 @@ ROLE_STYLES = {
     "candidate": ("╔╗╚╝═║", "", "vote", "vote-fill"),
     "pre-candidate": ("╔╗╚╝═║", "", "vote", "vote"),
     "down": ("┌┐└┘╌╎", "✕ ", "dim", "wall"),
-    "absent": ("╭╮╰╯╌╎", "", "dim", ""),
+    "absent": (ROUND, "", "dim", ""),
 }
 """By role: the border, the symbol, and the styles of the border and of the inside."""
 

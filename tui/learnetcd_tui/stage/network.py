@@ -24,7 +24,7 @@ CHIPS = {
     "ack": (" {} ", "here"),
     "reject": ("(✗ {})", "entry"),
     "response": (" {} ", "here"),
-    "heartbeat": ("♥", "leader"),
+    "heartbeat": ("♥", "link"),
     "heartbeat-reply": ("•", "link"),
     "other": (" {} ", "here"),
 }
@@ -142,11 +142,10 @@ def _message_positions(
     beat, time = state.view.beat, state.message_travel_fraction
     flights = [flight for flight in beat.flights if _is_drawable(flight.message, boxes)]
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
-    evidence = beat.after.lost or lost * (beat.kind == "lost")
-    ends = _find_free_positions([*beat.after.messages, *lost, *evidence], boxes, grid)
+    ends = _find_free_positions([*beat.after.messages, *lost, *beat.after.lost], boxes, grid)
     if time is None:
-        resting = (one for one in (*beat.after.messages, *evidence) if one.id in ends)
-        yield from ((ends[message.id], message, message in evidence) for message in resting)
+        resting = (one for one in (*beat.after.messages, *beat.after.lost) if one.id in ends)
+        yield from ((ends[one.id], one, one in beat.after.lost) for one in resting)
         return
     starts = _find_free_positions(list(beat.before.messages), boxes, grid)
     for flight in flights:

@@ -165,8 +165,8 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
 def _draw_members_in_a_row(frame: Frame) -> Line:
     line = Line()
     for member in frame.members:
-        style = member.role if member.role in ("leader", "candidate", "down") else "follower"
-        line.add(" ").add(f"{member.name} {member.role}, term {member.term}", style).add("  ")
+        style = member.role if member.role in ("leader", "candidate") else "follower"
+        line.add(" ").add(f"{member.name} {member.status}, term {member.term}", style).add("  ")
     return line
 
 
@@ -219,9 +219,8 @@ def draw_sentence(state: StageState, width: int) -> list[Line]:
     """The caption. Its nouns look like their objects, which includes being selected."""
     caption, selected, lines = Sentence(state.view.beat.caption), state.selected, []
     chosen = (f"member-{selected.member}",) if selected else None
-    for parts in caption.split_into(
-        row for part in caption.split("\n") for row in wrap(part, width)
-    ):
+    rows = (row for part in caption.split("\n") for row in wrap(part, width))
+    for parts in caption.split_into(rows):
         lines.append(line := Line())
         for part in parts:
             if isinstance(part, Noun):
