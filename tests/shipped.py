@@ -27,6 +27,7 @@ COVERING = (
     *("paused-leader", "pre-vote-stale-term", "promote-learner", "read-at-follower"),
     *("read-new-leader", "refresh", "restart-from-snapshot", "two-membership-changes"),
     *("v3-counter", "v3-history", "v3-lease", "v3-watch-snapshot", "watch", "watch-stream"),
+    "vote-memory",
     *("chapter 2: slow-disks", "chapter 19: out-of-space", "chapter 20: lost-update"),
     *("exercise 3.1", "lecture election"),
 )

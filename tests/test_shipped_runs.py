@@ -11,6 +11,7 @@ from learnetcd.figures.stage.stage_animation import MAX_BEATS, animate_beats
 from learnetcd.figures.stage.stage_still import film_strip, thumbnail
 from learnetcd.simulator.language import library
 from learnetcd.stage import Beat, Frame, Stage
+from learnetcd.stage.nouns import names_in_frame, names_on_board
 from learnetcd.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
@@ -44,6 +45,7 @@ def test_a_run_has_consistent_pictures(name: str):
         beats = stage.beats()
         assert beats[-1].last == stage.session.view().length
         assert defects_of_run(stage) == []
+        assert_listed_subjects_exist(stage, beats)
         assert elements(stage) - covered_elements() == set(), "add it to COVERING in shipped.py"
         for beat in beats:
             assert_meters_agree_with_their_marks(beat.after)
@@ -56,6 +58,13 @@ def test_a_run_has_consistent_pictures(name: str):
         if name in drawn_scenes():
             stage.show("store")
             assert defects_of_run(stage) == []
+
+
+def assert_listed_subjects_exist(stage: Stage, beats: tuple[Beat, ...]) -> None:
+    listed = {one.last: one.subjects for one in stage.session.full().history.storyboard.captions}
+    for beat in (beat for beat in beats if listed.get(beat.last)):
+        names = names_on_board(beat.board) if beat.board else names_in_frame(beat.after, ())
+        assert [name for name in listed[beat.last] if name not in names] == [], beat.caption
 
 
 def assert_meters_agree_with_their_marks(frame: Frame) -> None:

@@ -6,7 +6,8 @@
     run.md                      opens the run in a link: run.html#LE1-...
     lists/files.md              for the course's overview: the reader's answers as a file
 
-A scene rests on its decisive beat, so the text above it is its claim, which that beat shows.
+A scene with captions rests on the beat that shows its claim. Any other rests on its opening, which
+its first note describes.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from itertools import groupby
 from learnetcd.controller.start_here import START_HERE
 from learnetcd.figures.svg import element
 from learnetcd.simulator.language.library import INCIDENTS, load_scene, scene_names, scenes
-from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.language.scene_file import CAPTION, Scene
 from learnetcd.simulator.language.scene_header import Incident
 from learnetcd.stage.scripts import next_scene, title
 from learnetcd_book import frames, indexes
@@ -61,6 +62,12 @@ AFTER_ON_CALL = (
     "[chapter 20](20_etcd_under_kubernetes.ipynb) explains the two on a Kubernetes node."
 )
 
+WITHOUT_THE_RULE = {
+    "fig8-on": "fig8",
+    "one-change-at-a-time": "two-membership-changes",
+    "replace-member": "dead-member-counts",
+}
+
 
 def pages() -> dict[str, str]:
     """The texts, by the names of their files."""
@@ -77,11 +84,13 @@ def pages() -> dict[str, str]:
 def scene_page(scene: Scene) -> str:
     """Return a scene's page. The introductory scenes link to one another."""
     next_page = f"{name}.html" if (name := next_scene(scene.name)) else ""
-    stage = frames.stage_element(scene.name, following=next_page, has_poster=True)
+    has_poster = any(line.symbol == CAPTION for line in scene.body)
+    stage = frames.stage_element(scene.name, following=next_page, has_poster=has_poster)
+    note = next(line.text for line in scene.body if line.symbol == "#")
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
-            scene.claim,
+            scene.claim if has_poster else f"{scene.claim}\n**What to watch for:** {note}",
             raw_html(element("div", stage, class_="scene-page")),
             next_link(scene.name),
             "",
@@ -92,6 +101,8 @@ def scene_page(scene: Scene) -> str:
 def next_link(name: str) -> str:
     """Return the link to what a reader should open after a scene."""
     first = list(START_HERE)
+    if other := WITHOUT_THE_RULE.get(name):
+        return f"Without this rule: [{title(other)}]({other}.md)"
     if name not in first:
         return "[All scenes](index.md)"
     if name == first[-1]:

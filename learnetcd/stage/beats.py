@@ -44,8 +44,8 @@ class _UntimedFlight:
 
 def build_beat(span: Span, text: BeatText, memory: Memory, memory_after: Memory) -> Beat:
     """The beat of a span, with what is remembered before and after it."""
-    before = memory.annotate_frame(frame_from_world(span.before), span.before, span.before.step)
-    after = memory_after.annotate_frame(_frame_after(span, before), span.after, span.before.step)
+    before = memory.annotate_frame(frame_from_world(span.before), span.before.step)
+    after = memory_after.annotate_frame(_frame_after(span, before), span.before.step)
     ready = _frame_at_cause(span, before)
     return replace(
         build_still_beat(after, text),

@@ -8,14 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from learnetcd.core.tracing import (
-    TraceEvent,
-    clients,
-    elections,
-    membership,
-    storage,
-    v3,
-)
+from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.core.tracing import replication as log
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.sentences import event_sentence
@@ -40,7 +33,7 @@ from learnetcd.stage.reasons import REASONS, request_kind
 from learnetcd.stage.sentence import Actor, Noun, Sentence, compose
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step
-from learnetcd.stage.subjects import entry_ids
+from learnetcd.stage.subjects import entry_ids, evidence
 
 BOTH_MAJORITIES = "it needs both the old and the new majority."
 
@@ -65,7 +58,7 @@ class BeatText(NamedTuple):
     citation: str
     focus: tuple[int, ...]
     subjects: tuple[str, ...] = ()
-    """What the computed caption names, which is also evidence for an author's."""
+    """The evidence in the Raft picture, which also serves an author's caption."""
 
 
 def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
@@ -73,7 +66,7 @@ def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     steps = span.causes
     if not steps:
         reason = "heartbeat" if world_queries.has_leader(span.after) else "leaderless"
-        return _build_text("heartbeat", _idle_caption(span), "", (), reason)
+        return _build_text("heartbeat", _idle_caption(span), "", (), reason, *evidence(span))
     cause = steps[0].cause
     assert cause is not None
     subject = CaptionSubject(*(step.cause.member for step in steps if step.cause))
@@ -98,7 +91,7 @@ def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     if cause.kind in ("request", "response") and (record := span.after.clients.get(request_id)):
         reason = request_kind(record.request).removeprefix("write")
     focus = tuple(filter(None, subject.members))
-    text = _build_text(cause.kind, caption, label, focus, reason)
+    text = _build_text(cause.kind, caption, label, focus, reason, *evidence(span))
     return text._replace(why=f"{detail} {text.why}".strip() or steps[0].sentence or str(caption))
 
 
@@ -124,10 +117,10 @@ def shorten(sentence: str) -> str:
 
 
 def _build_text(
-    kind: str, caption: str, label: str, focus: tuple[int, ...], reason: str = ""
+    kind: str, caption: str, label: str, focus: tuple[int, ...], reason: str = "", *shown_by: str
 ) -> BeatText:
     why, citation = REASONS.get(reason or kind, ("", ""))
-    subjects = (*(f"member-{member}" for member in focus), *Sentence(caption).elements)
+    subjects = (*(f"member-{member}" for member in focus), *Sentence(caption).elements, *shown_by)
     return BeatText(kind, shorten(caption), label, why, citation, focus, subjects)
 
 
@@ -342,7 +335,8 @@ def _replication_caption(
             values = _entries(world, subject.members, first, last)
         case log.EntriesAccepted(first=first, last=last):
             template = "{0} {0:receive} {1}, in memory only so far."
-            if all(_is_durable(world, member_id, last) for member_id in subject.members):
+            logs = [world.member(one).raft.log for one in subject.members if world.alive(one)]
+            if logs and all(one.durable_index >= last for one in logs):
                 template = "{0} {0:write} {1} to disk and {0:acknowledge} {2}."
             values = _entries(world, subject.members, first, last)
         case log.MatchAdvanced() if _is_joint(world, member):
@@ -419,10 +413,6 @@ def _is_joint(world: World, member: int) -> bool:
     return len(voters_in(world, member)) > 1
 
 
-def _is_durable(world: World, member: int, index: int) -> bool:
-    return world.alive(member) and world.member(member).raft.log.durable_index >= index
-
-
 def _holders(world: World, leader: int, index: int) -> list[int]:
     """The running members that have one of a leader's entries, the leader first."""
     running = filter(world.alive, world.member_ids)
@@ -432,18 +422,18 @@ def _holders(world: World, leader: int, index: int) -> list[int]:
 
 def _entries(world: World, members: Sequence[int], first: int, last: int) -> tuple[Noun, str]:
     """A range of entries in the logs of some members, and its pronoun."""
-    text = _describe_entries(world, members[0], first, last)
-    return Noun(text, "entry", entry_ids(members, first, last)), "it" if first == last else "them"
-
-
-def _describe_entries(world: World, member: int, first: int, last: int) -> str:
-    """`x=1`, `the no-op`, or `3 entries`."""
+    ids = entry_ids(members, first, last)
     if first != last:
-        return f"{last - first + 1} entries"
+        return Noun(f"{last - first + 1} entries", "entry", ids), "them"
+    return Noun(_describe_entry(world, members[0], first), "entry", ids), "it"
+
+
+def _describe_entry(world: World, member: int, index: int) -> str:
+    """`x=1`, `the no-op`, or `entry 3`."""
     raft_log = world.member(member).raft.log if world.alive(member) else None
-    if raft_log is None or not raft_log.first_index <= first <= raft_log.last_index:
-        return f"entry {first}"
-    (entry,) = raft_log.entries(first, first)
+    if raft_log is None or not raft_log.first_index <= index <= raft_log.last_index:
+        return f"entry {index}"
+    (entry,) = raft_log.entries(index, index)
     if not isinstance(entry.payload, bytes):
         return "the membership change"
     text = entry_text(entry)

@@ -279,7 +279,8 @@ def _with_membership(
         for member in members
     ]
     missing = {*configured[newest.id]} - {*world.member_ids}
-    return tuple(sorted([*started, *map(_unstarted_member, missing)], key=lambda member: member.id))
+    unstarted = (Member(id_, member_name(id_), membership=NOT_STARTED) for id_ in missing)
+    return tuple(sorted([*started, *unstarted], key=lambda member: member.id))
 
 
 def _non_member_label(member: Member, newest: MemberView) -> str:
@@ -287,25 +288,6 @@ def _non_member_label(member: Member, newest: MemberView) -> str:
     if any(f"-{member_name(member.id)}" in entry.text.split() for entry in applied):
         return "removed"
     return "outside" if member.last_index else "not added"
-
-
-def _unstarted_member(member_id: int) -> Member:
-    return Member(
-        id=member_id,
-        name=member_name(member_id),
-        role="down",
-        term=0,
-        up=False,
-        paused=False,
-        voted_for=0,
-        timer=None,
-        timer_ms=None,
-        log=(),
-        last_index=0,
-        commit_index=0,
-        snapshot_index=0,
-        membership=NOT_STARTED,
-    )
 
 
 # --- messages and clients -------------------------------------------------------------------------
@@ -345,8 +327,8 @@ def _kind_and_label(message: raft.Message) -> tuple[MessageKind, str]:
             kind = "ballot" if message.granted else "crossed-ballot"
             label = member_name(message.sender)
         case raft.AppendEntries() if message.entries:
-            more = f" +{len(message.entries) - 1}" if len(message.entries) > 1 else ""
-            kind, label = "entry", clip(entry_text(message.entries[0])) + more
+            count, first = len(message.entries), clip(entry_text(message.entries[0]))
+            kind, label = "entry", f"{count} entries" if count > 1 else first
         case raft.AppendEntries() | raft.Heartbeat():
             kind, label = "heartbeat", ""
         case raft.AppendEntriesReply():

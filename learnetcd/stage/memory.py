@@ -16,11 +16,9 @@ from learnetcd.core.tracing.membership import ReadIndexGiven
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Drop
-from learnetcd.simulator.world import World
-from learnetcd.stage.frames import MAX_ENTRIES, client_records, message_from_packet
+from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet
 from learnetcd.stage.meters import read_meter, vote_meters, voters_in
 from learnetcd.stage.model import Frame, Member, Message, Meter
-from learnetcd.stage.reasons import request_kind
 from learnetcd.stage.spans import Span
 
 LOST_POSITION = 0.3
@@ -45,27 +43,27 @@ class Memory:
     """The (member, index, term) of entries that a member knew to be committed before it crashed."""
     lost: tuple[Message, ...] = ()
     """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
-    read: tuple[int, Meter] | None = None
-    """The latest step in which a majority confirmed a leader for a read, and its meter."""
+    read: Meter | None = None
+    """The majority that has most recently confirmed a leader for a read."""
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
         victories = {victory.leader: victory for victory in self.victories}
         read = self.read
-        lost = {(m.sender, m.receiver): m for m in self.lost}
-        lost = {link: message for link, message in lost.items() if link in span.after.cuts}
+        still_cut = (m for m in self.lost if (m.sender, m.receiver) in span.after.cuts)
+        lost = {frozenset((m.sender, m.receiver)): m for m in still_cut}
         for step in span.steps:
             packet = step.packet if isinstance(step.decision, Drop) else None
             message = packet and message_from_packet(packet, 0)
             if packet and message and message.label and span.after.alive(packet.receiver):
-                lost[packet.link] = replace(message, position=LOST_POSITION)
+                lost[frozenset(packet.link)] = replace(message, position=LOST_POSITION)
             for member, event in step.events:
                 if isinstance(event, BecameLeader):
                     voters = voters_in(span.after, member)
                     meters = vote_meters(member, member_name(member), voters, event.voters)
                     victories[member] = ElectionWin(member, event.term, step.number, tuple(meters))
                 elif isinstance(event, ReadIndexGiven) and not event.verdict.facts.lease:
-                    read = step.number, read_meter(member, member_name(member), event.verdict.facts)
+                    read = read_meter(member, member_name(member), event.verdict.facts)
         committed = self.committed
         for member in span.before.member_ids:
             commit_index = world_queries.commit_index(span.before, member)
@@ -77,7 +75,7 @@ class Memory:
                 committed |= {(member, index, log.term_at(index) or 0) for index in indexes}
         return Memory(tuple(victories.values()), committed, tuple(lost.values()), read)
 
-    def annotate_frame(self, frame: Frame, world: World, since: int) -> Frame:
+    def annotate_frame(self, frame: Frame, since: int) -> Frame:
         """The frame with what is remembered. An election is news after the step `since`."""
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
@@ -94,20 +92,8 @@ class Memory:
             meter for victory in self.victories if is_visible(victory) for meter in victory.meters
         ]
         members = tuple(_mark_committed_entries(member, self.committed) for member in frame.members)
-        meters = [*won, *frame.meters]
-        if self.read and self.read[1].owner in leaders and _is_reading(world, self.read[0], since):
-            read = self.read[1]
-            meters = [read, *(meter for meter in meters if meter.owner != read.owner)]
-        return replace(frame, members=members, meters=tuple(meters), lost=self.lost)
-
-
-def _is_reading(world: World, confirmed_in: int, since: int) -> bool:
-    """Whether a confirmation is news after the step `since`, or its read had no response yet."""
-    return confirmed_in > since or any(
-        record.asked_in <= confirmed_in and (record.answer is None or record.answered_in > since)
-        for record in client_records(world)
-        if request_kind(record.request) == "read"
-    )
+        read = [self.read] if self.read and self.read.owner in leaders else []
+        return replace(frame, members=members, meters=(*read, *won, *frame.meters), lost=self.lost)
 
 
 def _mark_committed_entries(member: Member, committed: Collection[tuple[int, int, int]]) -> Member:

@@ -89,6 +89,11 @@ class Meter:
     wordings: tuple[str, ...] = ()
     """The result, from the longest form to the shortest. A view shows the first that fits."""
 
+    @property
+    def id(self) -> str:
+        """Its ID as an element. The two meters of a joint configuration share it."""
+        return f"meter-{self.kind}-{self.owner}"
+
     def wording(self, length: float) -> str:
         """The longest form of the result that has at most `length` characters, or the shortest."""
         wordings = self.wordings or (self.text,)
@@ -101,21 +106,21 @@ class Member:
 
     id: int
     name: str
-    role: str
+    role: str = "down"
     """"follower", "pre-candidate", "candidate", "leader", "learner" or "down"."""
-    term: int
-    up: bool
-    paused: bool
-    voted_for: int
+    term: int = 0
+    up: bool = False
+    paused: bool = False
+    voted_for: int = 0
     """0 if it has not voted in this term."""
-    timer: float | None
+    timer: float | None = None
     """The remaining fraction of its election timeout; None if it has no election timer."""
-    timer_ms: int | None
-    log: tuple[Tile, ...]
+    timer_ms: int | None = None
+    log: tuple[Tile, ...] = ()
     """Its entries between the frame's `first_index` and `last_index`, and at its `diverges_at`."""
-    last_index: int
-    commit_index: int
-    snapshot_index: int
+    last_index: int = 0
+    commit_index: int = 0
+    snapshot_index: int = 0
     """A snapshot replaces the entries up to this index; 0 without one."""
     timeout_ms: int = 0
     """The whole length of its election timer, which is random; 0 if it has none."""

@@ -16,6 +16,7 @@ from learnetcd.stage.sentence import Actor, Look, Noun, Sentence
 
 Names = Mapping[str, Noun]
 
+STATUS_LOOKS: dict[str, Look] = {"leader": "leader", "candidate": "vote", "crashed": "fault"}
 TONE_LOOKS: dict[str, Look] = {"good": "committed", "active": "entry", "bad": "fault"}
 
 
@@ -42,7 +43,7 @@ def link_words(text: str, names: Names) -> Sentence:
     for token, following in zip(tokens, [*tokens[1:], ""], strict=True):
         word = token.rstrip(".,:;?!").removesuffix("'s")
         is_article = token in ("a", "A") and following not in ("and", "is", "to", "with")
-        noun = word if is_article else names.get(word, word)
+        noun = word if is_article or word.isdigit() else names.get(word, word)
         parts += [" " if parts else "", noun, token.removeprefix(word)]
     return Sentence(*parts)
 
@@ -57,19 +58,20 @@ def names_in_frame(frame: Frame, subjects: Collection[str]) -> Names:
 
 
 def names_on_board(board: Board) -> Names:
-    """What an author can name on a board: its rows, and its tiles as `key=value`."""
+    """What an author can name on a board: its rows, and its tiles as `key=value` or `log's x`."""
     names = {row.label: Noun(row.label, "plain", (row.id,)) for row in board.rows}
-    keys = {row.id: f"{row.label}=" for row in board.rows if row.is_code}
+    rows = {row.id: row for row in board.rows}
     for tile in board.tiles:
-        if "=" in (name := keys.get(tile.row, "") + tile.text):
-            others = names[name].elements if name in names else ()
-            names[name] = Noun(name, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))
+        row = rows[tile.row]
+        name = f"{row.label}=" * row.is_code + tile.text
+        name = name if "=" in name else f"{row.label.partition(',')[0]}'s {name}"
+        others = names[name].elements if name in names else ()
+        names[name] = Noun(name, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))
     return names
 
 
-def colored(sentence: Sentence, frame: Frame) -> Sentence:
-    """Give each noun the look of its objects. One whose objects are not drawn is plain text."""
-    looks = element_looks(frame)
+def colored(sentence: Sentence, looks: Mapping[str, Look]) -> Sentence:
+    """Give each noun the look of its objects. One whose objects have none is plain text."""
 
     def part(noun: Noun) -> str | Noun:
         elements = tuple(element for element in noun.elements if element in looks)
@@ -88,10 +90,11 @@ def element_looks(frame: Frame) -> dict[str, Look]:
 def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[tuple[str, Look, list[str]]]:
     """Each element of a frame, with its look and its names."""
     for one in frame.members:
-        yield f"member-{one.id}", "leader" if one.role == "leader" else "member", [one.name]
+        yield f"member-{one.id}", STATUS_LOOKS.get(one.status, "member"), [one.name]
         for tile in one.log:
             look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
-            yield f"entry-{one.id}-{tile.index}", look, [tile.text, tile.was, f"{one.name}'s log"]
+            words = [tile.text, tile.was, f"{one.name}'s {tile.text}", f"{one.name}'s log"]
+            yield f"entry-{one.id}-{tile.index}", look, words
     texts = [tile.text for one in frame.members for tile in one.log]
     for message in (*frame.messages, *frame.lost):
         # A lost write is evidence only if it explains why at most one log has that write.
@@ -100,10 +103,12 @@ def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[tuple[str, Lo
         link = "S{}-S{}".format(*sorted((message.sender, message.receiver)))
         yield f"message-{message.id}", "entry", [write, link if message.label else ""]
     for meter in frame.meters:
-        id_ = f"meter-{meter.kind}-{meter.owner}"
         look = "committed" if meter.reached else "entry"
-        is_meant = id_ in subjects or (not meter.reached and f"member-{meter.owner}" in subjects)
-        yield id_, "vote" if meter.kind == "votes" else look, ["majority"] * is_meant
+        is_meant = meter.id in subjects or (
+            not meter.reached and f"member-{meter.owner}" in subjects
+        )
+        words = [f"S{meter.owner}'s {meter.kind}", "majority" * is_meant]
+        yield meter.id, "vote" if meter.kind == "votes" else look, words
     yield from ((f"link-{k.a}-{k.b}", "plain", [f"S{k.a}-S{k.b}"]) for k in frame.links)
     latest = {client.name: client for client in frame.clients}.values()
     yield from ((f"client-{c.id}", "plain", [c.name] * (c in latest)) for c in frame.clients)

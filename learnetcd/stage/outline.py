@@ -11,7 +11,7 @@ groups the same parts, so the learner can switch pictures without moving in the 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 from itertools import groupby
@@ -43,7 +43,7 @@ from learnetcd.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span, recorded_span
 from learnetcd.stage.steps import MINOR_KINDS
-from learnetcd.stage.subjects import evidence, focus_beat, jargon_in
+from learnetcd.stage.subjects import focus_beat, jargon_in
 
 WINDOW = 1_500
 """A long run is divided into beats only within this many steps of the current one."""
@@ -77,11 +77,6 @@ class BeatPart:
         self.span, self.last = span, span.after.step
         self.memory, self.memory_after = memory, memory.after(span)
 
-    def text(self, client_names: Mapping[int, str]) -> BeatText:
-        """What happened in Raft, and the evidence for it."""
-        text = beat_text(self.span, client_names)
-        return text._replace(subjects=(*text.subjects, *evidence(self.span)))
-
 
 class Passage:
     """The parts of one beat, which is computed on first use. The opening beat has no parts."""
@@ -110,7 +105,7 @@ class Passage:
     @cached_property
     def text(self) -> BeatText:
         """The caption: the author's, or else the picture's, or else Raft's."""
-        texts = [part.text(self.situation.client_names) for part in self.parts]
+        texts = [beat_text(part.span, self.situation.client_names) for part in self.parts]
         if texts and self._caption:
             text = min(reversed(texts), key=_importance)
             faults = (subject for one in texts if one.kind in FAULTS for subject in one.subjects)

@@ -14,8 +14,9 @@ from learnetcd.core.tracing import replication as log
 from learnetcd.core.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stage.model import Beat, Frame, Member, Meter
+from learnetcd.stage.model import Beat, Frame, Member, Tile
 from learnetcd.stage.nouns import colored, element_looks, link_words, names_in_frame
+from learnetcd.stage.reasons import request_kind
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import KINDS
@@ -53,8 +54,14 @@ def evidence(span: Span) -> Iterator[str]:
         for _, event in step.events if kind else ():
             if type(event) in METERS and kind in ("violation", KINDS[type(event)]):
                 yield f"meter-{METERS[type(event)]}-{member}"
+                if isinstance(event, BecameLeader):
+                    yield from (f"member-{voter}" for voter in event.voters)
             elif kind == "request" and isinstance(event, log.LeaderAppended):
                 yield from entry_ids([member], event.first, event.last)
+            elif isinstance(event, clients.RequestAnswered):
+                record = span.after.clients.get(event.request_id)
+                if record and request_kind(record.request) == "read":
+                    yield from (f"meter-read-{leader}" for leader in span.after.member_ids)
     yield from (f"link-{min(link)}-{max(link)}" for link in sorted(links))
     senders = {s.cause.member for s in span.causes if s.cause and s.cause.kind in SENDING_KINDS}
     for packet in (packet for step in span.steps for packet in step.sent):
@@ -80,31 +87,36 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
     """
     members = (_with_changes(member, beat.before) for member in beat.after.members)
     after = replace(beat.after, members=tuple(members))
-    names = names_in_frame(after, beat.subjects)
+    names, looks = names_in_frame(after, beat.subjects), element_looks(after)
     caption = Sentence(beat.caption)
-    caption = colored(caption if caption.elements else link_words(caption, names), after)
+    caption = caption if caption.elements else link_words(caption, names)
     subjects = [element for name in listed if name in names for element in names[name].elements]
-    if not subjects and beat.first <= beat.last:  # the opening shows the whole setting
+    if subjects:
+        looks = {element: looks[element] for element in subjects}
+    elif beat.first <= beat.last:  # the opening shows the whole setting
         subjects = [*caption.elements, *beat.subjects]
+        subjects += _conflict(after) if beat.kind == "violation" else ()
+        if beat.kind == "commit":  # the leader's meter may have moved on to its next entry
+            counting = {meter.id for meter in after.meters if not meter.reached}
+            subjects = [subject for subject in subjects if subject not in counting]
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [f"link-{min(m.sender, m.receiver)}-{max(m.sender, m.receiver)}" for m in lost]
     drawn = {*element_looks(after), *(f"message-{one.message.id}" for one in beat.flights)}
-    has_rivals = sum(member.role == "leader" for member in after.members) > 1
-    shows_terms = has_rivals or after.diverges_at > 0 or "term" in jargon
-
-    def reduced(frame: Frame) -> Frame:
-        meters = tuple(meter for meter in frame.meters if _is_relevant(meter, frame, subjects))
-        members = frame.members if "no-op" in jargon else map(_without_no_ops, frame.members)
-        return replace(frame, members=(*members,), meters=meters, shows_terms=shows_terms, lost=())
-
     return replace(
         beat,
-        caption=caption,
+        caption=colored(caption, looks),
         subjects=tuple(subject for subject in dict.fromkeys(subjects) if subject in drawn),
-        before=reduced(beat.before),
-        ready=reduced(beat.ready),
-        after=replace(reduced(after), lost=lost),
+        before=_earned(beat.before, subjects, jargon),
+        ready=_earned(beat.ready, subjects, jargon),
+        after=replace(_earned(after, subjects, jargon), lost=lost),
     )
+
+
+def _conflict(frame: Frame) -> Iterator[str]:
+    """The evidence for a violation of safety: entries that differ, and rival leaders."""
+    yield from (f"entry-{member.id}-{frame.diverges_at}" for member in frame.members)
+    if len(leaders := [member.id for member in frame.members if member.role == "leader"]) > 1:
+        yield from (f"{kind}-{id_}" for id_ in leaders for kind in ("member", "meter-votes"))
 
 
 def _with_changes(member: Member, before: Frame) -> Member:
@@ -116,18 +128,18 @@ def _with_changes(member: Member, before: Frame) -> Member:
     return replace(member, log=tuple(tiles), was_term=old.term if old.term != member.term else 0)
 
 
-def _without_no_ops(member: Member) -> Member:
-    tiles = (replace(t, text=UNNAMED_ENTRY) if t.text == "no-op" else t for t in member.log)
-    return replace(member, log=tuple(tiles))
+def _earned(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
+    """The frame without the terms, no-ops and finished meters that nothing refers to."""
 
+    def shown(tile: Tile, member: int) -> Tile:
+        is_named = tile.text != "no-op" or "no-op" in jargon
+        is_subject = f"entry-{member}-{tile.index}" in subjects
+        return tile if is_named or is_subject else replace(tile, text=UNNAMED_ENTRY)
 
-def _is_relevant(meter: Meter, frame: Frame, subjects: Collection[str]) -> bool:
-    """Whether a meter is still counting, or else the caption is about what it has counted."""
-    if not meter.reached or meter.kind == "votes":
-        return True
-    owner = next(member for member in frame.members if member.id == meter.owner)
-    texts = tuple(tile.text for tile in owner.log if tile.index == meter.index)
-    senders = [c for c in frame.clients if meter.kind == "read" or c.request.endswith(texts)]
-    about = {f"meter-{meter.kind}-{meter.owner}", *(f"client-{client.id}" for client in senders)}
-    about.update(entry_ids([member.id for member in frame.members], meter.index, meter.index))
-    return not about.isdisjoint(subjects)
+    members = [replace(one, log=tuple(shown(t, one.id) for t in one.log)) for one in frame.members]
+    meters = [m for m in frame.meters if not m.reached or m.kind == "votes" or m.id in subjects]
+    if len(meters) > 2:  # a view may have room for only two
+        meters = [meter for meter in meters if meter.id in subjects] or meters
+    has_rivals = sum(member.role == "leader" for member in members) > 1
+    terms = has_rivals or frame.diverges_at > 0 or "term" in jargon
+    return replace(frame, members=(*members,), meters=(*meters,), shows_terms=terms, lost=())

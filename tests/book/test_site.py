@@ -143,7 +143,8 @@ def test_each_scene_page_has_its_claim_above_its_stage():
     for name in scene_names():
         assert name in pages["scenes/index.md"]
         _, claim, stage = pages[f"scenes/{name}.md"].split("\n\n")[:3]
-        assert claim == load_scene(name).claim
+        assert claim.startswith(load_scene(name).claim)
+        assert ("What to watch for" in claim) == ("data-at-start" in stage), name
         assert f'data-run="{name}"' in stage
     path = "_static/thumbnails/split.svg"
     picture = source_files.build_scene("split", has_python=True)[f"source/{path}"]

@@ -315,7 +315,7 @@ def test_a_label_disappears_with_its_caption():
         ('"\n@ S1: a', "has no caption"),
         ('" One.\n@ S1 is down', "Expected a name"),
         (f'" One.\n@ S1: {"a" * 41}', "at most 40 characters"),
-        ('" One.\n@ S9: a', r"line \d+: There is no member S9 to label. .* are S1, S2, S3\."),
+        ('" One.\n@ S9: a', r"line \d+: There is no member S9. .* are S1, S2, S3\."),
         ('" One.\n@ S4: a', "no member S4"),
         ('" One.\n@ s2: a', "no member s2"),
         ('start S4\n" One.\n@ S5: a', "no member S5 .* S3, S4"),

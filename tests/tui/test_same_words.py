@@ -16,21 +16,21 @@ from learnetcd_tui.stage.state import StageState
 
 WRITE = ("request", "response")
 REQUESTS = {
-    "put y 2": ("v3", WRITE, "commit"),
-    "del x": ("v3", WRITE, "commit"),
-    "lease grant 60": ("v3", WRITE, "commit"),
-    "lease list": ("v3", ("lease",), "commit"),
-    "get x": ("v3", ("read",), "read"),
-    "get x --endpoints S2": ("v3", ("read",), "read"),
-    "get x --consistency s": ("v3", ("local-read",), "commit"),
-    "watch x --rev 1 &": ("v3", ("watch",), "commit"),
-    "put S2 y=2": ("v2", WRITE, "commit"),
-    "get S2 x": ("v2", ("local-read",), "commit"),
-    "get S2 x quorum": ("v2", ("quorum-read",), "commit"),
-    "get S2 x index": ("v2", ("read",), "read"),
-    "watch S2 x": ("v2", ("watch",), "commit"),
+    "put y 2": ("v3", WRITE),
+    "del x": ("v3", WRITE),
+    "lease grant 60": ("v3", WRITE),
+    "lease list": ("v3", ("lease",)),
+    "get x": ("v3", ("read",)),
+    "get x --endpoints S2": ("v3", ("read",)),
+    "get x --consistency s": ("v3", ("local-read",)),
+    "watch x --rev 1 &": ("v3", ("watch",)),
+    "put S2 y=2": ("v2", WRITE),
+    "get S2 x": ("v2", ("local-read",)),
+    "get S2 x quorum": ("v2", ("quorum-read",)),
+    "get S2 x index": ("v2", ("read",)),
+    "watch S2 x": ("v2", ("watch",)),
 }
-"""By request: its API, the reasons for its own beats, and the kind of meter at its response."""
+"""By request: its API, and the reasons for its own beats."""
 
 
 def bridge_after(request: str) -> tuple[StageBridge, int]:
@@ -64,7 +64,7 @@ def one_line(texts: Iterable[str]) -> str:
 @pytest.mark.parametrize("request_text", REQUESTS)
 def test_all_views_use_the_same_words_for_a_request(request_text: str):
     bridge, first = bridge_after(request_text)
-    _, reasons, meter_kind = REQUESTS[request_text]
+    _, reasons = REQUESTS[request_text]
     script, stage = bridge.script(), bridge.stage
     beats = script["beats"][first - script["first"] :]
     for number, beat in enumerate(beats, first):
@@ -78,7 +78,8 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
 
     own = [beat for beat in beats if beat["kind"] in ("request", "response")]
     assert {beat["why"] for beat in own} == {REASONS[reason][0] for reason in reasons}
-    assert [meter["kind"] for meter in own[-1]["after"]["meters"]] == [meter_kind]
+    kinds = [meter["kind"] for meter in own[-1]["after"]["meters"]]
+    assert kinds == (["read"] if reasons == ("read",) else [])
 
 
 @pytest.mark.parametrize("width", [60, 80, 120])

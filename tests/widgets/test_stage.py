@@ -117,7 +117,8 @@ def test_an_animation_is_one_image_with_every_caption_and_no_markup_of_the_user(
     assert main(["export", session.share_code(), "--format", "animation", "-o", str(file)]) == 0
     svg = file.read_text(encoding="utf-8")
     assert "<a>=&" in texts_of(svg)
-    assert all(beat.caption in " ".join(texts_of(svg)) for beat in Stage(session).beats())
+    letters = "".join("".join(texts_of(svg)).split())  # a caption is drawn in parts
+    assert all(beat.caption.replace(" ", "") in letters for beat in Stage(session).beats())
     assert not re.search("<script|href=|url\\(", svg)
 
 
@@ -135,7 +136,7 @@ def test_a_strip_shows_three_different_moments_in_order():
     stage = Stage.open("cut-leader", api="scene")
     beats = stage_still.select_key_beats(stage, 3)
     assert [beat.kind for beat in beats] == ["request", "step-down", "overwrite"]
-    assert "stale value" in beats[0].caption  # the decisive beat
+    assert "stale" in beats[0].caption  # the decisive beat
     assert texts_of(stage_still.film_strip(stage)).count("leader") == 2 + 1 + 1
 
 

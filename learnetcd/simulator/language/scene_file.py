@@ -361,7 +361,7 @@ def _find_labels_of_unknown_members(
         names = parse_subjects(line.text) if line.symbol == SUBJECTS else ()
         for name in parse_label(line.text)[:1] if line.symbol == LABEL else names:
             if re.fullmatch(r"[Ss]\d+", name) and name not in members:
-                yield line.number, f"There is no member {name} to label. The members are {known}."
+                yield line.number, f"There is no member {name}. The members are {known}."
 
 
 def _check_state(text: str) -> None:

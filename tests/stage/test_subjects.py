@@ -1,0 +1,118 @@
+"""A frame has the evidence for its caption."""
+
+import pytest
+
+from learnetcd.errors import UserError
+from learnetcd.figures.stage.stage_still import draw_beat
+from learnetcd.session.session import Session
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.stage import Stage
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal.pages import played
+
+
+def decisive(name, chapter=1):
+    stage = Stage(played(chapter_by_number(chapter).scene(name)))
+    return stage.seek(stage.decisive_beat()).beat
+
+
+def own_run(*commands):
+    stage = Stage(Session.open(members=3, api="v3"))
+    for command in commands:
+        stage.session.act(command)
+    return {beat.kind: beat for beat in stage.beats()}
+
+
+def test_a_commit_points_at_its_entry_and_its_meter_which_then_disappears():
+    beats = own_run("elect S1", "put S1 x=1", "settle", "crash S3")
+    assert {"member-1", "entry-1-1", "meter-commit-1"} <= {*beats["commit"].subjects}
+    assert beats["crash"].subjects == ("member-3",)
+    assert [meter.kind for meter in beats["crash"].after.meters] == []
+
+
+def test_a_lost_write_rests_on_its_link():
+    beat = own_run("elect S1", "cut 2>1", "put S2 x=2", "run 100 ms")["lost"]
+    (message,) = beat.after.lost
+    assert (message.label, message.sender, message.receiver) == ("x=2", 2, 1)
+    assert {f"message-{message.id}", "link-1-2"} <= {*beat.subjects}
+
+
+def test_a_beat_keeps_the_term_and_the_entry_that_it_replaced():
+    beats = Stage.open("fig8-on", api="scene").beats()
+    assert [tile.was for tile in beats[-1].after.members[1].log] == ["b"]
+    assert [member.was_term for member in beats[-2].after.members] == [0, 3, 3]
+
+
+def test_an_author_can_replace_the_subjects_and_user_text_stays_text():
+    text = 'claim: A.\nquestion: B?\nstart: elect S1\n\nput S1 x={0}\nsettle\n" {0} reaches S2.\n'
+    text += "* S2's log\n"
+    beat = Stage(played(parse("mine", text))).beats()[-1]
+    assert (beat.caption, beat.subjects) == ("{0} reaches S2.", ("entry-2-1",))
+    assert not beat.after.shows_terms
+
+
+@pytest.mark.parametrize(
+    ("line", "error"), [("* S1,, x=1", "between commas"), ("* S9", "no member S9")]
+)
+def test_a_malformed_list_of_subjects_is_rejected(line, error):
+    with pytest.raises(UserError, match=error):
+        parse("mine", f'claim: A.\n\ncrash S1\n" One.\n{line}\n')
+
+
+@pytest.mark.parametrize(
+    ("scene", "commands", "entries"),
+    [
+        ("fig8-on", ["rule own-term off", "settle"], [("b", "committed")]),
+        (
+            "one-change-at-a-time",
+            ["rule one-change off", "change S1 +S5"],
+            [("add S4", "disk"), ("add S5", "disk")],
+        ),
+    ],
+)
+def test_the_reader_can_replay_the_decisive_moment_without_the_rule(scene, commands, entries):
+    stage = Stage.open(scene, api="scene")
+    assert commands[0] in stage.seek(stage.decisive_beat()).beat.why
+    stage.back()
+    for command in commands:
+        stage.session.act(command)
+    assert [(tile.text, tile.state) for tile in stage.view().beat.after.members[0].log] == entries
+
+
+def test_a_meter_never_counts_fewer_copies_of_an_old_entry_than_are_committed():
+    assert [meter.kind for meter in decisive("partial").after.meters] == ["votes"]
+
+
+def test_a_linearizable_read_has_a_meter():
+    (meter,) = decisive("linearizable-read", 9).after.meters
+    assert meter.text == "read: 2 of 3 confirm the leader"
+
+
+def test_a_violation_names_the_members_and_the_index():
+    violation = decisive("two-membership-changes").after.violation
+    assert violation == "S1 and S2 committed different entries at index 3"
+
+
+def test_a_restore_shows_the_versions_that_it_undid():
+    beat = decisive("revision-reused", 19)
+    assert [tile.text for tile in beat.board.tiles if tile.style == "dashed"] == ["x=2", "x=3"]
+    assert beat.after.violation == "Two different writes were given revision 3"
+
+
+def test_reads_are_labeled_with_their_kind():
+    rows = decisive("consistent-or-available", 21).board.rows
+    notes = [note.text for row in rows if row.card for note in row.notes]
+    assert notes == ["serializable read", "linearizable read"]
+
+
+def test_a_deleted_pod_keeps_its_row_while_it_is_replaced():
+    stage = Stage(played(chapter_by_number(20).scene("deployment-to-pods")))
+    assert "Pod web-bm" in [row.label for row in stage.beats()[-1].board.rows]
+
+
+def test_a_long_request_wraps_in_the_clients_box():
+    stage = Stage.open("one-write", api="scene")
+    stage.session.act("put S2 background=turquoise")
+    rows = draw_beat(stage.view().beat, 720)[0]
+    assert ">put background=t<" in rows
+    assert ">urquoise<" in rows
