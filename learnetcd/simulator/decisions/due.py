@@ -71,15 +71,3 @@ class PassTime(Decision):
 
     form = "until {ms}"
     ms: int
-
-
-DUE: tuple[type[Decision], ...] = (
-    Deliver,
-    Drop,
-    FireTimer,
-    Sync,
-    KeepSnapshot,
-    ApplyCommitted,
-    Report,
-    PassTime,
-)

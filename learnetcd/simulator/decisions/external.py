@@ -205,23 +205,3 @@ class ReportLayer(Decision):
     layer: Phrase
     state: Phrase = field(compare=False)
     problem: Phrase = field(default="", compare=False)
-
-
-EXTERNAL: tuple[type[Decision], ...] = (
-    ReportLayer,
-    Submit,
-    Cancel,
-    SetLoad,
-    Campaign,
-    SetTimer,
-    Transfer,
-    ForgetLeader,
-    AppendNoOp,
-    TellUnreachable,
-    Receive,
-    TellDelivered,
-    SetRule,
-    SetProfile,
-    Note,
-    TypeLine,
-)

@@ -127,20 +127,3 @@ class Skew(Decision):
     member: int
     rate: int
     """In thousandths of real time: 1000 is accurate, and 1200 is 20% fast."""
-
-
-MACHINES: tuple[type[Decision], ...] = (
-    Crash,
-    Restart,
-    StartMember,
-    FailDisk,
-    SlowDisk,
-    SlowApply,
-    Pause,
-    Resume,
-    HoldGate,
-    OpenGate,
-    SetWallClock,
-    MeasureDatabase,
-    Skew,
-)

@@ -79,15 +79,3 @@ class SetWeather(Decision):
     loss: int
     duplicates: int
     overtaking: int
-
-
-NETWORK: tuple[type[Decision], ...] = (
-    Hold,
-    LoseNext,
-    Release,
-    Duplicate,
-    Cut,
-    Heal,
-    Delay,
-    SetWeather,
-)

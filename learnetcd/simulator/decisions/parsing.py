@@ -6,18 +6,22 @@ import re
 from collections.abc import Callable
 from dataclasses import fields
 from functools import cache
+from inspect import getmodule
 from urllib.parse import unquote
 
 from learnetcd.errors import UserError, did_you_mean
+from learnetcd.simulator.decisions import due, external, files, machines, network
 from learnetcd.simulator.decisions.decision import Decision, Link
-from learnetcd.simulator.decisions.due import DUE
-from learnetcd.simulator.decisions.external import EXTERNAL, Submit
-from learnetcd.simulator.decisions.files import FILE_KINDS
-from learnetcd.simulator.decisions.machines import MACHINES
-from learnetcd.simulator.decisions.network import NETWORK, Cut
+from learnetcd.simulator.decisions.external import Submit
+from learnetcd.simulator.decisions.network import Cut
 from learnetcd.simulator.request_syntax import VERBS, parse_request, split
 
-KINDS = (*DUE, *EXTERNAL, *MACHINES, *NETWORK, *FILE_KINDS)
+KINDS = tuple(
+    kind
+    for module in (due, external, machines, network, files)
+    for kind in vars(module).values()
+    if isinstance(kind, type) and issubclass(kind, Decision) and getmodule(kind) is module
+)
 """Every kind of decision."""
 
 
