@@ -21,18 +21,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, assert_never
 
-from learnetcd.core.member.inputs import (
-    CampaignAsked,
-    ElectionTimerSet,
-    Input,
-    LeaderForgotten,
-    MessageReceived,
-    NoOpAsked,
-    PeerUnreachable,
-    RulesChanged,
-    SnapshotReported,
-    TransferAsked,
-)
+from learnetcd.core.member import inputs
+from learnetcd.core.member.inputs import Input
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.raft.entry import Snapshot, StoredState
@@ -165,17 +155,17 @@ def _command_member(
     at = machine.clock(world.now)
     match decision:
         case Campaign():
-            instruction: Input = CampaignAsked(at)
+            instruction: Input = inputs.CampaignAsked(at)
         case SetTimer(_, ticks):
-            instruction = ElectionTimerSet(at, ticks)
+            instruction = inputs.ElectionTimerSet(at, ticks)
         case Transfer(_, target):
-            instruction = TransferAsked(at, target)
+            instruction = inputs.TransferAsked(at, target)
         case ForgetLeader():
-            instruction = LeaderForgotten(at)
+            instruction = inputs.LeaderForgotten(at)
         case AppendNoOp():
-            instruction = NoOpAsked(at)
+            instruction = inputs.NoOpAsked(at)
         case TellUnreachable(_, peer):
-            instruction = PeerUnreachable(at, peer)
+            instruction = inputs.PeerUnreachable(at, peer)
         case _:
             assert_never(decision)
     world.begin_step(world.now)
@@ -188,9 +178,9 @@ def _deliver_external(world: World, decision: Receive | TellDelivered) -> None:
     at = machine.clock(world.now)
     match decision:
         case Receive(_, data):
-            input: Input = MessageReceived(at, decode_message(data))
+            input: Input = inputs.MessageReceived(at, decode_message(data))
         case TellDelivered(_, peer, delivered):
-            input = SnapshotReported(at, peer, delivered)
+            input = inputs.SnapshotReported(at, peer, delivered)
         case _:
             assert_never(decision)
     world.begin_step(world.now)
@@ -358,7 +348,7 @@ def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:
     machine.config = replace(machine.config, rules=rules)
     machine.disk.set_rules(rules)
     if machine.member is not None:
-        world.feed(machine, RulesChanged(machine.clock(world.now), rules))
+        world.feed(machine, inputs.RulesChanged(machine.clock(world.now), rules))
 
 
 def _change_network_or_time(

@@ -31,26 +31,8 @@ from collections.abc import Callable
 from dataclasses import fields
 from typing import assert_never
 
-from learnetcd.core.member.inputs import (
-    ApplyDue,
-    CampaignAsked,
-    DatabaseMeasured,
-    ElectionTimerSet,
-    Input,
-    LeaderForgotten,
-    MessageReceived,
-    NoOpAsked,
-    PeerUnreachable,
-    RequestCancelled,
-    RequestSubmitted,
-    RulesChanged,
-    SnapshotReported,
-    SnapshotSaved,
-    TimerFired,
-    TransferAsked,
-    WallClockRead,
-    WalSynced,
-)
+from learnetcd.core.member import inputs
+from learnetcd.core.member.inputs import Input
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.config import PROFILES, UNLIMITED, Config, ReadOption
@@ -59,27 +41,8 @@ from learnetcd.core.raft.messages import InstallSnapshot, Message
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.peer import messages
-from learnetcd.simulator.decisions import (
-    AppendNoOp,
-    ApplyCommitted,
-    Campaign,
-    Cancel,
-    Decision,
-    FireTimer,
-    ForgetLeader,
-    KeepSnapshot,
-    MeasureDatabase,
-    PassTime,
-    Receive,
-    Report,
-    SetTimer,
-    SetWallClock,
-    Submit,
-    Sync,
-    TellDelivered,
-    TellUnreachable,
-    Transfer,
-)
+from learnetcd.simulator import decisions
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.digest import RECENT_ENTRIES, members_digest
 from learnetcd.simulator.disks.initial_disk import InitialDisk
 from learnetcd.simulator.plaintext_secrets import decision_has_secret, run_has_secrets
@@ -139,7 +102,7 @@ class LiveRecorder:
             self._next_check = self._writer.steps + FRAME_INTERVAL
         if input.at > self._now:
             self._now = input.at
-            self._writer.write(PassTime(input.at))
+            self._writer.write(decisions.PassTime(input.at))
         decision = self._decision_of(self._member.id, input)
         self._writer.write(decision)
         if self._on_secret is not None and decision_has_secret(decision):
@@ -181,10 +144,10 @@ def _setting_value(value: SettingValue | ReadOption) -> SettingValue:
 def decision_with_external_peers(member: int, input: Input) -> Decision:
     """Like `input_to_decision`, for a member whose peers are not in the recording."""
     match input:
-        case MessageReceived(_, message):
-            return Receive(member, encode_message(message))
-        case SnapshotReported(_, peer, delivered):
-            return TellDelivered(member, peer, delivered)
+        case inputs.MessageReceived(_, message):
+            return decisions.Receive(member, encode_message(message))
+        case inputs.SnapshotReported(_, peer, delivered):
+            return decisions.TellDelivered(member, peer, delivered)
         case _:
             return input_to_decision(member, input)
 
@@ -199,37 +162,37 @@ def encode_message(message: Message) -> str:
 def input_to_decision(member: int, input: Input) -> Decision:
     """The decision that gives a simulated member the same input."""
     match input:
-        case RequestSubmitted(_, request_id, request):
-            return Submit(member, request_id, request)
-        case RequestCancelled(_, request_id):
-            return Cancel(member, request_id)
-        case WalSynced(_, batch):
-            return Sync(member, batch)
-        case ApplyDue(_, through):
-            return ApplyCommitted(member, through)
-        case TimerFired():
-            return FireTimer(member)
-        case WallClockRead(_, wall_ms):
-            return SetWallClock(member, wall_ms)
-        case DatabaseMeasured(_, size):
-            return MeasureDatabase(member, size)
-        case SnapshotSaved():
-            return KeepSnapshot(member)
-        case CampaignAsked():
-            return Campaign(member)
-        case ElectionTimerSet(_, ticks):
-            return SetTimer(member, ticks)
-        case TransferAsked(_, target):
-            return Transfer(member, target)
-        case LeaderForgotten():
-            return ForgetLeader(member)
-        case NoOpAsked():
-            return AppendNoOp(member)
-        case PeerUnreachable(_, peer):
-            return TellUnreachable(member, peer)
-        case SnapshotReported(_, peer, _):
-            return Report(member, peer)
-        case MessageReceived() | RulesChanged():
+        case inputs.RequestSubmitted(_, request_id, request):
+            return decisions.Submit(member, request_id, request)
+        case inputs.RequestCancelled(_, request_id):
+            return decisions.Cancel(member, request_id)
+        case inputs.WalSynced(_, batch):
+            return decisions.Sync(member, batch)
+        case inputs.ApplyDue(_, through):
+            return decisions.ApplyCommitted(member, through)
+        case inputs.TimerFired():
+            return decisions.FireTimer(member)
+        case inputs.WallClockRead(_, wall_ms):
+            return decisions.SetWallClock(member, wall_ms)
+        case inputs.DatabaseMeasured(_, size):
+            return decisions.MeasureDatabase(member, size)
+        case inputs.SnapshotSaved():
+            return decisions.KeepSnapshot(member)
+        case inputs.CampaignAsked():
+            return decisions.Campaign(member)
+        case inputs.ElectionTimerSet(_, ticks):
+            return decisions.SetTimer(member, ticks)
+        case inputs.TransferAsked(_, target):
+            return decisions.Transfer(member, target)
+        case inputs.LeaderForgotten():
+            return decisions.ForgetLeader(member)
+        case inputs.NoOpAsked():
+            return decisions.AppendNoOp(member)
+        case inputs.PeerUnreachable(_, peer):
+            return decisions.TellUnreachable(member, peer)
+        case inputs.SnapshotReported(_, peer, _):
+            return decisions.Report(member, peer)
+        case inputs.MessageReceived() | inputs.RulesChanged():
             raise UserError(
                 "this recording began with a single member and cannot include peer messages."
                 " Restart the server to record it as part of a cluster"

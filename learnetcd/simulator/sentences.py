@@ -27,41 +27,8 @@ from learnetcd.core.tracing.clients import (
 )
 from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
-from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import (
-    Cancel,
-    Crash,
-    Cut,
-    Decision,
-    Delay,
-    Deliver,
-    Drop,
-    Duplicate,
-    FailDisk,
-    Heal,
-    Hold,
-    HoldGate,
-    LoseNext,
-    Note,
-    OpenGate,
-    PassTime,
-    Pause,
-    Receive,
-    Release,
-    Restart,
-    Resume,
-    SetLoad,
-    SetProfile,
-    SetRule,
-    SetTimer,
-    SetWallClock,
-    SetWeather,
-    Skew,
-    SlowDisk,
-    StartMember,
-    Submit,
-    TypeLine,
-)
+from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.decisions.files import FileDecision
 from learnetcd.simulator.disks.disk_faults import describe_fault
 from learnetcd.simulator.formatting import (
@@ -126,74 +93,74 @@ def _to_short_notation(event: TraceEvent) -> TraceEvent:
 def intervention_sentence(world: World, decision: Decision) -> str:
     """Describe a fault or a command. Returns "" for a member's own step."""
     match decision:
-        case Cut(links=links):
+        case decisions.Cut(links=links):
             return _partition_sentence(describe_cut(links, world.member_ids))
-        case Heal():
+        case decisions.Heal():
             return "The network heals: all links work again."
-        case Crash(member=member, is_clean=True):
+        case decisions.Crash(member=member, is_clean=True):
             return f"{member_name(member)} shuts down."
         case _ if isinstance(decision, FileDecision):
             return _file_sentence(decision)
-        case Crash(member=member, kept=kept, torn=torn):
+        case decisions.Crash(member=member, kept=kept, torn=torn):
             also = f", plus {count(kept, 'unsynced record')}" if kept else ""
             also += ", and possibly part of its last write" if torn else ""
             return f"{member_name(member)} crashes: it keeps only what it synced to disk{also}."
-        case Restart(member=member):
+        case decisions.Restart(member=member):
             return f"{member_name(member)} restarts."
-        case StartMember(member=member):
+        case decisions.StartMember(member=member):
             return f"{member_name(member)} is started with an empty disk."
-        case Pause(member=member):
+        case decisions.Pause(member=member):
             return f"{member_name(member)} is paused: its process stops, but time keeps passing."
-        case HoldGate(member=member, gate=gate):
+        case decisions.HoldGate(member=member, gate=gate):
             return f"{member_name(member)} is held at the gate '{gate}': {GATES[gate]}."
-        case OpenGate(member=member, gate=gate):
+        case decisions.OpenGate(member=member, gate=gate):
             return f"{member_name(member)} is no longer held at the gate '{gate}'."
-        case Resume(member=member):
+        case decisions.Resume(member=member):
             return f"{member_name(member)} resumes."
-        case Skew(member=member, rate=rate):
+        case decisions.Skew(member=member, rate=rate):
             return (
                 f"{member_name(member)}'s clock now runs at {rate / NORMAL_RATE:g} times normal "
                 "speed."
             )
-        case SetWallClock(member=member, wall_ms=wall_ms):
+        case decisions.SetWallClock(member=member, wall_ms=wall_ms):
             return f"{member_name(member)}'s wall clock reads {time_text(wall_ms * 10**6)}."
-        case Cancel(member=member, request_id=number):
+        case decisions.Cancel(member=member, request_id=number):
             return f"The client of request c{number} disconnects from {member_name(member)}."
-        case SetLoad(per_second=0):
+        case decisions.SetLoad(per_second=0):
             return "The clients stop writing."
-        case SetLoad(per_second=per_second):
+        case decisions.SetLoad(per_second=per_second):
             return f"Clients now send {count(per_second, 'write')} a second."
-        case FailDisk(member=member, fault=fault):
+        case decisions.FailDisk(member=member, fault=fault):
             return describe_fault(member, fault)
-        case SlowDisk(member=member, low=low, high=high):
+        case decisions.SlowDisk(member=member, low=low, high=high):
             duration = f"{low:,}" if low == high else f"{low:,} to {high:,}"
             return f"From now on, an fsync on {member_name(member)} takes {duration} ms."
-        case Note(sentence=sentence):
+        case decisions.Note(sentence=sentence):
             return sentence
-        case TypeLine(quoted=quoted):
+        case decisions.TypeLine(quoted=quoted):
             return f"You type {quoted}."
-        case LoseNext():
+        case decisions.LoseNext():
             return _loss_sentence(decision)
-        case SetTimer(member=member, ticks=ticks):
+        case decisions.SetTimer(member=member, ticks=ticks):
             return f"{member_name(member)}'s election timer is set to {count(ticks, 'tick')}."
-        case SetRule(rule=rule, on=on, member=member):
+        case decisions.SetRule(rule=rule, on=on, member=member):
             where = f" on {member_name(member)}" if member else ""
             return f"The rule {rule} is now {'enabled' if on else 'disabled'}{where}."
-        case SetProfile(profile=profile, member=member):
+        case decisions.SetProfile(profile=profile, member=member):
             subject = member_name(member) if member else "Each member"
             return f"{subject} will use the profile {profile} after its next restart."
-        case Delay(sender=sender, receiver=receiver, low=low, high=high):
+        case decisions.Delay(sender=sender, receiver=receiver, low=low, high=high):
             link = f"from {member_name(sender)} to {member_name(receiver)}"
             delay = f"{low:,}" if low == high else f"{low:,} to {high:,}"
             return f"Messages {link} now take {delay} ms."
-        case SetWeather(loss=loss, duplicates=duplicates, overtaking=reordered):
+        case decisions.SetWeather(loss=loss, duplicates=duplicates, overtaking=reordered):
             return (
                 f"Of every 1,000 messages, the network now loses {loss}, "
                 f"duplicates {duplicates} and reorders {reordered}."
             )
-        case PassTime():
+        case decisions.PassTime():
             return "Time passes."
-        case Drop() | Hold() | Release() | Duplicate():
+        case decisions.Drop() | decisions.Hold() | decisions.Release() | decisions.Duplicate():
             return _message_sentence(world, decision)
         case _:
             return ""
@@ -214,7 +181,7 @@ def _partition_sentence(cut: str) -> str:
     return f"Messages can no longer travel from {', or from '.join(links)}."
 
 
-def _loss_sentence(loss: LoseNext) -> str:
+def _loss_sentence(loss: decisions.LoseNext) -> str:
     """Describe messages that are going to be lost."""
     names = {kind.replace(" ", "-"): name for kind, name in NAMES.items()}
     noun = names.get(loss.kind, "message")
@@ -226,20 +193,23 @@ def _loss_sentence(loss: LoseNext) -> str:
     return f"The next {subject}{sender}{receiver} will be lost."
 
 
-def _message_sentence(world: World, decision: Drop | Hold | Release | Duplicate) -> str:
+def _message_sentence(
+    world: World,
+    decision: decisions.Drop | decisions.Hold | decisions.Release | decisions.Duplicate,
+) -> str:
     """Describe a message being dropped, held, released or duplicated."""
     sender, receiver = decision.sender, decision.receiver
     packet = world.network.packets.get(decision.key)
     name = message_name(packet.message) if packet else "message"
     subject = f"{member_name(sender)}'s {name} to {member_name(receiver)}"
     match decision:
-        case Hold():
+        case decisions.Hold():
             return f"{subject} is held."
-        case Release():
+        case decisions.Release():
             return f"{subject} is released."
-        case Duplicate():
+        case decisions.Duplicate():
             return f"{subject} is duplicated."
-        case Drop():
+        case decisions.Drop():
             return f"{subject} is lost{_loss_reason(world, sender, receiver)}."
 
 
@@ -254,15 +224,15 @@ def _loss_reason(world: World, sender: int, receiver: int) -> str:
 def arrival_sentence(world: World, decision: Decision) -> str:
     """Describe a step that produced no trace event."""
     match decision:
-        case Deliver(sender=sender, receiver=receiver):
+        case decisions.Deliver(sender=sender, receiver=receiver):
             packet = world.network.packets.get(decision.key)
             subject = message_name(packet.message) if packet else "message"
             return f"{member_name(receiver)} receives {member_name(sender)}'s {subject}: no change."
-        case Receive(member=member, data=data):
+        case decisions.Receive(member=member, data=data):
             message = decode_message(data)
             subject = f"{member_name(message.sender)}'s {message_name(message)}"
             return f"{member_name(member)} receives {subject}: no change."
-        case Submit(member=member, request_id=number):
+        case decisions.Submit(member=member, request_id=number):
             return (
                 f"{member_name(member)} is down: the connection for request c{number} is refused."
             )

@@ -24,21 +24,9 @@ from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.store.node import Node
 from learnetcd.core.tracing import member_name
+from learnetcd.simulator import decisions
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import (
-    Crash,
-    Decision,
-    Heal,
-    Release,
-    Restart,
-    Resume,
-    SetWeather,
-    Skew,
-    SlowApply,
-    SlowDisk,
-    StartMember,
-    Submit,
-)
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.histories.history import (
     ApplyRecorder,
     check_histories,
@@ -82,28 +70,28 @@ def timeout_ms(plan: SwarmPlan, world: World) -> int:
 
 def repair_faults(world: World) -> Iterator[Decision]:
     """The decisions that repair all faults."""
-    yield Heal()
-    yield SetWeather(0, 0, 0)
+    yield decisions.Heal()
+    yield decisions.SetWeather(0, 0, 0)
     for member in world.member_ids:
         if world.clock_rate(member) != 1000:
-            yield Skew(member, 1000)
+            yield decisions.Skew(member, 1000)
         if world.paused(member):
-            yield Resume(member)
+            yield decisions.Resume(member)
         if not world.alive(member):
-            yield Restart(member)
+            yield decisions.Restart(member)
         yield from restore_speed(world, member)
     for packet in world.packets():
         if packet.held:
-            yield Release(*packet.key)
+            yield decisions.Release(*packet.key)
 
 
 def restore_speed(world: World, member: int) -> Iterator[Decision]:
     """Make a member's disk and store fast."""
     machine = world.machine(member)
     if machine.disk_ms != FAST:
-        yield SlowDisk(member, *FAST)
+        yield decisions.SlowDisk(member, *FAST)
     if machine.apply_ms != FAST:
-        yield SlowApply(member, *FAST)
+        yield decisions.SlowApply(member, *FAST)
 
 
 def newest_configuration(world: World) -> Configuration:
@@ -117,11 +105,11 @@ def reconcile_members(world: World) -> Iterator[Decision]:
     needed = newest_configuration(world).members
     for member in needed:
         if member not in world.member_ids:
-            yield StartMember(member)
-            yield SlowDisk(member, *FAST)
-            yield SlowApply(member, *FAST)
+            yield decisions.StartMember(member)
+            yield decisions.SlowDisk(member, *FAST)
+            yield decisions.SlowApply(member, *FAST)
         elif not world.alive(member):
-            yield Restart(member)
+            yield decisions.Restart(member)
     known = {
         member: world.member(member).raft.configuration.members
         for member in needed
@@ -129,14 +117,14 @@ def reconcile_members(world: World) -> Iterator[Decision]:
     }
     for member in world.alive_ids:
         if member not in needed and all(member not in members for members in known.values()):
-            yield Crash(member)
+            yield decisions.Crash(member)
 
 
 def submit_final_writes(world: World, since: int) -> Iterator[Decision]:
     """Send a write to every leader until one completes."""
     if not final_write_entries(world, since):
         for member in leaders(world):
-            yield Submit(member, world.clients.last_id + 1, LAST_WRITE)
+            yield decisions.Submit(member, world.clients.last_id + 1, LAST_WRITE)
 
 
 def final_write_entries(world: World, since: int) -> list[int]:
