@@ -96,9 +96,4 @@ def collect_and_freeze() -> None:
     Scanning a run's history of a million objects would delay a key press by 100 ms.
     """
     gc.collect()
-    freeze()
-
-
-def freeze() -> None:
-    """Exempt all existing objects from later collections."""
     gc.freeze()

@@ -114,11 +114,6 @@ class Cluster:
         """The CPU time of all members so far."""
         return sum(server.cpu_seconds for server in self.servers)
 
-    def stop(self) -> None:
-        """Stop all members."""
-        for position in range(len(self.servers)):
-            self.kill(position)
-
 
 @contextmanager
 def running_cluster(name: str, folder: Path) -> Iterator[Cluster]:
@@ -132,7 +127,8 @@ def running_cluster(name: str, folder: Path) -> Iterator[Cluster]:
             cluster.wait_for(position, "/begun")
         yield cluster
     finally:
-        cluster.stop()
+        for position in range(SIZE):
+            cluster.kill(position)
 
 
 def request_json(

@@ -52,18 +52,9 @@ EXTRA_MODULES = ("learnetcd_tui.measure",)
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
     print("Measuring; this takes about a minute.\n")
-    figures: list[Figure] = []
-    for measure in (
-        measure_rates,
-        measure_long_run_cost,
-        compare_with_pysyncobj,
-        measure_seek,
-        measure_memory,
-        lambda: measure_determinism(args.seeds),
-        measure_other_packages,
-    ):
-        figures += measure()
-    print_table(figures)
+    figures = [*measure_rates(), *measure_long_run_cost(), *compare_with_pysyncobj()]
+    figures += [*measure_seek(), *measure_memory(), *measure_determinism(args.seeds)]
+    print_table([*figures, *measure_other_packages()])
     return 0
 
 
@@ -119,7 +110,7 @@ def next_busy_decision(world: World) -> Decision:
 # -- figures -------------------------------------------------------------------------------------
 
 
-def measure_rates() -> list[Figure]:
+def measure_rates() -> Iterator[Figure]:
     """Events per second, with and without invariants and trace events."""
     steps = 5_000
     events: list[TraceEvent] = []
@@ -140,27 +131,25 @@ def measure_rates() -> list[Figure]:
     rounds = [[steps / make().run_steps(steps) for make in kinds] for _ in range(ROUNDS)]
     bare, checked, local, full = map(median, zip(*rounds, strict=True))
     details = f"three members, one process; median of {ROUNDS} rounds of {steps:,} events"
-    return [
-        Figure("Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, True),
-        Figure("Cost of all invariants and trace events", f"{bare / full:.2f} x", details, True),
-        Figure("Events per second, without invariants", f"{bare:,.0f}", details),
-        Figure(
-            "... with the cluster-wide invariants",
-            f"{checked:,.0f}",
-            "G1 to G9",
-            missed_goal=at_least(checked, 15_000),
-        ),
-        Figure("... with all invariants", f"{local:,.0f}", "G1 to L11"),
-        Figure(
-            "... and all trace events",
-            f"{full:,.0f}",
-            f"{len(events) / steps:.1f} trace events per event",
-            missed_goal=at_least(full, 7_000),
-        ),
-    ]
+    yield Figure("Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, True)
+    yield Figure("Cost of all invariants and trace events", f"{bare / full:.2f} x", details, True)
+    yield Figure("Events per second, without invariants", f"{bare:,.0f}", details)
+    yield Figure(
+        "... with the cluster-wide invariants",
+        f"{checked:,.0f}",
+        "G1 to G9",
+        missed_goal=at_least(checked, 15_000),
+    )
+    yield Figure("... with all invariants", f"{local:,.0f}", "G1 to L11")
+    yield Figure(
+        "... and all trace events",
+        f"{full:,.0f}",
+        f"{len(events) / steps:.1f} trace events per event",
+        missed_goal=at_least(full, 7_000),
+    )
 
 
-def measure_long_run_cost() -> list[Figure]:
+def measure_long_run_cost() -> Iterator[Figure]:
     """Whether an event costs more in a long run with a long log."""
     short, block, blocks = 20_000, 500, 20
     early, late = BusyCluster(checker=InvariantChecker()), BusyCluster(checker=InvariantChecker())
@@ -172,18 +161,16 @@ def measure_long_run_cost() -> list[Figure]:
     details = (
         f"events {short:,} and {10 * short:,}, all invariants; {entries:,} entries in each log"
     )
-    return [
-        Figure(
-            "Cost of an event in a run ten times as long",
-            f"{ratio:.2f} x",
-            details,
-            True,
-            at_most(ratio, 1.1, "x"),
-        )
-    ]
+    yield Figure(
+        "Cost of an event in a run ten times as long",
+        f"{ratio:.2f} x",
+        details,
+        True,
+        at_most(ratio, 1.1, "x"),
+    )
 
 
-def measure_seek() -> list[Figure]:
+def measure_seek() -> Iterator[Figure]:
     """How long it takes to go to any moment of a long run."""
     steps, seeks = 100_000, 60
     timeline = long_timeline(steps)
@@ -194,18 +181,16 @@ def measure_seek() -> list[Figure]:
         timeline.seek(draw(1, 1, seek, steps))
         durations.append(1000 * (time.perf_counter() - began))
     details = f"{seeks} random steps in a run of {steps:,} events, all invariants"
-    return [
-        Figure("Seeking to a step: median", f"{median(durations):.1f} ms", details),
-        Figure(
-            "... maximum",
-            f"{max(durations):.1f} ms",
-            "the same steps",
-            missed_goal=at_most(max(durations), 50, "ms"),
-        ),
-    ]
+    yield Figure("Seeking to a step: median", f"{median(durations):.1f} ms", details)
+    yield Figure(
+        "... maximum",
+        f"{max(durations):.1f} ms",
+        "the same steps",
+        missed_goal=at_most(max(durations), 50, "ms"),
+    )
 
 
-def measure_memory() -> list[Figure]:
+def measure_memory() -> Iterator[Figure]:
     """The memory used per recorded event."""
     steps = 20_000
     tracemalloc.start()
@@ -217,15 +202,13 @@ def measure_memory() -> list[Figure]:
     bytes_per_event = held / timeline.length
     details = f"a timeline of {steps:,} events, with its frames, logs and stores"
     goal = at_most(bytes_per_event, 500, "bytes")
-    return [
-        Figure(
-            "Memory per event that can be rewound to",
-            f"{bytes_per_event:.0f} bytes",
-            details,
-            True,
-            goal,
-        )
-    ]
+    yield Figure(
+        "Memory per event that can be rewound to",
+        f"{bytes_per_event:.0f} bytes",
+        details,
+        True,
+        goal,
+    )
 
 
 def long_timeline(steps: int) -> Timeline:
@@ -237,7 +220,7 @@ def long_timeline(steps: int) -> Timeline:
     return timeline
 
 
-def measure_determinism(seeds: int) -> list[Figure]:
+def measure_determinism(seeds: int) -> Iterator[Figure]:
     """Whether a seed gives the same run twice."""
     same = 0
     for seed in range(1, seeds + 1):
@@ -247,7 +230,7 @@ def measure_determinism(seeds: int) -> list[Figure]:
         "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` sets their number"
     )
     goal = "" if same >= seeds else "all"
-    return [Figure("Same seed, same digest", f"{same:,} of {seeds:,}", details, True, goal)]
+    yield Figure("Same seed, same digest", f"{same:,} of {seeds:,}", details, True, goal)
 
 
 def short_run_digest(seed: int) -> str:
@@ -262,7 +245,7 @@ def short_run_digest(seed: int) -> str:
 WRITES = 2_000
 
 
-def compare_with_pysyncobj() -> list[Figure]:
+def compare_with_pysyncobj() -> Iterator[Figure]:
     """Committed writes per second, compared with PySyncObj, another Python Raft library.
 
     Single writes measure the protocol, and 500 concurrent writes measure batching. PySyncObj sends
@@ -271,27 +254,19 @@ def compare_with_pysyncobj() -> list[Figure]:
     is_installed = find_spec("pysyncobj") is not None
     if not is_installed:
         print("To compare with PySyncObj, install it: `pip install pysyncobj`.\n")
-    figures: list[Figure] = []
     for batch_size, label in ((1, "one at a time"), (500, "500 at a time")):
         details = f"three members in one process, CPU time of {WRITES:,} writes, {label}"
         ours = WRITES / median(time_learnetcd_writes(batch_size) for _ in range(3))
-        figures.append(
-            Figure(
-                f"Writes per second, {label}",
-                f"{ours:,.0f}",
-                f"{details}; simulated network and disk",
-            )
+        yield Figure(
+            f"Writes per second, {label}", f"{ours:,.0f}", f"{details}; simulated network and disk"
         )
         if is_installed:
             theirs = WRITES / median(time_pysyncobj_writes(batch_size) for _ in range(3))
             value = f"{ours / theirs:.2f} x"
-            figures += [
-                Figure(
-                    "... with PySyncObj", f"{theirs:,.0f}", f"{details}; loopback sockets, no disk"
-                ),
-                Figure(f"Writes per second, {label}, PySyncObj = 1", value, details, True),
-            ]
-    return figures
+            yield Figure(
+                "... with PySyncObj", f"{theirs:,.0f}", f"{details}; loopback sockets, no disk"
+            )
+            yield Figure(f"Writes per second, {label}, PySyncObj = 1", value, details, True)
 
 
 def time_learnetcd_writes(batch_size: int) -> float:

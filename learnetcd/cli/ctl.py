@@ -48,7 +48,7 @@ def run_command_line(execute: Callable[[list[str]], None], args: Sequence[str]) 
     """Run a command line, and print its error if it fails."""
     use_utf_8()
     try:
-        execute([decode_argument(arg) for arg in args])
+        execute([bytes_to_text(os.fsencode(arg)) for arg in args])  # as UTF-8, in any locale
     except CommandEnded as end:
         print_error(end.text)
         return end.exit_code
@@ -60,8 +60,3 @@ def use_utf_8() -> None:
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="surrogateescape")
-
-
-def decode_argument(arg: str) -> str:
-    """Decode an argument as UTF-8; other bytes become surrogates."""
-    return bytes_to_text(os.fsencode(arg))

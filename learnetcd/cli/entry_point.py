@@ -19,7 +19,7 @@ from learnetcd import compiled
 from learnetcd.cli import streams
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.cli.parser import build_parser
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.garbage_collection import import_at_startup
 from learnetcd.old_names.command_line import with_current_names
 from learnetcd.resource_limits import exhaustion_message
@@ -101,12 +101,7 @@ def use_compiled_core(argv: list[str], *, cpu_intensive: bool) -> None:
 
 def first_exception(group: BaseExceptionGroup[BaseException]) -> BaseException:
     """Return the first exception, preferring Ctrl+C to any failures that it caused."""
-    interrupts, others = group.split(KeyboardInterrupt)
-    error: BaseException | None = interrupts or others
-    while isinstance(error, BaseExceptionGroup):
-        error = error.exceptions[0]
-    assert error is not None, "a group has a member"
-    return error
+    return unwrap_exception_group(group.subgroup(KeyboardInterrupt) or group)
 
 
 def import_handler(name: str) -> Callable[..., int]:

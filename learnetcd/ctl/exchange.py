@@ -21,7 +21,7 @@ import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 from types import MappingProxyType
 
@@ -70,10 +70,6 @@ class Request:
     def url(self, endpoint: Endpoint) -> str:
         """Return the whole URL, for curl."""
         return endpoint.text.rstrip("/") + self.target()
-
-    def with_time_limit(self) -> Request:
-        """Return the same request with a time limit."""
-        return replace(self, waits=False)
 
     @property
     def redacted_body(self) -> str:

@@ -25,6 +25,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from http import HTTPStatus
 
 from learnetcd.ctl import keys
@@ -199,7 +200,7 @@ def explain_watch_event(node: keys.Node, client: EndpointClient) -> str:
     request = keys.watch(node.key, wait_index=node.modified_index, recursive=True)
     try:
         # No wait: the event is in the history.
-        event = keys.parse_result(client.send_request(request.with_time_limit()))
+        event = keys.parse_result(client.send_request(replace(request, waits=False)))
     except RequestError:
         return "The event is no longer in the member's history."
     if event.node.modified_index != node.modified_index:

@@ -231,9 +231,14 @@ class HttpClient:
             connection = self._idle_connection(url) or await self._connect(url)
             all_headers = {**self._headers, **(headers or {})}
             on_progress = partial(extend_deadline, limit, stall_timeout_s)
-            return await self._send_request(
-                url, connection, method, path, all_headers, body, on_progress
-            )
+            try:
+                head = await connection.send_request(method, path, all_headers, body, on_progress)
+                response_body = await connection.read_body()
+            except BaseException:
+                connection.close()
+                raise
+            self._return_to_pool(url, connection)
+            return HttpResponse(head.status, head.headers, response_body)
 
     def _idle_connection(self, url: str) -> ClientConnection | None:
         """Return an idle connection that the server has not closed, if there is one.
@@ -259,25 +264,6 @@ class HttpClient:
                 )
         except trio.TooSlowError:
             raise NotConnectedError(f"connection timed out after {limit_s:g} s") from None
-
-    async def _send_request(
-        self,
-        url: str,
-        connection: ClientConnection,
-        method: str,
-        path: str,
-        headers: Mapping[str, str],
-        body: bytes | StreamedBody,
-        on_progress: Callable[[], None],
-    ) -> HttpResponse:
-        try:
-            head = await connection.send_request(method, path, headers, body, on_progress)
-            response_body = await connection.read_body()
-        except BaseException:
-            connection.close()
-            raise
-        self._return_to_pool(url, connection)
-        return HttpResponse(head.status, head.headers, response_body)
 
     def _return_to_pool(self, url: str, connection: ClientConnection) -> None:
         """Return a connection to the pool, if it can be reused."""
@@ -306,12 +292,11 @@ class HttpClient:
             try:
                 all_headers = {**self._headers, **headers}
                 on_progress = partial(extend_deadline, limit, stall_timeout_s)
-                return await connection.send_request(
-                    method, path, all_headers, body, on_progress
-                ), connection
+                head = await connection.send_request(method, path, all_headers, body, on_progress)
             except BaseException:
                 connection.close()
                 raise
+            return head, connection
 
     @asynccontextmanager
     async def stream(

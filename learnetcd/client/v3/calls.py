@@ -33,7 +33,7 @@ from learnetcd.core.wire.rpcpb.errors import (
     AUTH_NOT_ENABLED,
     AUTH_OLD_REVISION,
     INVALID_TOKEN,
-    Code,
+    UNKNOWN_OUTCOME_CODES,
 )
 from learnetcd.etcd.v3.gateway_errors import parse_status
 from learnetcd.etcd.v3.message_json import read_message, to_json
@@ -45,14 +45,6 @@ MessageT = TypeVar("MessageT", bound=Message)
 JSON_HEADERS = {"Content-Type": "application/json"}
 REQUIRE_LEADER_HEADERS = {"Grpc-Metadata-hasleader": "true"}
 """Asks the member to end the call if it loses its leader, since it would send no more events."""
-UNKNOWN_OUTCOME_CODES = {
-    Code.CANCELED,
-    Code.UNKNOWN,
-    Code.DEADLINE_EXCEEDED,
-    Code.INTERNAL,
-    Code.UNAVAILABLE,
-}
-"""Error codes that indicate a failed member. Another member may still respond."""
 
 STALE_TOKEN_ERRORS = {INVALID_TOKEN.message, "auth: invalid auth token", AUTH_OLD_REVISION.message}
 """Errors that change nothing and require a new token, because the old one has expired or the users
@@ -111,10 +103,8 @@ class Caller:
     ) -> Stream[MessageT]:
         """Start a streaming call to one member. The caller must close the stream."""
         self._token = None  # a stale token would only produce "permission denied"
-        headers, body = (
-            {**await self._headers(), **REQUIRE_LEADER_HEADERS},
-            to_json(request).encode(),
-        )
+        headers = {**await self._headers(), **REQUIRE_LEADER_HEADERS}
+        body = to_json(request).encode()
         begin = self.members.transport.start_request
         head, rest = await begin(url, "POST", f"/v3/{path}", headers, body)
         return Stream(url, head.status, rest, response_type)

@@ -18,7 +18,7 @@ from learnetcd.ctl import completion as of_v2
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import CommandEnded, RequestError
-from learnetcd.ctl.flags import Flag, UsageError, Value
+from learnetcd.ctl.flags import UsageError, Value
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.ctl.v3.gateway import send_request
@@ -54,22 +54,14 @@ def candidates(
     group = args[0] if args and program.is_group(args[0]) else ""
     verb = program.find(" ".join(args[:2] if group else args[:1]))
     if last.startswith("-"):
-        return sorted(
-            name
-            for name in map(long_flag_name, verb.flags if verb else program.flags)
-            if name.startswith(last)
-        )
+        names = (f"--{flag.name}" for flag in (verb or program).flags)
+        return sorted(name for name in names if name.startswith(last))
     if verb is None:
         if len(args) > bool(group):
             return []
         return [name for name in program.subcommands(group) if name.startswith(last)]
     find_keys = find_keys or complete_key
     return find_keys({**global_flags, **flags}, last) if verb.name in KEY_VERBS else []
-
-
-def long_flag_name(flag: Flag) -> str:
-    """Return the long name of a flag."""
-    return f"--{flag.name}"
 
 
 def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:

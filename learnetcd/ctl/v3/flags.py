@@ -67,15 +67,11 @@ def parse_value(flag: Flag, text: str) -> Value:
         case FlagKind.TEXT:
             return text
         case FlagKind.SWITCH:
-            value, reason = (
-                parse_bool(text),
-                f"strconv.ParseBool: parsing {go_quote(text)}: invalid syntax",
-            )
+            value = parse_bool(text)
+            reason = f"strconv.ParseBool: parsing {go_quote(text)}: invalid syntax"
         case FlagKind.NUMBER:
-            value, reason = (
-                parse_int(text),
-                f"strconv.ParseInt: parsing {go_quote(text)}: invalid syntax",
-            )
+            value = parse_int(text)
+            reason = f"strconv.ParseInt: parsing {go_quote(text)}: invalid syntax"
         case FlagKind.DURATION:
             value, reason = parse_duration(text), f"time: invalid duration {go_quote(text)}"
     if value is None:

@@ -74,9 +74,7 @@ def send_streaming(
     limit_s: float = 0,
 ) -> MessageT:
     """Like `send_request`, for a streaming call that returns one response per request."""
-    return check_response_size(
-        client, parse_stream_line(fetch_body(client, path, request, limit_s=limit_s), response)
-    )
+    return parse_stream_line(client, fetch_body(client, path, request, limit_s=limit_s), response)
 
 
 def fetch_body(client: EndpointClient, path: str, request: Message, *, limit_s: float = 0) -> bytes:
@@ -109,15 +107,11 @@ def stream_responses(
     try:
         for chunk in client.stream_body(stream):
             *lines, unfinished = (unfinished + chunk).split(b"\n")
-            yield from (
-                check_response_size(client, parse_stream_line(line, response))
-                for line in lines
-                if line
-            )
+            yield from (parse_stream_line(client, line, response) for line in lines if line)
     except AllEndpointsFailedError as failure:
         raise error_to_report(failure) from None
     if unfinished:
-        yield check_response_size(client, parse_stream_line(unfinished, response))
+        yield parse_stream_line(client, unfinished, response)
 
 
 def check_response_size(client: EndpointClient, response: MessageT) -> MessageT:
@@ -147,12 +141,13 @@ def http_request(path: str, message: Message, *, limit_s: float = 0) -> Request:
     )
 
 
-def parse_stream_line(line: bytes, response: type[MessageT]) -> MessageT:
+def parse_stream_line(client: EndpointClient, line: bytes, response: type[MessageT]) -> MessageT:
     """Read a line of a stream; `RequestError` if it is an error."""
     try:
-        return read_message(response, json.loads(line)["result"], response.__name__)
+        message = read_message(response, json.loads(line)["result"], response.__name__)
     except (ValueError, LookupError, TypeError):  # a InvalidJsonError is a ValueError
         raise parse_error(line) from None
+    return check_response_size(client, message)
 
 
 # --- errors -------------------------------------------------------------------------------------

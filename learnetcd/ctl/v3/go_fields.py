@@ -91,11 +91,8 @@ def fields_of(response: Message) -> Iterator[Field]:
         case LeaseGrantResponse() | LeaseKeepAliveResponse():
             yield from (("ID", response.ID), ("TTL", response.TTL))
         case LeaseTimeToLiveResponse():
-            yield from (
-                ("ID", response.ID),
-                ("TTL", response.TTL),
-                ("GrantedTTL", response.grantedTTL),
-            )
+            yield from (("ID", response.ID), ("TTL", response.TTL))
+            yield "GrantedTTL", response.grantedTTL
             yield from (("Key", key) for key in response.keys)
         case LeaseLeasesResponse():
             yield from (("ID", lease.ID) for lease in response.leases)
@@ -106,10 +103,8 @@ def fields_of(response: Message) -> Iterator[Field]:
         case AuthRoleGetResponse():
             for permission in response.perm:
                 # etcdctl prints two spaces here. An unknown type is printed as a number.
-                yield (
-                    "PermType",
-                    Unquoted(f" {getattr(permission.permType, 'name', permission.permType)}"),
-                )
+                kind = getattr(permission.permType, "name", permission.permType)
+                yield "PermType", Unquoted(f" {kind}")
                 yield from (("Key", permission.key), ("RangeEnd", permission.range_end))
         case AlarmResponse():
             for alarm in response.alarms:

@@ -68,14 +68,8 @@ def execute_verb(
         call_settings = settings({"write-out": flag_values.get("write-out", "simple")})
     if program is not CTL:
         report_unsupported_flags(flag_values, needs_server=needs_server(verb, flag_values))
-    call = Call(
-        call_settings,
-        flag_values,
-        arguments,
-        host().connect(call_settings),
-        flag_values,
-        program.name,
-    )
+    client = host().connect(call_settings)
+    call = Call(call_settings, flag_values, arguments, client, flag_values, program.name)
     if flag_values.get("explain"):
         run_and_explain(call.client, partial(run_verb, verb, call))
     else:

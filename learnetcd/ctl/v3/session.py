@@ -24,7 +24,11 @@ from threading import Event, Thread
 from typing import TypeVar
 
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import AUTH_OLD_REVISION, INVALID_TOKEN, Code
+from learnetcd.core.wire.rpcpb.errors import (
+    AUTH_OLD_REVISION,
+    INVALID_TOKEN,
+    UNKNOWN_OUTCOME_CODES,
+)
 from learnetcd.core.wire.rpcpb.lease import (
     LeaseGrantRequest,
     LeaseGrantResponse,
@@ -44,13 +48,6 @@ MessageT = TypeVar("MessageT", bound=Message)
 RETRY_S = 0.1
 FIRST_LIMIT_S = 1.0
 """How long to wait for a member before trying the next. Each timeout increases this by 50%."""
-MEMBER_FAILED = {
-    Code.CANCELED,
-    Code.UNKNOWN,
-    Code.DEADLINE_EXCEEDED,
-    Code.INTERNAL,
-    Code.UNAVAILABLE,
-}
 
 
 def now() -> float:
@@ -174,7 +171,7 @@ def retry(
             is_token_stale = rejected.status in (INVALID_TOKEN, AUTH_OLD_REVISION)
             if is_token_stale and call.settings.username:
                 needs_token = True
-            elif rejected.status.code not in MEMBER_FAILED:
+            elif rejected.status.code not in UNKNOWN_OUTCOME_CODES:
                 raise
             if now() >= give_up_at:
                 raise

@@ -50,12 +50,12 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
     commit = int(status["commit"])
     voters = " ".join(map(str, members))
     return UNKNOWN_STATUS | {
-        "id": parse_hex_id(identity["id"]),
+        "id": int(identity["id"], 16),
         "name": str(identity["name"]),
         "role": ROLES[status["raftState"]],
         "term": int(status["term"]),
-        "vote": parse_hex_id(status["vote"]),
-        "leader": parse_hex_id(status["lead"]),
+        "vote": int(status["vote"], 16),
+        "leader": int(status["lead"], 16),
         "votes_needed": majority(len(members)),
         "peers": [
             peer_status(*item) for item in status["progress"].items() if item[0] != identity["id"]
@@ -76,7 +76,7 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
 
 def v2_identity(pages: Mapping[str, Json]) -> tuple[Json, list[int]]:
     """Return the member's ID and name, and the IDs of the voters."""
-    members = [parse_hex_id(member["id"]) for member in pages["/v2/members"]["members"]]
+    members = [int(member["id"], 16) for member in pages["/v2/members"]["members"]]
     return pages["/v2/stats/self"], members
 
 
@@ -89,15 +89,10 @@ def v3_identity(pages: Mapping[str, Json]) -> tuple[Json, list[int]]:
     return {"id": f"{member_id:x}", "name": names.get(member_id, "")}, voters
 
 
-def parse_hex_id(text: str) -> int:
-    """Parse an ID in etcd's hexadecimal format."""
-    return int(text, 16)
-
-
 def peer_status(member: str, progress: Json) -> dict[str, Any]:
     """Convert the leader's record of a peer's replication progress."""
     return {
-        "member": parse_hex_id(member),
+        "member": int(member, 16),
         "next_index": int(progress["next"]),
         "match_index": int(progress["match"]),
         "mode": MODES.get(progress["state"], str(progress["state"])),

@@ -101,9 +101,7 @@ class LiveSession(Session):
         except UserError:
             self._remove_temp_folder()
             raise
-        self.client_urls = tuple(
-            member_settings.listen_client_urls[0] for member_settings in settings
-        )
+        self.client_urls = tuple(member.listen_client_urls[0] for member in settings)
         """The client URL of each member."""
         self._proxy_settings = proxy_settings(Path(folder), settings) if proxy else None
         self.proxy_url = self._proxy_settings.listen_client_urls[0] if self._proxy_settings else ""

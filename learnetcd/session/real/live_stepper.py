@@ -87,7 +87,7 @@ class LiveStepper(Stepper):
         """List the possible next steps, with admissible requests first and held requests last."""
         first, waiting = self._admissible_requests(), self._steppable_requests()
         held = [
-            item
+            admit_choice(*item)
             for item in self.waiting_requests
             if item not in waiting and self.cursor.world.alive(item[0])
         ]
@@ -95,10 +95,7 @@ class LiveStepper(Stepper):
             *(admit_choice(*item) for item in first),
             *simulated,
             *(admit_choice(*item) for item in waiting if item not in first),
-            *(
-                replace(admit_choice(*item), text=f"held: {admit_choice(*item).text}")
-                for item in held
-            ),
+            *(replace(choice, text=f"held: {choice.text}") for choice in held),
         )
 
     def deliverable_requests(self) -> list[WaitingRequest]:

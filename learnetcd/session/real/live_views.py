@@ -111,7 +111,8 @@ class LiveDetails:
 
     def client(self, view: ClientView, record: ClientRecord) -> ClientView:
         """A client with the bytes that were captured at the socket."""
-        return replace(view, exchange=partial(self._exchange_view, record))
+        captured = (record.member, record.request_id, record.request, record)
+        return replace(view, exchange=partial(self._captured_exchange, *captured))
 
     def waiting_client_view(self, member: int, submitted: RequestSubmitted) -> ClientView:
         """A client whose request waits at the member's gate."""
@@ -158,10 +159,6 @@ class LiveDetails:
         return FileView(f"{folder}/member/", ""), *log, *snap
 
     # -- clients ------------------------------------------------------------------------------
-
-    def _exchange_view(self, record: ClientRecord) -> ExchangeView:
-        number, member = record.request_id, record.member
-        return self._captured_exchange(member, number, record.request, record)
 
     def _captured_exchange(
         self, member: int, number: int, request: Request, record: ClientRecord | None = None

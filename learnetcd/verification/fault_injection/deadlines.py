@@ -56,12 +56,8 @@ def check_deadline_values(responses: Sequence[V2Response]) -> Iterator[str]:
     """Each deadline must be one TTL after some moment between call and response."""
     for response in responses:
         if response.deadline is not None and response.request.ttl is not None:
-            begin = response.deadline - response.request.ttl
-            if (
-                not response.called - CLOCK_TOLERANCE_S
-                <= begin
-                <= response.returned + CLOCK_TOLERANCE_S
-            ):
+            begin, slack = response.deadline - response.request.ttl, CLOCK_TOLERANCE_S
+            if not response.called - slack <= begin <= response.returned + slack:
                 yield (
                     f"{response.client} requested {response.request} between {response.called:.2f} "
                     f"and {response.returned:.2f}, but got the deadline {response.deadline:.2f}"

@@ -186,7 +186,9 @@ class FaultTest:
     def _start_relays_and_watchers(self, nursery: trio.Nursery) -> None:
         """Start the relays and watchers."""
         for process, address in zip(self._members.all, self._addresses, strict=True):
-            port, target = (port_of(url) for url in (address.public_url, address.peer_url))
+            port, target = (
+                int(url.rpartition(":")[2]) for url in (address.public_url, address.peer_url)
+            )
             nursery.start_soon(self.trial.network.relay, process.name, port, target)
         for number in range(1, CHAINS + 1):
             rng = Random(f"{self._seed} watcher {number}")
@@ -303,11 +305,6 @@ def is_idle(stores: dict[str, Json]) -> bool:
     is_last = keys[END]["modifiedIndex"] == first["etcd_index"]
     has_deadline = any("expiration" in leaf for leaf in keys.values())
     return is_last and not has_deadline and all(other == first for other in others)
-
-
-def port_of(url: str) -> int:
-    """The port in one of our own URLs, which all have one."""
-    return int(url.rpartition(":")[2])
 
 
 def error_messages(group: BaseExceptionGroup[GuaranteeViolatedError]) -> Iterator[str]:

@@ -209,12 +209,7 @@ def learnetcd_process(folder: Path, member: LocalMember) -> MemberProcess:
     """A member of learnetcd, started by the launcher."""
     faults = folder / f"{member.name}.faults"
     faults.mkdir()
-    launcher = (
-        sys.executable,
-        "-m",
-        "learnetcd.verification.fault_injection.launcher",
-        str(faults),
-    )
+    launcher = (sys.executable, "-m", f"{__package__}.launcher", str(faults))
     started = LocalMember(member.name, member.client_url, (*launcher, *member.command[1:]))
     return MemberProcess(started, folder / member.name, faults, folder / f"{member.name}.journal")
 

@@ -82,14 +82,7 @@ def check_mutant(mutant: Mutant, seconds: float) -> MutantResult:
         if "found" in report:
             seed = report["seed"]
             where = f"seed {seed}, {steps:,.0f} steps"
-            repeat_args: tuple[str, ...] = (
-                "swarm",
-                str(seed),
-                str(seed + 1),
-                "1",
-                "inf",
-                mutant.hint,
-            )
+            repeat_args = ("swarm", str(seed), str(seed + 1), "1", "inf", mutant.hint)
             return MutantResult(
                 mutant.id, report["found"], report["sentence"], where, spent, repeat_args
             )
@@ -103,9 +96,9 @@ def check_mutant(mutant: Mutant, seconds: float) -> MutantResult:
             spent += last["cpu"]
             if "found" in last:
                 where = f"after {seeds} seeds"
-                repeat_args = (check, last["scene"] if check == "scenes" else last["sentence"])
+                name = last["scene"] if check == "scenes" else last["sentence"]
                 return MutantResult(
-                    mutant.id, last["found"], last["sentence"], where, spent, repeat_args
+                    mutant.id, last["found"], last["sentence"], where, spent, (check, name)
                 )
     return MutantResult(mutant.id, "", "", f"{seeds} seeds", spent)
 

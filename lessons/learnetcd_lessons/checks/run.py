@@ -127,11 +127,11 @@ class Run:
 
     def events(self, *kinds: type[Kind]) -> list[TimedEvent[Kind]]:
         """All trace events of some kinds, in order."""
-        matching: list[TimedEvent[Kind]] = []
-        for timed in self._events:
-            if isinstance(timed.event, kinds):
-                matching.append(TimedEvent(timed.step, timed.at_ms, timed.member, timed.event))
-        return matching
+        return [
+            TimedEvent(timed.step, timed.at_ms, timed.member, timed.event)
+            for timed in self._events
+            if isinstance(timed.event, kinds)
+        ]
 
     def decisions_of_type(self, kind: type[DecisionType]) -> list[DecisionType]:
         """All decisions of a kind, in order."""

@@ -6,6 +6,7 @@ While the cluster runs, a timer advances it by some milliseconds and then draws 
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
 import re
 import signal
@@ -121,7 +122,7 @@ class Application(TerminalApp[int]):
         self.call_after_refresh(Session.scenes)  # preload them for S
         self.call_after_refresh(import_module, FIGURES_MODULE)  # preload it for p
         self.call_after_refresh(import_module, CONSOLE_MODULE)  # preload it for $
-        self.call_after_refresh(garbage_collection.freeze)  # everything so far is long-lived
+        self.call_after_refresh(gc.freeze)  # everything so far is long-lived
 
     def on_unmount(self) -> None:
         """Restore the garbage collector's setting, since our timer has stopped."""

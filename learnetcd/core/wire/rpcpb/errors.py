@@ -37,6 +37,12 @@ class Code(IntEnum):
     UNAUTHENTICATED = 16
 
 
+UNKNOWN_OUTCOME_CODES = frozenset(
+    {Code.CANCELED, Code.UNKNOWN, Code.DEADLINE_EXCEEDED, Code.INTERNAL, Code.UNAVAILABLE}
+)
+"""Error codes that indicate a failed member. Another member may still respond."""
+
+
 @fast_dataclass(frozen=True, slots=True)
 class Status:
     """The outcome of a call."""

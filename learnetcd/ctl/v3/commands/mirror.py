@@ -55,10 +55,8 @@ REPORT_S = 30
 
 def make_mirror(call: Call) -> None:
     """Copy all keys, then each change, until Ctrl+C."""
-    prefix, dest_prefix = (
-        text_to_bytes(call.text("prefix")),
-        text_to_bytes(call.text("dest-prefix")),
-    )
+    prefix = text_to_bytes(call.text("prefix"))
+    dest_prefix = text_to_bytes(call.text("dest-prefix"))
     is_at_the_root = call.bool_flag("no-dest-prefix")
     if dest_prefix and is_at_the_root:
         problem = "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time"

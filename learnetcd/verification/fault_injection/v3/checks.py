@@ -99,12 +99,8 @@ def check_unexplained_deletes(
     for change in changes:
         revision, key = change.pair.mod_revision, to_bytes(change.pair.key)
         before = states[revision - 1].get(key)
-        if (
-            change.is_removal
-            and revision not in requested_revisions
-            and before
-            and not before.lease
-        ):
+        is_unrequested = change.is_removal and revision not in requested_revisions
+        if is_unrequested and before and not before.lease:
             unknown_deletes[key] -= 1
             if unknown_deletes[key] < 0:
                 yield f"{before} was deleted at revision {revision}, but no client requested that"

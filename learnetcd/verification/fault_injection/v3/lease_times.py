@@ -37,7 +37,7 @@ from learnetcd.verification.fault_injection.v3.lease_clients import TTL_S
 def check_leases(history: V3History, changes: Sequence[Change]) -> Iterator[str]:
     """Report all keys that disappeared too early or too late."""
     gone = {change.pair.key: change.pair.mod_revision for change in changes if change.is_removal}
-    last_write_times = last_write_time_by_term(history.responses)
+    last_write_times = {write.term: write.called for write in leader_writes(history.responses)}
     earliest_expiries, latest_expiries = [], []
     for key, lease in history.leases.items():
         end = earliest_expiry(lease, last_write_times)
@@ -58,11 +58,6 @@ def check_leases(history: V3History, changes: Sequence[Change]) -> Iterator[str]
     yield from check_late_expiry(history.responses, latest_expiries, ALLOWANCE_S + TTL_S)
 
 
-def last_write_time_by_term(responses: Sequence[OrderedResponse]) -> dict[int, float]:
-    """For each term, the call time of the last write that its leader is known to have committed."""
-    return {response.term: response.called for response in leader_writes(responses)}
-
-
 def earliest_expiry(lease: LeaseRecord, last_write_times: Mapping[int, float]) -> float:
     """The earliest time at which the lease may expire."""
     grant, *renewals = lease.renewals
@@ -76,10 +71,8 @@ def earliest_expiry(lease: LeaseRecord, last_write_times: Mapping[int, float]) -
 
 def had_one_leader(responses: Sequence[OrderedResponse], grant: Renewal, end: float) -> bool:
     """Whether all responses during a lease's lifetime have the same term."""
-    return (
-        len({response.term for response in responses if grant.called <= response.returned <= end})
-        <= 1
-    )
+    terms = {response.term for response in responses if grant.called <= response.returned <= end}
+    return len(terms) <= 1
 
 
 def check_not_expired_early(key: str, lease: LeaseRecord, end: float) -> Iterator[str]:

@@ -88,9 +88,8 @@ class ServiceLockHolder(LockHolder):
         with trio.move_on_after(self.rng.uniform(0.5, 1.5) * LOCK_CALL_TIMEOUT_S):
             with suppress(NoResponseError):
                 url = self.rng.choice(self.urls)
-                if (
-                    await client.request(url, "POST", "/v3/lock/lock", JSON_HEADERS, body)
-                ).status == 200:
+                response = await client.request(url, "POST", "/v3/lock/lock", JSON_HEADERS, body)
+                if response.status == 200:
                     return True
             await trio.sleep(RECONNECT_PAUSE_S)
         return False
