@@ -78,7 +78,7 @@ class PromptBridge:
         prompt = self._controller.prompt
         lines = prompt.lines()
         position, ids = self._progress()
-        commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
+        script = self._transcript.commands
         return {
             "is_open": self.is_open,
             "lines": [line_state(line) for line in fit_tables(lines[-MAX_LINES:])],
@@ -87,7 +87,8 @@ class PromptBridge:
             "is_exercise": self._controller.session.full().history.check_goal is not None,
             "received": self._received,
             "typed_at": self._typed_at,
-            "commands": [with_real_ids(line, ids) for line in commands],
+            "commands": [with_real_ids(line.removeprefix(INPUT), ids) for line in script],
+            "inputs": [at for at, line in enumerate(script) if line.startswith(INPUT)],
             "position": position,
             "is_next_ready": self._can_run_command(position),
             "completions": list(self._completions),

@@ -99,7 +99,7 @@ def test_enter_runs_a_transcript_with_terminals_and_typed_input(still_page: Page
     *_, fencing = transcripts(chapter_by_number(15)).values()
     view = StagePage(still_page, fencing)
     field, log = view.stage.get_by_role("textbox"), view.stage.get_by_role("log")
-    for _ in fencing.commands:
+    for _ in (line for line in fencing.commands if not line.startswith(">")):
         field.press("Enter")
         view.wait()
     expect(log).to_contain_text("FAILUREElm$ etcdctl get pricespricesmonday")

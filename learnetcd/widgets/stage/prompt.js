@@ -1,6 +1,6 @@
 // The etcdctl prompt under the picture: what has been printed, and the line that is being typed.
 //
-//     Enter        run the line; on an empty line, the next command of a chapter's transcript
+//     Enter        run the line; on an empty line, the next command of a transcript, with its input
 //     Tab, Right   accept the gray completion
 //     Up, Down     the history
 //     Ctrl+C       abandon the line, or else stop the latest command; Ctrl+Z freezes it, and Ctrl+D ends its input
@@ -173,7 +173,8 @@ export class Prompt {
   }
 
   #drawField() {
-    const { commands, ps1, lines } = this.#state;
+    const { commands, ps1, lines, inputs = [] } = this.#state;
+    const runs = commands.flatMap((_, index) => (inputs.includes(index) ? [] : [index]));
     const [text, next] = [this.#input.value, this.#nextCommand];
     const opening = this.#state.is_exercise ? EXERCISE_INVITATION : INVITATION;
     const invitation = commands.length ? "Now try a command of your own" : lines.length ? "" : opening;
@@ -184,9 +185,9 @@ export class Prompt {
     if (!text && next === "") this.#ghost.textContent = EMPTY_LINE;
     this.#input.placeholder = next === undefined ? invitation : `Enter runs: ${next || EMPTY_LINE}`;
     this.#run.textContent =
-      text || next === undefined || commands.length === 1
+      text || next === undefined || runs.length === 1
         ? "Run"
-        : `Run ${this.#position + 1} of ${commands.length}`;
+        : `Run ${runs.filter((index) => index <= this.#position).length} of ${runs.length}`;
     this.#run.classList.toggle("ready", Boolean(text) || next !== undefined);
     const steps = this.printed.replace(/ +\\\n */g, " ").split(BEFORE_STEP);
     const rest = steps.slice(this.#position).join("").trimEnd();
@@ -236,12 +237,15 @@ export class Prompt {
   }
 
   #submit() {
+    const { commands, inputs } = this.#state;
+    const isScripted = !this.#input.value && this.#nextCommand !== undefined;
     const text = this.#input.value || this.#nextCommand || "";
     if (!text && this.#state.ps1 === EMPTY.ps1 && !this.#pending.length) return;
     this.#recall = { depth: 0, draft: "" };
     this.#heldFrom = Infinity;
     this.#setText("");
     for (const line of text.replace(/\n$/, "").split("\n")) this.#sendLine(line);
+    for (let at = this.#position; isScripted && inputs?.includes(at); at++) this.#sendLine(commands[at]);
   }
 
   /** @param {string} line */

@@ -306,6 +306,8 @@ interface PromptState {
   /** The commands of a chapter's transcript, and the index of the next one. */
   commands: string[];
   position: number;
+  /** The indexes of the commands that are lines of input for the command before them. */
+  inputs?: number[];
   /** The next one is what the prompt waits for: a command, or a line of input. */
   is_next_ready?: boolean;
   /** The whole lines that complete the text of the last `complete` command. */
