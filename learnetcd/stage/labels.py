@@ -10,7 +10,7 @@ from typing import NamedTuple
 from learnetcd.core.raft.entry import Entry
 from learnetcd.simulator.formatting import payload_text
 from learnetcd.simulator.language.storyboard import Labels
-from learnetcd.stage.board import Board, Row, Text
+from learnetcd.stage.board import Board, Card, Row, Text
 from learnetcd.stage.model import Frame
 
 INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
@@ -112,12 +112,12 @@ def label_rows(board: Board, labels: Labels) -> Board:
     """Replace the notes of the labeled rows. A name that the board lacks gets a row of its own."""
 
     def labeled(row: Row) -> Row:
-        is_bad = any(part and part.tone == "bad" for part in (row.card, *row.notes))
+        is_bad = not row.card and any(note.tone == "bad" for note in row.notes)
         notes = (Label(text, "bad" if is_bad else "plain") for text in _texts(labels, row.label))
         return replace(row, notes=tuple(notes)) if row.label in dict(labels) else row
 
     known = {row.label for row in board.rows}
-    added = (Row(f"label {name}", name) for name in dict(labels) if name not in known)
+    added = (Row(f"label {name}", name, Card()) for name in dict(labels) if name not in known)
     description = " ".join([board.description, *(f"{n}: {text}." for n, text in labels if text)])
     return replace(board, rows=tuple(map(labeled, (*board.rows, *added))), description=description)
 

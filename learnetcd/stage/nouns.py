@@ -63,7 +63,7 @@ def names_on_board(board: Board) -> Names:
     rows = {row.id: row for row in board.rows}
     for tile in board.tiles:
         row = rows[tile.row]
-        name = f"{row.label}=" * row.is_code + tile.text
+        name = f"{row.label}=" * row.is_code + tile.text.removeprefix(f"{row.label}=")
         name = name if "=" in name else f"{row.label.partition(',')[0]}'s {name}"
         others = names[name].elements if name in names else ()
         names[name] = Noun(name, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))

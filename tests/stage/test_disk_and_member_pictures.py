@@ -149,7 +149,7 @@ def test_a_stale_read_turns_its_client_red():
 
 def test_a_watcher_that_has_seen_revisions_beyond_a_restored_store_turns_red():
     ann = next(row for row in chapter_board(19, "revision-reused").rows if row.label == "Ann")
-    assert [line.text for line in ann.card.lines] == ["has x=3", "but revision 4 is gone"]
+    assert [line.text for line in ann.card.lines] == ["has color=green", "but revision 4 is gone"]
     assert ann.card.tone == "bad"
 
 

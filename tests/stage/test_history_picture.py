@@ -54,7 +54,7 @@ def assert_well_formed(board: Board) -> None:
 def test_a_stale_read_is_red_and_names_the_deposed_leader_that_served_it():
     board = boards_of(9, "deposed-leader")[-1]
     bob = next(row.card for row in board.rows if row.label == "Bob")
-    assert [line.text for line in bob.lines] == ["got x=1: stale", "S1: cut off, deposed"]
+    assert [line.text for line in bob.lines] == ["serializable read", "S1: cut off, deposed"]
     assert [tile.text for tile in board.tiles if tile.tone == "bad"] == ["got x=1"]
     assert labels(board) == ["takes effect", "stale, from S1"]
     assert row_text(board, "x") == ["x=1", "x=2"]
@@ -134,4 +134,4 @@ def test_a_client_keeps_its_card_when_its_request_scrolls_out():
     for line in ("etcdctl put x 9", "etcdctl get x"):
         Prompt(session).enter(line)
     ann = next(row for row in Stage(session).view().beat.board.rows if row.label == "Ann")
-    assert ann.card.lines[0].text == "put x=2: OK"
+    assert ann.card.lines[0].text == "put x=2"

@@ -113,9 +113,9 @@ def test_a_historical_read_shows_its_revision():
     beats = stage.beats()
     responses = [beat.after.clients[-1].response for beat in beats if beat.kind == "response"]
     assert (responses[0], responses[1], responses[-1]) == (
-        "x=1 at revision 2",
+        "color=red at revision 2",
         "OK",
-        "x=2 at revision 3",
+        "color=blue at revision 3",
     )
 
 

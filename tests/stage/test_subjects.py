@@ -95,14 +95,15 @@ def test_a_violation_names_the_members_and_the_index():
 
 def test_a_restore_shows_the_versions_that_it_undid():
     beat = decisive("revision-reused", 19)
-    assert [tile.text for tile in beat.board.tiles if tile.style == "dashed"] == ["x=2", "x=3"]
+    lost = [tile.text for tile in beat.board.tiles if tile.style == "dashed"]
+    assert lost == ["color=blue", "color=green"]
     assert beat.after.violation == "Two different writes were given revision 3"
 
 
 def test_reads_are_labeled_with_their_kind():
     rows = decisive("consistent-or-available", 21).board.rows
-    notes = [note.text for row in rows if row.card for note in row.notes]
-    assert notes == ["serializable read", "linearizable read"]
+    requests = [row.card.lines[0].text for row in rows if row.card]
+    assert requests == ["put x=2", "serializable read", "linearizable read"]
 
 
 def test_a_deleted_pod_keeps_its_row_while_it_is_replaced():

@@ -92,7 +92,7 @@ def test_arrow_keys_go_back_through_the_versions_of_a_key():
     controller = Controller(session)
     play(Application(controller), "k", "down", "down", "question_mark", size=(80, 24))
     assert controller.explanation is not None
-    assert controller.explanation.title == "Revision 3: put x=2."
+    assert controller.explanation.title == "Revision 3: put color=blue."
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])

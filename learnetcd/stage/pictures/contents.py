@@ -86,9 +86,8 @@ def format_contents(contents: Sequence[str], length: int) -> str:
         hidden = f", {len(contents) - shown} more" if shown < len(contents) else ""
         if len(text := printable(" ".join(contents[:shown]) + hidden)) <= length:
             return text
-    return (
-        count(len(contents), "key") if contents[1:] else fit("".join(contents), length) or "empty"
-    )
+    only = fit("".join(contents), length) or "empty"
+    return count(len(contents), "key") if contents[1:] else only
 
 
 def store_line(member: Member) -> Text:
@@ -113,8 +112,7 @@ def recent_requests(world: World) -> list[ClientRecord]:
 
 
 def _is_watch(record: ClientRecord) -> bool:
-    request = record.request
-    message = request.message if isinstance(request, V3Request) else request
+    message = record.request.message if isinstance(record.request, V3Request) else record.request
     return isinstance(message, WatchRequest | WatchCreateRequest)
 
 

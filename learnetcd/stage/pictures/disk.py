@@ -12,16 +12,17 @@ Left out: the term and the vote, which the WAL also holds, and the file of the v
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable
 from dataclasses import replace
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.messages import InstallSnapshot
 from learnetcd.core.raft.roles import Leader
-from learnetcd.core.tracing import TraceEvent, member_name, replication, storage
+from learnetcd.core.tracing import member_name, replication, storage
 from learnetcd.session.build_views.request_outcomes import entry_request_id, is_read
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk_faults import SOUND
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -37,6 +38,14 @@ MIN_COLUMNS, MAX_COLUMNS = 4, 7
 FREQUENT_SNAPSHOTS = 20
 """With at most this many entries between snapshots, their row is there from the start."""
 
+ON_ITS_WAY = Text("on its way", "active")
+TRANSFER = {
+    storage.StoreRestored: Text("installed"),
+    replication.SnapshotAccepted: Text("received", "active"),
+    replication.SnapshotNotNeeded: Text("not needed"),
+}
+"""What has become of a snapshot, by its receiver's trace event."""
+
 
 class DiskDrawing:
     """Collects the parts of one board."""
@@ -51,7 +60,10 @@ class DiskDrawing:
         existed = self.id in situation.before.member_ids
         self.wal_before = read_wal(situation.before, self.id) if existed else self.wal
         self.events = member_events(situation, self.id)
-        self.has_restarted = self.happened(storage.MemberStarted)
+        self.kinds = {type(event) for event in self.events}
+        self.has_restarted = storage.MemberStarted in self.kinds
+        has_loaded = self.has_restarted or storage.StoreRestored in self.kinds
+        self.has_loaded_snapshot = has_loaded and self.member is not None
         self.erased: Member | None = None
         """The memory that a crash has erased, if the member is down."""
         self.lost: list[Entry] = []
@@ -80,10 +92,6 @@ class DiskDrawing:
         self._draw_client()
         return build_board("log index", map(str, range(self.first, self.last + 1)), self.parts)
 
-    def happened(self, kind: type[TraceEvent]) -> bool:
-        """Whether the member had such an event in this beat."""
-        return any(isinstance(event, kind) for event in self.events)
-
     # -- memory ---------------------------------------------------------------------------------
 
     def _memory_row(self, name: str, note: Text | None) -> None:
@@ -91,8 +99,9 @@ class DiskDrawing:
         if self.member is not None:
             state = f"{world_queries.role_name(self.world, self.id)}, term {self.member.raft.term}"
         group = f"{self.name}'s memory ({state})"
-        notes = (note,) if note else ()
-        self.parts.append(Row(name, name, group=group, notes=notes, evidence=(f"{name} prefix",)))
+        last = self.member.raft.log.last_index if self.member and note else 0
+        notes, evidence = (note,) if note else (), (f"{name} prefix", f"{name} {last}")
+        self.parts.append(Row(name, name, group=group, notes=notes, evidence=evidence))
 
     def _draw_log(self) -> None:
         note = None
@@ -111,7 +120,7 @@ class DiskDrawing:
             if self.has_restarted and self.member:
                 ends = f"WAL {log.last_index}", f"log {log.last_index}"
                 self.parts.append(Arrow("load log", *ends, "load"))
-            elif self.happened(replication.SnapshotNotNeeded):
+            elif replication.SnapshotNotNeeded in self.kinds:
                 note = Text("kept")
             elif log.last_index > log.commit_index:
                 is_known = self._entry_color(log.entry(log.last_index)) == "good"
@@ -129,18 +138,13 @@ class DiskDrawing:
         for row, keys in stores.items():
             self._memory_row(row, self._store_note(row, memory))
             if memory.applied_index:
-                text = format_contents(keys, self._space_after(memory.applied_index))
-                tile = self._prefix_tile(row, memory.applied_index, text)
+                tile = self._prefix_tile(row, memory.applied_index, *keys)
                 if self.member is None:
                     tile = replace(tile, tone="muted", style="dashed")
                 self.parts.append(tile)
-        if self._has_loaded_snapshot():
+        if self.has_loaded_snapshot:
             target = f"{next(iter(stores))} prefix"
             self.parts.append(Arrow("load store", "snapshot prefix", target, "load"))
-
-    def _has_loaded_snapshot(self) -> bool:
-        has_loaded = self.has_restarted or self.happened(storage.StoreRestored)
-        return has_loaded and self.member is not None
 
     def _store_note(self, row: str, memory: Member) -> Text | None:
         applied = memory.applied_index
@@ -148,19 +152,17 @@ class DiskDrawing:
             return Text("erased", "bad")
         if not applied:
             return Text("empty", "muted")
-        if self._has_loaded_snapshot():
+        if self.has_loaded_snapshot:
             return None
         indexes = [event.index for event in self.events if isinstance(event, storage.EntryApplied)]
         has_crashed = self.world.machine(self.id).incarnation > 1
         if has_crashed and indexes[:1] == [self.wal.replaced_index + 1]:
             return Text(f"replayed up to {applied}", "active")
-        if row != "v2 store" and not memory.v3.store.is_new and not self._is_about_raft():
+        setup = self.world.setup  # the Raft paper has log indexes, but no revisions
+        follows_paper = setup.api == V3 and setup.profile == "paper"
+        if row != "v2 store" and not memory.v3.store.is_new and not follows_paper:
             return Text(f"revision {memory.v3.store.revision}")
         return None
-
-    def _is_about_raft(self) -> bool:
-        """Whether the run follows the Raft paper, which has log indexes but no revisions."""
-        return self.world.setup.api == V3 and self.world.setup.profile == "paper"
 
     # -- disk -----------------------------------------------------------------------------------
 
@@ -205,8 +207,7 @@ class DiskDrawing:
         snapshot = self.wal.snapshot
         if snapshot.index:
             keys = contents.v2_contents(snapshot.state) + contents.v3_contents(snapshot.v3)
-            text = format_contents(keys, self._space_after(snapshot.index))
-            tile = self._prefix_tile("snapshot", snapshot.index, text)
+            tile = self._prefix_tile("snapshot", snapshot.index, *keys)
             self.parts.append(replace(tile, style="filled"))
             self._disk_row("snapshot", None)
         elif self.world.config(self.id).snapshot_entries <= FREQUENT_SNAPSHOTS:
@@ -236,7 +237,8 @@ class DiskDrawing:
         label += " (cut off)" if is_cut else ""
         notes: tuple[Text, ...] = ()
         if sent := self._snapshot_in_transit(peer.id):
-            notes = (self._transfer_note(sent),)
+            kinds = {type(event) for event in member_events(self.situation, sent.receiver)}
+            notes = (next((TRANSFER[k] for k in TRANSFER if k in kinds), ON_ITS_WAY),)
             tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
             self.parts.append(replace(tile, tone=notes[0].tone))
             if sent.sender == self.id:
@@ -255,37 +257,23 @@ class DiskDrawing:
                 return packet.message
         return None
 
-    def _transfer_note(self, sent: InstallSnapshot) -> Text:
-        events = member_events(self.situation, sent.receiver)
-        if any(isinstance(event, storage.StoreRestored) for event in events):
-            return Text("installed")
-        if any(isinstance(event, replication.SnapshotAccepted) for event in events):
-            return Text("received", "active")
-        if any(isinstance(event, replication.SnapshotNotNeeded) for event in events):
-            return Text("not needed", "muted")
-        return Text("on its way", "active")
-
     def _draw_client(self) -> None:
         records = contents.recent_requests(self.world)
         record = contents.current_request(self.situation, records)
         if record is None or record.request_id not in self.situation.client_names:
             return
         response = contents.response_label(record)
-        if record.outcome == "done" and not is_read(record.request):
-            entry = next(self._request_entries(record.request_id), None)
-            if entry is not None and self._is_lost(entry):
-                response = Text("OK, but it is lost", "bad")
+        if record.outcome == "done" and not is_read(record.request) and self._is_lost(record):
+            response = Text("OK, but it is lost", "bad")
         self.parts.append(contents.client_row(self.situation, record, response))
 
-    def _request_entries(self, request_id: int) -> Iterator[Entry]:
-        for world in (self.world, *reversed(self.situation.earlier)):
-            if self.id in world.member_ids:
-                entries = read_wal(world, self.id).entries.values()
-                yield from (entry for entry in entries if entry_request_id(entry) == request_id)
-
-    def _is_lost(self, entry: Entry) -> bool:
-        """Whether the current leader lacks an entry, so that it will never return."""
-        if not (leader := world_queries.leader_of_latest_term(self.world)):
+    def _is_lost(self, record: ClientRecord) -> bool:
+        """Whether the current leader lacks a request's entry, so that it will never return."""
+        worlds = (self.world, *reversed(self.situation.earlier))
+        wals = (read_wal(world, self.id) for world in worlds if self.id in world.member_ids)
+        entries = (entry for wal in wals for entry in wal.entries.values())
+        entry = next((one for one in entries if entry_request_id(one) == record.request_id), None)
+        if not (entry and (leader := world_queries.leader_of_latest_term(self.world))):
             return False
         log = self.world.member(leader).raft.log
         return entry.index >= log.first_index and not log.matches(entry.index, entry.term)
@@ -308,12 +296,10 @@ class DiskDrawing:
         place = f"{row} {entry.index}", row, column, column
         return Tile(*place, entry_label(entry), self._entry_color(entry), "filled", was)
 
-    def _prefix_tile(self, row: str, index: int, text: str) -> Tile:
-        """A tile that stands for all entries up to an index."""
+    def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
+        """A tile that stands for all entries up to an index, with as many words as fit."""
+        text = format_contents(words, max(contents.TILE_LENGTH, 7 * (index - self.first + 1)))
         return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
-
-    def _space_after(self, index: int) -> int:
-        return max(contents.TILE_LENGTH, 7 * (index - self.first + 1))
 
 
 def _last_world_with(situation: BeatContext, member: int) -> World | None:
@@ -329,8 +315,7 @@ def _peer_of(world: World, member: int) -> Member | None:
     followers = role.progress if isinstance(role, Leader) else {}
     if leader != member:
         return world.member(leader) if member in followers else None
-    others = [world.member(id_) for id_ in reversed(world.alive_ids) if id_ != member]
-    others = [other for other in others if other.id in followers]
+    others = (world.member(id_) for id_ in world.alive_ids[::-1] if id_ in {*followers} - {member})
     return min(others, key=lambda other: other.raft.log.last_index, default=None)
 
 

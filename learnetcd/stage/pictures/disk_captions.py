@@ -6,6 +6,9 @@ from learnetcd.core.tracing import member_name, replication, storage
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.stage.pictures.wal import has_torn_record, read_wal
+from learnetcd.stage.sentence import Look, Noun, compose
+
+WAL, STORE, SNAPSHOT = (Noun(row, "plain", (row,)) for row in ("WAL", "store", "snapshot"))
 
 
 def describe(situation: BeatContext) -> str:
@@ -21,28 +24,33 @@ def describe(situation: BeatContext) -> str:
         if not before.alive(member):
             return ""
         if has_torn_record(world, member):
-            return f"{name} loses power during a write, which leaves a torn record in its WAL."
+            return compose("{0} loses power, which leaves a torn record in its {1}.", name, WAL)
         if new.last_index < old.last_index:
-            lost = replication.describe_entries(new.last_index + 1, old.last_index)
-            return f"{name} crashes. It loses its memory, and {lost} from its WAL."
+            lost = _entries(new.last_index + 1, old.last_index, "fault")
+            return compose("{0} crashes. It loses its memory, and {1} from its WAL.", name, lost)
         return f"{name} crashes. It loses its memory, but its disk keeps every entry."
     events = contents.member_events(situation, member)
     kinds = {type(event) for event in events}
     if storage.MemberStarted in kinds:
-        source = "its snapshot and its WAL" if new.replaced_index else "its WAL"
-        return f"{name} starts and reads {source}."
+        source = "its {1} and its {2}." if new.replaced_index else "its {2}."
+        return compose("{0} starts and reads " + source, name, SNAPSHOT, WAL)
     if storage.StoreRestored in kinds:
-        return f"{name} saves the leader's snapshot, and replaces its store with it."
+        return compose("{0} replaces its {1} with the leader's {2}.", name, STORE, SNAPSHOT)
     if new.snapshot.index > old.snapshot.index:
-        effect = " and compacts its log" if storage.LogCompacted in kinds else ""
-        return f"{name} saves a snapshot at index {new.snapshot.index}{effect}."
+        end = " and compacts its log." if storage.LogCompacted in kinds else "."
+        return compose("{0} saves a {1} at index {2}" + end, name, SNAPSHOT, new.snapshot.index)
     if applied := [event.index for event in events if isinstance(event, storage.EntryApplied)]:
-        entries = replication.describe_entries(applied[0], applied[-1])
-        return f"{name} applies {entries} to its store."
+        entries = _entries(applied[0], applied[-1], "committed")
+        return compose("{0} applies {1} to its {2}.", name, entries, STORE)
     if new.synced_index > old.synced_index:
-        entries = replication.describe_entries(old.synced_index + 1, new.synced_index)
-        return f"{name} syncs {entries} to its WAL."
+        entries = _entries(old.synced_index + 1, new.synced_index, "entry")
+        return compose("{0} syncs {1} to its WAL.", name, entries)
     if new.last_index > old.last_index:
-        entries = replication.describe_entries(old.last_index + 1, new.last_index)
-        return f"{name} writes {entries} to its WAL. A crash could still undo that."
+        entries = _entries(old.last_index + 1, new.last_index, "entry")
+        return compose("{0} writes {1} to its WAL. A crash could still undo that.", name, entries)
     return ""
+
+
+def _entries(first: int, last: int, look: Look) -> Noun:
+    tiles = tuple(f"WAL {index}" for index in range(first, last + 1))
+    return Noun(replication.describe_entries(first, last), look, tiles)

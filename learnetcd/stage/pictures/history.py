@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import count as count_from
+from operator import attrgetter
 
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Board, Card, Line, Marker, Part, Row, Text, Tile
@@ -23,6 +24,7 @@ from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.sentence import Actor, Noun, compose
 
 MAX_COLUMNS, MAX_CLIENTS, MAX_KEYS = 7, 4, 2
+BY_START = attrgetter("start")
 
 
 class Chart:
@@ -44,7 +46,7 @@ class Chart:
         self.calls = calls[-MAX_COLUMNS * 2 :]
         while not self._lay_out():
             del self.calls[0]
-        self.latest_calls = {self.names.get(call.id): call for call in sorted(calls, key=_start)}
+        self.latest_calls = {self.names.get(call.id): call for call in sorted(calls, key=BY_START)}
         """By client, including the calls that do not fit."""
         self.has_hidden_calls = len(self.calls) < len(calls)
 
@@ -62,7 +64,7 @@ class Chart:
         points = [point for point in self.points if point in shown or point.call in self.calls]
         self.columns = Columns(self.calls, points)
         self.lanes: dict[str, list[Call]] = {}
-        for call in sorted(self.calls, key=_start):
+        for call in sorted(self.calls, key=BY_START):
             name = self.names.get(call.id)
             for number in count_from(1):
                 label = name if name and number == 1 else f"{name or 'Client'} {number}"
@@ -98,10 +100,6 @@ class Chart:
         """The client on whose row a call is."""
         name = next(name for name, lane in self.lanes.items() if call in lane)
         return Actor(name, (f"client {name}",))
-
-
-def _start(call: Call) -> float:
-    return call.start
 
 
 def draw(situation: BeatContext) -> Board:
@@ -147,8 +145,7 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
         return Row(row, name, Card((Text(text, "muted"),), "muted"))
     card = wording.build_client_card(chart.situation, latest, chart.point_of.get(latest))
     is_open = any(call.is_indeterminate_write and call not in chart.point_of for call in lane)
-    kind = (Text(f"{wording.read_kind(latest)} read", "muted"),) if latest.is_read else ()
-    notes = (Text("may take effect", "active"),) if is_open else kind
+    notes = (Text("may take effect", "active"),) if is_open else ()
     evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
     if latest.is_read and (point := chart.point_of.get(latest)):  # the value that it had to return
         changes = chart.changes.get((latest.is_v3, latest.key), [])

@@ -36,7 +36,7 @@ from learnetcd.stage.pictures.contents import entry_label, format_contents
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.stage.pictures.wal import RECENT_RECORDS
 from learnetcd.stage.reasons import request_kind
-from learnetcd.stage.sentence import Actor, compose
+from learnetcd.stage.sentence import Actor, Noun, compose
 
 HTTP, STORE, RAFT, WAL = "HTTP server", "store", "Raft", "WAL"
 PARTS = {
@@ -92,24 +92,22 @@ class RequestPath:
         tone: Tone = "good" if text in ("commit", "apply") else "active"
         tile = Tile(f"{row} {column}", row, column, column, text, tone)
         self.tiles.append(replace(tile, style="filled") if is_done else tile)
-        self.arrows += [Arrow(f"{source} to {tile.id}", source, tile.id) for source in sources]
+        fans_out = column == 2 and sources == (f"{RAFT} 1",)  # to stages that run in parallel
+        arrows = (Arrow(f"{source} to {tile.id}", source, tile.id) for source in sources)
+        self.arrows += [replace(arrow, starts_vertically=fans_out) for arrow in arrows]
         return tile.id
-
-    def _add_parallel_stage(self, source: str, row: str, text: str, *, is_done: bool) -> str:
-        """Add one of several stages that run in parallel."""
-        stage = self._add_stage(row, 2, text, source, is_done=is_done)
-        self.arrows[-1] = replace(self.arrows[-1], starts_vertically=True)
-        return stage
 
     def _trace_request(self, record: ClientRecord) -> None:
         request, response = contents.request_label(record), contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id
         stage = self._add_stage(HTTP, 0, "receive", row)
-        self.caption = f"{self.name} receives {request}."
+        client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
+        self.caption = compose("{0} receives {1}.", self.name, Noun(request, "entry", (stage,)))
         is_answered = record.outcome in ("done", "refused")
+        is_local = request_kind(record.request) == "local-read"
         if located := _find_entry(self.world, record):
             stage = self._trace_entry(stage, located)
-        elif is_local_read(record) and is_answered:
+        elif is_local and is_answered:
             stage = self._add_stage(STORE, 1, "read", stage)
             idle = (RAFT, WAL, *map(member_name, self.peers))
             self.notes |= dict.fromkeys(idle, Text("not involved", "muted"))
@@ -117,23 +115,17 @@ class RequestPath:
         elif uses_read_index(record):
             stage = self._trace_read(stage, record)
         elif not is_answered:
-            stage = self._add_stage(
-                RAFT, 1, "forward" if self.leader else "wait", stage, is_done=False
-            )
+            action = "forward" if self.leader else "wait"
+            stage = self._add_stage(RAFT, 1, action, stage, is_done=False)
         if is_answered:
             column = max(tile.first for tile in self.tiles) + 1
-            self._add_stage(
-                row, column, response.text, self._add_stage(HTTP, column, "respond", stage)
-            )
+            stage = self._add_stage(HTTP, column, "respond", stage)
+            self._add_stage(row, column, response.text, stage)
             tone = "bad" if is_stale_read(self.world, record) else response.tone
             self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
-            if not is_local_read(record):
-                client = Actor(
-                    self.situation.client_names.get(record.request_id, "the client"), (row,)
-                )
-                self.caption = compose(
-                    "{0} responds to {1}: {2}.", self.name, client, response.text
-                )
+            if not is_local:
+                template = "{0} responds to {1}: {2}."
+                self.caption = compose(template, self.name, client, response.text)
         elif record.outcome == "unknown":
             self.caption = f"The client gets no response to {request}."
 
@@ -144,17 +136,15 @@ class RequestPath:
         appended = self._add_stage(RAFT, 1, "append" if is_leader else "forward", received)
         if not is_leader:
             appended = self._add_stage(member_name(self.leader), 1, "append", appended)
-        self.caption = f"{member_name(self.leader)} appends {label} to its log and replicates it."
+        write, leader = Noun(label, "entry", (appended,)), member_name(self.leader)
+        self.caption = compose("{0} appends {1} to its log and replicates it.", leader, write)
         synced, at_commit = [], self._world_at_commit(entry)
         for member in (self.id, *self.peers):
             row = WAL if member == self.id else member_name(member)
             state = entry_state(world, member, entry)
             if state == MISSING or (member == self.leader and not is_leader):
                 continue
-            if is_leader:
-                stage = self._add_parallel_stage(appended, row, "fsync", is_done=state >= SYNCED)
-            else:
-                stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
+            stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
             was_counted = member in at_commit.member_ids and state >= SYNCED
             if was_counted and entry_state(at_commit, member, entry) >= SYNCED:
                 synced.append(stage)
@@ -164,22 +154,20 @@ class RequestPath:
         if self.record is not None and self.record.outcome == "done":
             state = APPLIED  # even if the member has crashed since
         if state < COMMITTED:
-            is_replaced = _is_replaced(world, self.id, entry)
-            if is_replaced:
+            if _is_replaced(world, self.id, entry):
                 self.tiles[1] = replace(self.tiles[1], text=label, tone="bad", style="dashed")
                 self.notes[RAFT] = Text("overwritten, and never applied", "bad")
-                self.caption = f"Another entry has replaced {label}, which never reached the store."
+                self.caption = compose("Another entry replaces {0} before it is applied.", write)
             else:
                 self.notes[RAFT] = Text(f"not committed: {copies}", "active")
                 if disks:
-                    self.caption = f"{label} is {copies}, and not committed yet."
+                    self.caption = compose("{0} is {1}, and not committed yet.", write, copies)
             return appended
-        if is_leader:
-            stage = self._add_stage(RAFT, 3, "commit", *synced)
-        else:
-            stage = self._add_stage(member_name(self.leader), 3, "commit", *synced)
+        stage = self._add_stage(RAFT if is_leader else leader, 3, "commit", *synced)
+        write = Noun(label, "committed", (stage,))
+        self.caption = compose("A majority has synced {0}, so it is committed.", write)
+        if not is_leader:
             stage = self._add_stage(RAFT, 4, "commit", stage)
-        self.caption = f"A majority has synced {label}, so it is committed."
         return self._add_stage(STORE, 4, "apply", stage) if state == APPLIED else stage
 
     def _world_at_commit(self, entry: Entry) -> World:
@@ -201,7 +189,7 @@ class RequestPath:
             reachable = world_queries.reachable_voters(self.world, self.id)
             peers = [peer for peer in self.peers if peer in reachable]
         replies = [
-            self._add_parallel_stage(asked, member_name(peer), "confirm", is_done=is_confirmed)
+            self._add_stage(member_name(peer), 2, "confirm", asked, is_done=is_confirmed)
             for peer in peers
         ]
         if not is_confirmed:
@@ -211,14 +199,10 @@ class RequestPath:
         return self._add_stage(STORE, 4, "read", stage) if is_answered else stage
 
 
-def is_local_read(record: ClientRecord) -> bool:
-    """Whether a request is a read that one member serves by itself."""
-    return request_kind(record.request) == "local-read"
-
-
 def is_stale_read(world: World, record: ClientRecord) -> bool:
     """Whether a local read has missed a write that was already acknowledged."""
-    return is_local_read(record) and RequestOutcomes(world).describe(record).startswith("stale")
+    is_local = request_kind(record.request) == "local-read"
+    return is_local and RequestOutcomes(world).describe(record).startswith("stale")
 
 
 def uses_read_index(record: ClientRecord) -> bool:
@@ -282,7 +266,7 @@ def draw(situation: BeatContext) -> Board:
     is_syncing = any(tile.row == WAL and tile.style == "outline" for tile in path.tiles)
     if is_syncing and (slow_disk := _slow_disk_note(world, path.id)):
         notes[WAL] = slow_disk
-    group = f"inside {path.name} ({_role(world, path.id)})"
+    group = f"inside {path.name} ({world_queries.role_name(world, path.id)})"
     rows = [_client_row(path)]
     rows += [
         Row(part, part, group=group, notes=(notes[part],) if part in notes else ())
@@ -292,10 +276,6 @@ def draw(situation: BeatContext) -> Board:
     if hidden := len(world.member_ids) - 1 - len(path.peers):
         rows[-1] = replace(rows[-1], notes=(*rows[-1].notes, Text(f"{hidden} more not shown")))
     return build_board("step", COLUMNS, [*rows, *path.tiles, *path.arrows])
-
-
-def _role(world: World, member: int) -> str:
-    return world_queries.role_name(world, member) if world.alive(member) else "crashed"
 
 
 def _slow_disk_note(world: World, member: int) -> Text | None:
@@ -322,7 +302,7 @@ def _client_row(path: RequestPath) -> Row:
 
 def _peer_row(path: RequestPath, peer: int) -> Row:
     world, name = path.world, member_name(peer)
-    label = f"{name} (leader)" if _role(world, peer) == "leader" else name
+    label = f"{name} (leader)" if world_queries.role_name(world, peer) == "leader" else name
     if not world.alive(peer):
         return Row(name, label, Card((Text("crashed", "bad"),), "bad"))
     note, fault = path.notes.get(name), _slow_disk_note(world, peer)

@@ -79,6 +79,7 @@ def describe_rows(board: Board) -> str:
             if tile.row == row.id:
                 place = f" at {label}" if (label := board.columns[tile.first]) else ""
                 texts.append(tile.text + place + " (gone)" * (tile.style == "dashed"))
+        texts += [mark.label for mark in board.markers if mark.row == row.id and mark.label]
         texts += ["skipped: " * (line.style == "struck") + line.text for line in row.texts]
         texts += [f"{row.card.ring.text} on its ring"] if row.card and row.card.ring else []
         name = ", ".join(filter(None, (row.group, row.label))) or "Store"

@@ -58,7 +58,7 @@ def draw(world: World, labels: Collection[str]) -> Board:
     """Draw each member's role, and its signs with these labels."""
     tiles = []
     for column, id_ in enumerate(world.member_ids):
-        role = world_queries.role_name(world, id_) if world.alive(id_) else "down"
+        role = world_queries.role_name(world, id_)
         tiles.append(Tile(f"role {id_}", "role", column, column, role, "plain"))
         for label, (text, is_bad) in measure(world, id_).items():
             if label in labels:

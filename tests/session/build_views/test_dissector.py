@@ -116,5 +116,5 @@ def test_a_v3_entry_is_dissected_field_by_field():
     session = Session.open("v3-history")
     last = session.view().members[0].records(1)[0]
     pieces = {piece.name: piece.text for piece in last.pieces()}
-    assert (pieces["data.data.put.key"], pieces["data.data.put.value"]) == ("x", "3")
+    assert (pieces["data.data.put.key"], pieces["data.data.put.value"]) == ("color", "green")
     assert b"".join(piece.data for piece in last.pieces()) == last.data

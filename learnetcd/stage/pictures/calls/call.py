@@ -133,12 +133,9 @@ def _call_from_record(record: ClientRecord, applied_at: tuple[int, ...]) -> Call
     if isinstance(request, KeyRequest):
         if not history.is_single_key(request):
             return Call(record, None, None, applied_at)
-        if answer is None or (answer.event is None and answer.error is None):
+        if not (answer and (answer.event or answer.error)) or answer.outcome is Outcome.UNKNOWN:
             return Call(record, request, None, applied_at)
-        is_known = answer.outcome is not Outcome.UNKNOWN
-        return Call(
-            record, request, history.to_key_response(answer) if is_known else None, applied_at
-        )
+        return Call(record, request, history.to_key_response(answer), applied_at)
     if not isinstance(request, V3Request):
         return None
     message = request.message

@@ -7,7 +7,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.histories.history import Present
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Card, Text, Tone
+from learnetcd.stage.board import Card, Text
 from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.verdicts import Point, State
 from learnetcd.stage.pictures.contents import fit
@@ -59,33 +59,19 @@ def describe_fault_during_call(situation: BeatContext, call: Call) -> str:
     return describe_member_fault(world, call.record.member)
 
 
-def read_kind(call: Call) -> str:
-    """The kind of a read, in the terms of its API."""
-    assert call.request is not None
-    if call.request.read is ReadKind.LOCAL:
-        return "serializable" if call.is_v3 else "local"
-    return "quorum" if call.request.read is ReadKind.QUORUM else "linearizable"
-
-
 def build_client_card(situation: BeatContext, call: Call, point: Point | None) -> Card:
-    """What a client knows about its latest call, and which member it asked."""
-    tone: Tone = "plain"
-    if point and not point.is_valid:
-        result, tone = f"{call_text(call)}: {'stale' if call.is_read else 'impossible'}", "bad"
-    elif call.is_pending:
-        result, tone = "waiting", "active"
-    elif call.has_unknown_outcome:
-        result = "no response" if call.is_read else "outcome unknown"
-    elif call.is_rejected:
-        result = "rejected"
+    """What a client asked last, and of which member. The result is on the bar of the call."""
+    request, member = call_text(call), f"S{call.record.member}"
+    if call.request and call.is_read:
+        local = "serializable" if call.is_v3 else "local"
+        kinds = {ReadKind.LOCAL: local, ReadKind.QUORUM: "quorum"}
+        request = f"{kinds.get(call.request.read, 'linearizable')} read"
+    trouble = describe_fault_during_call(situation, call)
+    if trouble or (point and point.is_stale):
+        source = Text(f"{member}: {trouble or 'behind'}")
     else:
-        result = call_text(call) if call.is_read else f"{call_text(call)}: OK"
-    member = f"S{call.record.member}"
-    trouble = describe_fault_during_call(situation, call) or (
-        "behind" if point and point.is_stale else ""
-    )
-    source = f"{member}: {trouble}" if trouble else f"asked {member}"
-    return Card((Text(result, tone), Text(source, "plain" if trouble else "muted")), tone)
+        source = Text(f"waits for {member}" if call.is_pending else f"asked {member}", "muted")
+    return Card((Text(request), source), "bad" if point and not point.is_valid else "plain")
 
 
 def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: str) -> str:

@@ -34,18 +34,17 @@ class ClientActivityDrawing:
         if client.exchanges and client.exchanges[-1] is not client.watch:
             self._draw_request(client.exchanges[-1])
         card = build_client_card(run, client)
-        self._point_at_beliefs(is_wrong=card.tone == "bad")
+        if card.tone == "bad":
+            self._point_at_truth()
         notes = tuple(replace(n, text=shorten(n.text, NOTE_WIDTH)) for n in self._notes[-3:])
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
 
-    def _point_at_beliefs(self, *, is_wrong: bool) -> None:
-        """The evidence is what is true instead of a wrong belief, or else the keys of a lease."""
-        lease = beliefs.assumed_lease_id(self._client)
-        self._evidence += [RESTORE] if is_wrong else []
+    def _point_at_truth(self) -> None:
+        """The evidence for a wrong belief is the version that has replaced it."""
+        self._evidence.append(RESTORE)
         for known in list(beliefs.knowledge(self._client.exchanges).values())[-MAX_ARROWS:]:
-            now = latest_version(self._run.store, known.key)
-            if now and ((is_wrong and now.id != known.id) or (lease and now.lease == lease)):
+            if (now := latest_version(self._run.store, known.key)) and now.id != known.id:
                 self._evidence += [known.id, now.id]
 
     def _draw_arrows(
@@ -117,9 +116,8 @@ class ClientActivityDrawing:
         if has_changed and write.revision not in delivered:
             lock = beliefs.last_acquired_lock(run.store, self._client)
             tone: Tone = "bad" if lock and not lock.is_held else "active"
-            self._draw_arrows(
-                run.store.changes_at(write.revision), write.text, tone, is_outgoing=True
-            )
+            changes = run.store.changes_at(write.revision)
+            self._draw_arrows(changes, write.text, tone, is_outgoing=True)
 
     def _draw_read_outline(self, read: Exchange) -> None:
         revision, axis = read.requested_revision, self._axis

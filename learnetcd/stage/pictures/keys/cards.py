@@ -17,7 +17,7 @@ from learnetcd.stage.board import Card, Text
 from learnetcd.stage.labels import lease_label
 from learnetcd.stage.pictures.keys import beliefs
 from learnetcd.stage.pictures.keys.clients import Client, Run
-from learnetcd.stage.pictures.keys.exchanges import Exchange, range_text
+from learnetcd.stage.pictures.keys.exchanges import range_text
 from learnetcd.stage.pictures.keys.timers import lease_countdown
 from learnetcd.stage.pictures.keys.versions import Version, key_text, latest_version
 from learnetcd.text import count, shorten
@@ -65,7 +65,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
     if lease not in leases:
         return [belief, Text("but it has ended", "bad")]
     keys = leases.key_count(lease)
-    attached = f"tied to {key_text(leases.keys_of(lease)[0])}" if keys == 1 else count(keys, "key")
+    attached = f"its key: {key_text(leases.keys_of(lease)[0])}" if keys == 1 else count(keys, "key")
     return [belief, Text(attached) if keys else Text("no keys", "muted")]
 
 
@@ -92,7 +92,11 @@ def _watch(run: Run, client: Client) -> list[Text]:
     ]
     if known and watch.record.watches and (lost := beliefs.find_rolled_back_revision(run, client)):
         return [belief, Text(f"but {run.store.unit} {lost} is gone", "bad")]
-    return [belief, _missed_events(run, watch) or status]
+    if watch.is_compacted:
+        return [belief, Text("must read again", "bad")]
+    if missed := beliefs.first_unreported_revision(run.store, watch):
+        return [belief, Text(f"unaware of {run.store.unit} {missed}", "bad")]
+    return [belief, status]
 
 
 def _read(run: Run, client: Client) -> list[Text]:
@@ -179,13 +183,6 @@ def _written_versions(run: Run, written: Sequence[Version]) -> list[Text]:
     if since := beliefs.superseding_revision(run.store, version):
         return [belief, Text(f"replaced at {run.store.unit} {since}", "muted")]
     return [belief, ACKNOWLEDGED]
-
-
-def _missed_events(run: Run, watch: Exchange) -> Text | None:
-    if watch.is_compacted:
-        return Text("must read again", "bad")
-    revision = beliefs.first_unreported_revision(run.store, watch)
-    return Text(f"unaware of {run.store.unit} {revision}", "bad") if revision else None
 
 
 def _newest(versions: Sequence[Version]) -> list[Version]:

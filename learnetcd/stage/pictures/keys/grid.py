@@ -84,7 +84,8 @@ def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[b
 def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -> Iterator[Part]:
     """Draw the row of a key, given its versions from the oldest to the current one."""
     current, row = versions[-1], versions[-1].row_id
-    yield Row(row, key_text(current.key), notes=ttl_notes(run, current), is_code=True)
+    notes, only = ttl_notes(run, current), () if versions[1:] else (current.id,)
+    yield Row(row, key_text(current.key), notes=notes, is_code=True, evidence=only)
     ends = [*(version.revision for version in versions[1:]), axis.last]
     for previous, version, end in zip([None, *versions], versions, ends, strict=False):
         if version.value is None:
@@ -146,7 +147,7 @@ def _draw_restore(run: Run, axis: Axis) -> tuple[Axis, list[Part]]:
     axis, tiles = axis._replace(future=max(0, end - axis.last)), []
     for revision in range(axis.first, end + 1):
         if (lost := old.changes_at(revision)) and lost != run.store.changes_at(revision):
-            at, text = revision - axis.first + axis.is_cut, fit(str(lost[0]))
+            at, text = revision - axis.first + axis.is_cut, str(lost[0])
             tiles.append(Tile(f"lost {revision}", RESTORE, at, at, text, "bad", "dashed"))
     notes, evidence = (Text("lost in the restore", "bad"),), tuple(tile.id for tile in tiles)
     return axis, [Row(RESTORE, "before", notes=notes, evidence=evidence), *tiles]

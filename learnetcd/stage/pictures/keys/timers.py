@@ -50,14 +50,10 @@ def ttl_notes(run: Run, version: Version) -> tuple[Text, ...]:
     """When a v2 key will expire, if it has a TTL."""
     if version.expires_ns is None:
         return ()
-    if (left_ns := version.expires_ns - _wall_ns(run)) > 0:
-        return (Text(f"expires in {duration_text(left_ns)}", "active"),)
-    has_leader = leader_of_latest_term(run.situation.world)
-    return (Text("overdue" if has_leader else "overdue: no leader to expire it", "bad"),)
-
-
-def _wall_ns(run: Run) -> int:
     world = run.situation.world
     leader = leader_of_latest_term(world)
     member = world.member(leader) if leader else run.store.member
-    return (world.clock(member.id) + member.wall_minus_now_ms) * MILLISECOND_NS
+    now_ns = (world.clock(member.id) + member.wall_minus_now_ms) * MILLISECOND_NS
+    if version.expires_ns > now_ns:
+        return (Text(f"expires in {duration_text(version.expires_ns - now_ns)}", "active"),)
+    return (Text("overdue" if leader else "overdue: no leader to expire it", "bad"),)

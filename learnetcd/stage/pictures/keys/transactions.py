@@ -36,9 +36,8 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
         if branch or when or succeeded is False:
             text = f"{word} {', '.join(request_text(op.request) for op in branch[:4]) or 'nothing'}"
             is_skipped = succeeded is not None and succeeded != when
-            notes.append(
-                Text(text, "muted", "struck") if is_skipped else Text(text, "active", "code")
-            )
+            note = Text(text, "muted", "struck") if is_skipped else Text(text, "active", "code")
+            notes.append(note)
     return notes
 
 

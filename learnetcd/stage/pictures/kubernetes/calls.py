@@ -187,9 +187,8 @@ def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | Typ
         for step in range(max(0, world.step - MAX_STEPS) + 1, world.step + 1):
             decision = situation.decision_at(step)
             if isinstance(decision, Note | TypeLine):
-                events.append(
-                    (step, with_data(decision) if isinstance(decision, Note) else decision)
-                )
+                event = with_data(decision) if isinstance(decision, Note) else decision
+                events.append((step, event))
     return sorted(events, key=lambda pair: pair[0])
 
 

@@ -59,11 +59,8 @@ def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Seque
         return _direct_request_card(call.accesses[0])
     if call.intent.verb == "renew":
         return _lease_holder_card(call, world)
-    if (
-        call.intent.verb == "reconcile"
-        and not call.error
-        and (known := _controller_card(call, keys))
-    ):
+    is_controller = call.intent.verb == "reconcile" and not call.error
+    if is_controller and (known := _controller_card(call, keys)):
         return known
     request = _describe_request(call)
     if call.error:

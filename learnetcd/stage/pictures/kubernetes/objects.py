@@ -25,10 +25,10 @@ MAX_COUNTED = 200
 """The Pods of a namespace are counted only if it has fewer than this."""
 
 
-def newest_key_store(world: World) -> KeySpace | None:
-    """The store of the running member that has applied the most."""
+def newest_key_store(world: World) -> KeySpace:
+    """The store of the running member that has applied the most, or else an empty one."""
     stores = (member.v3.store.keys for member in world_queries.running_members(world))
-    return max(stores, key=lambda keys: (keys.revision, keys.compact_revision), default=None)
+    return max(stores, key=lambda keys: (keys.revision, keys.compact_revision), default=KeySpace())
 
 
 def is_system_object(key: bytes) -> bool:
@@ -89,10 +89,11 @@ class ObjectGrid:
             versions.setdefault(self.attempt.key, [])
         wanted = [key for key in versions if key in involved or not is_system_object(key)]
         recent = (situation.before, *situation.earlier[-2:-1])[-1]  # a deletion stays for a beat
+        seen = newest_key_store(recent).revision
 
         def rank(key: bytes) -> tuple[bool, bool, int]:
             latest = versions[key][-1].revision.main if versions[key] else keys.revision + 1
-            is_present = keys.get(key) is not None or latest > _revision(recent)
+            is_present = keys.get(key) is not None or latest > seen
             return key in involved, is_present, latest
 
         shown = sorted(wanted or versions, key=rank)[-MAX_ROWS:]
@@ -112,10 +113,8 @@ class ObjectGrid:
         stores = [self.keys]
         for world in reversed(situation.earlier):
             earlier, later = newest_key_store(world), stores[-1]
-            if earlier and (
-                earlier.revision > later.revision
-                or earlier.compact_revision < later.compact_revision
-            ):
+            is_before_compaction = earlier.compact_revision < later.compact_revision
+            if world.alive_ids and (is_before_compaction or earlier.revision > later.revision):
                 stores.append(earlier)
         found = {
             (record.revision.main, record.kv.key): record
@@ -184,7 +183,8 @@ class ObjectGrid:
 
     def _tile(self, key: bytes, record: Record, overwritten: Sequence[str]) -> Tile:
         id_, column = tile_id(key, record.revision.main), self.column(record.revision.main)
-        text = texts.tile_text(record.kv.value, is_new=record.kv.version == 1)
+        text = texts.summarize(record.kv.value).text
+        text = text or ("created" if record.kv.version == 1 else "updated")
         place = (row_id(key), column, column)
         if is_missing(self.keys, key, record.revision.main):
             if has_caught_up_leader(self._world):
@@ -212,9 +212,4 @@ class ObjectGrid:
         if (last := self.column(self.keys.compact_revision - 1)) >= 0:
             yield ColumnBand("compacted", 0, last, "hatched", "compacted")
         if (now := self.column(self.keys.revision)) > last:
-            yield ColumnBand("now", now, now, "tinted", "now")
-
-
-def _revision(world: World) -> int:
-    keys = newest_key_store(world)
-    return keys.revision if keys else 0
+            yield ColumnBand("now", now, now, "tinted")

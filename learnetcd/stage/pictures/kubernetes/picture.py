@@ -71,8 +71,13 @@ def draw(situation: BeatContext) -> Board:
 
 
 def describe(situation: BeatContext) -> str:
-    """Report the last request that was answered in a beat."""
+    """Report the last request that was answered in a beat, or who has just run kubectl."""
     for call in reversed(recent_calls(situation, _keys(situation))):
+        program, verb, kind, _ = call.intent
+        has_begun = call.last_step > situation.before.step and not (call.accesses or call.error)
+        if has_begun and program == KUBECTL != call.actor:
+            who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
+            return compose("{0} {0:ask} to {1} the {2}.", who, verb, kind + "s" * (verb == "list"))
         for access in reversed(call.accesses):
             is_news = access.write or access.found is not None or call.intent == DIRECT
             if is_news and access.record.answered_in > situation.before.step:
@@ -113,7 +118,7 @@ def progress(world: World, member: int) -> Hashable:
 
 def has_objects(world: World) -> bool:
     """Whether the store has Kubernetes objects, or an apiserver has just tried to write one."""
-    keys = newest_key_store(world) or KeySpace()
+    keys = newest_key_store(world)
     records = islice(keys.newest.items(PREFIX, end_of_prefix(PREFIX)), 20)
     accesses = map(etcd_request_from_record, world.clients.latest(20))
     return any(format_object_name(key, record.kv.value) for key, record in records) or any(

@@ -46,11 +46,6 @@ def summarize(value: bytes) -> Summary:
     return Summary(fit(text), replicas, owner)
 
 
-def tile_text(value: bytes, *, is_new: bool) -> str:
-    """The main field of an object, or else what happened to it."""
-    return summarize(value).text or ("created" if is_new else "updated")
-
-
 def short_name(key: bytes) -> str:
     """`web`."""
     name = parse_key(key)
