@@ -29,7 +29,7 @@ COVERING = (
     *("v3-counter", "v3-history", "v3-lease", "v3-watch-snapshot", "watch", "watch-stream"),
     "vote-memory",
     *("chapter 2: slow-disks", "chapter 19: out-of-space", "chapter 20: lost-update"),
-    *("exercise 3.1", "lecture election"),
+    *("chapter 10: lost-server", "chapter 20: update-conflict", "exercise 3.1", "lecture election"),
 )
 """`test_shipped_runs.py` fails if another run has an element that none of these has."""
 

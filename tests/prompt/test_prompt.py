@@ -229,7 +229,7 @@ def test_the_picture_keeps_marking_a_historical_read(session, prompt):
     output(prompt, "put color blue", "del color", "get color --rev=2", "echo done")
     beat = Stage(session).view().beat
     assert beat.caption == "You read color=blue, as of revision 2."
-    assert "your read" in [band.label for band in beat.board.bands]
+    assert "read at 2" in [band.label for band in beat.board.bands]
 
 
 def test_captions_address_the_user_in_the_second_person(session, prompt):

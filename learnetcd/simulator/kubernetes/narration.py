@@ -4,7 +4,7 @@ kubectl asks to patch Deployment web replicas=10.
 The apiserver responds 409 Conflict: Deployment web has been modified.
 The watch cache has Pods a, b, but etcd has Pod a.
 
-The note that starts a call, and the one that reports its failure, also have the facts as data.
+The note that starts a call, and the one that ends it, also have the facts as data.
 """
 
 from __future__ import annotations
@@ -38,6 +38,11 @@ def note_call(api: ApiServer, sentence: str, verb: str, kind: str, version: int 
     """Start a call. The requests that follow belong to its program."""
     api.etcd.client = program_of(verb, kind)
     api.etcd.decide(Note(printable(sentence), api.etcd.client, verb, kind, version))
+
+
+def note_result(api: ApiServer, sentence: str) -> None:
+    """End a call that has succeeded."""
+    api.etcd.decide(Note(printable(sentence), api.etcd.client, outcome=OK))
 
 
 def failure_note(client: str, error: Exception) -> Note:

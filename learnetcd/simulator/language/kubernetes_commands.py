@@ -33,6 +33,7 @@ from learnetcd.simulator.kubernetes.narration import (
     note,
     note_cache_state,
     note_call,
+    note_result,
 )
 from learnetcd.simulator.kubernetes.objects import API_VERSIONS, ApiObject
 from learnetcd.simulator.kubernetes.watch_cache import stored_objects, watch_cache
@@ -111,7 +112,7 @@ def _parse_get(match: RegexMatch) -> Operation:
         sentence = f"kubectl asks for {kind} {name}." if name else f"kubectl lists the {kind}s."
         note_call(api, sentence, "get" if name else "list", kind)
         result = describe(api.get(kind, name)) if name else format_names(api.list(kind).items)
-        note(api, f"kubectl gets {result}.")
+        note_result(api, f"kubectl gets {result}.")
 
     return get
 

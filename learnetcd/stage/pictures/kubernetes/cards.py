@@ -32,7 +32,7 @@ def card(
 ) -> Card:
     """A card whose last line has its tone."""
     lines = [Text(first), Text(second, tone)] if second else [Text(first, tone)]
-    return Card(tuple(lines), tone, ring)
+    return Card(tuple(lines), "bad" if tone == "bad" else "plain", ring)
 
 
 def lost_updates(calls: Sequence[Call]) -> list[str]:

@@ -71,17 +71,18 @@ def draw(situation: BeatContext) -> Board:
 
 
 def describe(situation: BeatContext) -> str:
-    """Report the last request that was answered in a beat, or who has just run kubectl."""
+    """Report the last request that was answered in a beat, or what a user of kubectl does."""
     for call in reversed(recent_calls(situation, _keys(situation))):
-        program, verb, kind, _ = call.intent
-        has_begun = call.last_step > situation.before.step and not (call.accesses or call.error)
-        if has_begun and program == KUBECTL != call.actor:
-            who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
-            return compose("{0} {0:ask} to {1} the {2}.", who, verb, kind + "s" * (verb == "list"))
         for access in reversed(call.accesses):
             is_news = access.write or access.found is not None or call.intent == DIRECT
             if is_news and access.record.answered_in > situation.before.step:
                 return _describe_access(call, access) or STORE.describe(situation)
+        (program, verb, kind, _), is_new = call.intent, call.last_step > situation.before.step
+        if program == KUBECTL and call.actor != KUBECTL and is_new and not call.error:
+            who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
+            if call.accesses and not call.is_waiting:
+                return compose("{0} {0:get} the apiserver's response.", who)
+            return compose("{0} {0:ask} to {1} the {2}.", who, verb, kind + "s" * (verb == "list"))
     return ""
 
 
