@@ -28,6 +28,11 @@ def _ignore(*arguments: object) -> None:
     """The callback for a closed socket."""
 
 
+def client_address(connected: socket.socket) -> str:
+    """The IP address of a client; `@`, as in Go, if it uses a Unix socket."""
+    return "@" if connected.family == socket.AF_UNIX else str(connected.getpeername()[0])
+
+
 class BufferedSocket:
     """One accepted socket and its unsent bytes."""
 
@@ -49,6 +54,8 @@ class BufferedSocket:
         self.sent_at = server.now
         """When sending last began or made progress, on the server's clock."""
         self.is_reading = False
+        self.at_eof = False
+        """Whether the client has closed its side."""
         self._server = server
         self._on_data = on_data
         self._on_lost = on_lost
@@ -60,6 +67,14 @@ class BufferedSocket:
         self._shuts_down = False
         self._is_closed = False
         self.resume_reading()
+
+    @property
+    def address(self) -> str:
+        """The client's address; "" if it is gone already."""
+        try:
+            return client_address(self.raw)
+        except OSError:
+            return ""
 
     # -- reading ------------------------------------------------------------------------------
 
@@ -74,6 +89,7 @@ class BufferedSocket:
         except OSError:
             self._on_lost()
             return
+        self.at_eof = not data
         self._on_data(data)
 
     def resume_reading(self) -> None:

@@ -2,9 +2,12 @@
 
     BufferedSocket ---> reader ---> the handler (see `responder`) ---> writer ---> BufferedSocket
 
-A connection reads whenever data arrives, even during a request, so it notices a disconnect
-immediately. No task waits for a response: a local read is served in a single call, and a connection
-waiting for a watch event costs no more than an idle one.
+A connection is a state machine (`TRANSITIONS`) with no task of its own: the poller calls it when
+bytes arrive, and the member driver when a response is ready. For the same server in plain trio,
+with a task for each client, read `learnetcd.tiny.server` first.
+
+It reads even during a request, so it notices a disconnect immediately. A client that starts with
+HTTP/2's preface, as every gRPC client does, is handed over to `server.v3.grpc_connection`.
 
 **One request at a time.** A client may send several requests without waiting (*pipelining*).
 Because each may depend on the previous one, it starts only after the previous response has been
@@ -18,6 +21,7 @@ from __future__ import annotations
 
 import socket
 import time
+from enum import IntEnum, auto
 from typing import TYPE_CHECKING
 
 import trio
@@ -48,9 +52,35 @@ LINGER_S = 1
 """How long to wait for the client to close after the last response."""
 
 
-def client_address(connected: socket.socket) -> str:
-    """The IP address of a client; `@`, as in Go, if it uses a Unix socket."""
-    return "@" if connected.family == socket.AF_UNIX else str(connected.getpeername()[0])
+class State(IntEnum):
+    """What a connection is doing."""
+
+    READING = auto()
+    """It waits for a request, or for the rest of one."""
+    HANDLING = auto()
+    """The handler is running."""
+    WAITING = auto()
+    """The handler has returned, and the member, a thread or a stream will respond."""
+    SENDING = auto()
+    """The response is complete, but the socket has not accepted all of it."""
+    YIELDING = auto()
+    """Pipelined requests wait for the next time slice."""
+    CLOSING = auto()
+    """The last response is complete, and further requests are dropped."""
+    CLOSED = auto()
+
+
+TRANSITIONS: dict[str, dict[State, State]] = {
+    "request parsed": {State.READING: State.HANDLING},
+    "handler returned": {State.HANDLING: State.WAITING},
+    "responded": {State.HANDLING: State.SENDING, State.WAITING: State.SENDING},
+    "all sent": {State.SENDING: State.READING},
+    "slice expired": {State.READING: State.YIELDING},
+    "slice began": {State.YIELDING: State.READING},
+    "no more requests": {state: State.CLOSING for state in State if state is not State.CLOSED},
+    "closed": dict.fromkeys(State, State.CLOSED),
+}
+"""For each thing that can happen, the states that it changes. It leaves the others as they are."""
 
 
 class Connection(Responder):
@@ -60,29 +90,24 @@ class Connection(Responder):
         """Serve the client of a non-blocking socket."""
         super().__init__(server)
         self.reader = HttpReader(server.max_body_bytes)
-        self.is_closing = False
-        """Whether this was the last request: the connection ends when everything is sent."""
+        self.state = State.READING
         self._active_at = server.now
-        self._is_advancing = False
-        self._has_yielded = False
-        """Whether pipelined requests are waiting for their next time slice."""
-        self._has_client_finished = False
-        """Whether the client has closed its side."""
         self.transport = BufferedSocket(
             server, connected, self._on_data, self.close, self._on_drained
         )
 
+    def _transition(self, cause: str) -> None:
+        self.state = TRANSITIONS[cause].get(self.state, self.state)
+
     # -- reading requests ---------------------------------------------------------------------
 
     def _on_data(self, data: bytes) -> None:
-        if not data:
-            # The client may still read: `printf 'GET ...' | nc`.
-            self._has_client_finished = True
-            self._pause_reading()
-        elif not self.is_closing:  # bytes after the last request are dropped
+        if data and self.state is not State.CLOSING:
             self._receive(data)
-            if self.reader.size > READ_AHEAD_BYTES and self.is_responding:
-                self._pause_reading()
+        is_far_ahead = self.reader.size > READ_AHEAD_BYTES and not self._is_idle
+        if is_far_ahead or not data:  # a client may close its side and still read, as `nc` does
+            self.transport.pause_reading()
+            self._resume_or_close()
 
     def _receive(self, data: bytes) -> None:
         # A body of unlimited size may take any time, as long as it makes progress.
@@ -92,77 +117,60 @@ class Connection(Responder):
         self.reader.feed(data)
         self._process_requests()
 
-    def _pause_reading(self) -> None:
-        """Stop reading until all responses are sent; a watch ends here."""
-        self.transport.pause_reading()
-        self._resume_or_close()
-
-    def _resume_or_close(self) -> None:
-        if self.transport.is_reading or self.is_closed:
-            return
-        if self._has_begun or self._waits_indefinitely:
-            self.close()
-        elif not self.is_responding:
-            if self._has_client_finished:
-                self.close()
-            else:
-                self.transport.resume_reading()
-
-    @property
-    def is_responding(self) -> bool:
-        """Whether a request is in progress or waits for its turn, or bytes are unsent."""
-        return self._received is not None or self.unsent > 0 or self._has_yielded
-
-    def _on_drained(self) -> None:
-        is_idle = self._received is None and not self.reader.waits_for_continue
-        if is_idle and not self.is_closing:
-            self._process_requests()
-
     def _process_requests(self) -> None:
         """Process buffered requests for as long as each one completes immediately."""
-        if self._is_advancing:
-            return  # called by the response to one of these
-        if self.reader.is_between_requests and self.transport.is_reading:
-            return  # no data yet; the poller calls us when some arrives
-        self._is_advancing = True
         slice_ends_at = time.perf_counter() + SLICE_S
         try:
-            while not (self.is_responding or self.is_closing or self.reader.is_between_requests):
-                received = self.reader.next()
-                if received is None:
+            while not self.reader.is_between_requests and self.state is State.READING:
+                if time.perf_counter() > slice_ends_at:
+                    self._transition("slice expired")
+                    self._server.nursery.start_soon(self._process_requests_later)
+                elif (received := self.reader.next()) is not None:
+                    self._transition("request parsed")
+                    self._start(received)
+                    self._transition("handler returned")
+                    if not self.transport.unsent_writes:
+                        self._transition("all sent")
+                else:
+                    if self.reader.waits_for_continue:
+                        self._send(writer.CONTINUE)
                     break
-                self._start(received)
-                self._yield_if_slice_expired(slice_ends_at)
-            if self.reader.waits_for_continue:
-                self._send(writer.CONTINUE)
         except InvalidHttpError as invalid:
             self._reject(invalid)
         except Exception as error:
             self.fail(error)
-        finally:
-            self._is_advancing = False
-        self._resume_or_close()
-
-    def _yield_if_slice_expired(self, slice_ends_at: float) -> None:
-        if not self.reader.is_between_requests and time.perf_counter() > slice_ends_at:
-            self._has_yielded = True
-            self._server.nursery.start_soon(self._process_requests_later)
+        if not self.transport.is_reading:
+            self._resume_or_close()
 
     async def _process_requests_later(self) -> None:
         await yield_if_slice_expired()
-        self._has_yielded = False
+        self._transition("slice began")
         self._process_requests()
+
+    def _on_drained(self) -> None:
+        self._transition("all sent")
+        if self.state is State.READING and not self.reader.waits_for_continue:
+            self._process_requests()
+
+    def _resume_or_close(self) -> None:
+        """Reading is paused until all responses are sent, which for a watch would be never."""
+        if self._is_open_ended or (self._is_idle and self.transport.at_eof):
+            self.close()
+        elif self._is_idle:
+            self.transport.resume_reading()
+
+    @property
+    def _is_idle(self) -> bool:
+        """Whether we owe the client nothing."""
+        return self.state in (State.READING, State.CLOSING) and not self.unsent
 
     def _reject(self, invalid: InvalidHttpError) -> None:
         """End the connection, or hand it over if the client speaks HTTP/2."""
         if isinstance(invalid, Http2Preface) and self._server.connect_http2 is not None:
-            self.is_closed = self.is_closing = True
-            self._server.upgrade(
-                self.transport.detach(), self.certificate_name, self.reader.unparsed_bytes
-            )
-            self._server.remove_connection(self)
+            connected = self.transport.detach()
+            self._server.upgrade(connected, self.certificate_name, self.reader.unparsed_bytes)
+            self._leave_server()
             return
-        self.is_closing = True
         if invalid.response is not None:
             self._send(writer.encode_response(invalid.response, None, keep_alive=False))
         self._end_when_sent()
@@ -249,10 +257,13 @@ class Connection(Responder):
         self._has_begun = False
         self._end_stream()
         self._active_at = self._server.now
-        if keep_alive:
-            self._process_requests()
-        else:
+        if not keep_alive:
             self._end_when_sent()
+            return
+        was_waiting = self.state is State.WAITING  # or else `_process_requests` is our caller
+        self._transition("responded")
+        if was_waiting and not self.transport.unsent_writes:
+            self._on_drained()
 
     # -- the end ------------------------------------------------------------------------------
 
@@ -266,9 +277,9 @@ class Connection(Responder):
         """The current timeout for the client, or None while it is waiting for us."""
         if self.unsent:
             return WRITE_TIMEOUT_S
-        if self.is_closing:
+        if self.state is State.CLOSING:
             return LINGER_S
-        if self._received is not None:
+        if self.state is State.WAITING:
             return None
         if self.reader.is_between_requests:
             return IDLE_S
@@ -280,35 +291,33 @@ class Connection(Responder):
 
     def stop(self) -> None:
         """End gracefully."""
-        if self._has_begun:
-            self._cancel_pending()
-            self.finish()
-        elif self._waits_indefinitely:
+        if self.state in (State.HANDLING, State.WAITING):
+            super().stop()
+        elif self._is_idle and self.reader.is_between_requests:
             self.close()
-        elif not self.is_responding and self.reader.is_between_requests:
-            self.close()  # no request is in progress
-        elif self._received is None and not self.is_closing:
+        elif self.state is not State.CLOSING:
             self._end_when_sent()
 
     @property
     def address(self) -> str:
         """The client's address; "" if it is gone already."""
-        try:
-            return client_address(self.transport.raw)
-        except OSError:
-            return ""
+        return self.transport.address
 
     def _end_when_sent(self) -> None:
-        self.is_closing = True
+        self._transition("no more requests")
         self.transport.shut_down()
 
     def close(self) -> None:
         """Close at once, even if a response is unsent."""
         if self.is_closed:
             return
-        self.is_closed = self.is_closing = True
-        self._server.remove_connection(self)
+        self._leave_server()
         self._cancel_pending()
         self._end_stream()
         self._received = None
         self.transport.close()
+
+    def _leave_server(self) -> None:
+        self._transition("closed")
+        self.is_closed = True
+        self._server.remove_connection(self)

@@ -137,9 +137,18 @@ class Responder:
         if self._pending is not None:
             self._pending.give_up()
 
+    def stop(self) -> None:
+        """End gracefully: a watch ends now, and any other request may finish."""
+        if self._has_begun:
+            self._cancel_pending()
+            self.finish()
+        elif self._is_open_ended:
+            self.close()
+
     @property
-    def _waits_indefinitely(self) -> bool:
-        return self._stream is not None and self._stream.is_endless
+    def _is_open_ended(self) -> bool:
+        """Whether the response may never end by itself."""
+        return self._has_begun or (self._stream is not None and self._stream.is_endless)
 
     def _end_stream(self) -> None:
         stream, self._stream = self._stream, None

@@ -28,7 +28,8 @@ from learnetcd.net.tls import SecuredSocket, Tls, UntrustedCertificateError, com
 from learnetcd.net.tls_errors import handshake_failure_reason
 from learnetcd.server import server_log
 from learnetcd.server.failures import log_failed_request
-from learnetcd.server.http.connection import Connection, client_address
+from learnetcd.server.http.buffered_socket import client_address
+from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.poller import Poller
 from learnetcd.server.http.responder import Stream
 from learnetcd.server.http.task_pool import TaskPool

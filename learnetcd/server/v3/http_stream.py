@@ -27,7 +27,7 @@ from learnetcd.etcd.api.http import MAX_FORM_BYTES, Headers, HttpRequest, HttpRe
 from learnetcd.etcd.v3 import http2_frames as frames
 from learnetcd.etcd.v3.http2_streams import DataReceived, StreamOpened
 from learnetcd.server.http import writer
-from learnetcd.server.http.connection import BODY_TIMEOUT_S, WRITE_TIMEOUT_S, client_address
+from learnetcd.server.http.connection import BODY_TIMEOUT_S, WRITE_TIMEOUT_S
 from learnetcd.server.http.reader import HEADER_LINE, REQUEST_LINE, ReceivedRequest
 from learnetcd.server.http.responder import Responder
 from learnetcd.server.pacing import yield_if_slice_expired
@@ -220,18 +220,7 @@ class HttpStream(Responder):
     @property
     def address(self) -> str:
         """The client's address; "" if it is gone already."""
-        try:
-            return client_address(self._connection.transport.raw)
-        except OSError:
-            return ""
-
-    def stop(self) -> None:
-        """End gracefully: a watch ends now, and any other request may finish."""
-        if self._has_begun:
-            self._cancel_pending()
-            self.finish()
-        elif self._waits_indefinitely:
-            self.close()
+        return self._connection.transport.address
 
     def close(self) -> None:
         """Reset the stream, unless its response was sent completely."""
