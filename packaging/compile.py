@@ -49,6 +49,7 @@ core/member/*  core/member/api_v3/*
 core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
 etcd/v3/frames  etcd/v3/header_blocks  etcd/v3/headers  etcd/v3/http2*  etcd/v3/pieces
+etcd/v3/outcomes  etcd/v3/state  server/v3/call  server/v3/gateway  server/v3/grpc_call
 server/http/task_pool  server/v3/callers  server/v3/grpc_connection  server/v3/handlers
 server/v3/http_stream  server/v3/large_reads  server/v3/member_requests
 simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk

@@ -142,7 +142,7 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
         storage.write(renumber(kept, stored.snapshot.index + 1), state)
         storage.sync()
         if database:
-            v3 = storage.load_received_database(state.commit_index, database).fork()
+            v3 = storage.backend.hold_received_database(state.commit_index, database).fork()
             v3_recovery.apply(v3, [entry for entry in stored.entries if entry.index <= commit])
             v3.consistent_index = state.commit_index
             storage.save_v3(replace(stored.snapshot, index=state.commit_index, v3=v3))

@@ -99,7 +99,7 @@ def write(
     storage = create(files, target.root, metadata, wal_dir=target.wal_dir)
     try:
         if database:
-            v3 = storage.load_received_database(last, database).fork()
+            v3 = storage.backend.hold_received_database(last, database).fork()
             v3.consistent_index = last  # the database may come from a longer log
             stored = replace(stored, snapshot=replace(stored.snapshot, v3=v3))
         member = replay_log(stored, time.time_ns() // 1_000_000)

@@ -63,7 +63,7 @@ class V3Database:
         store = self._driver.member.v3.store
         # A sweep alone is committed only at its end: each commit would rewrite the same pages.
         has_swept = self._has_unswept and not store.keys.is_compacting
-        return has_swept or store.consistent_index > self._storage.v3_index
+        return has_swept or store.consistent_index > self._storage.backend.index
 
     def take_snapshot(self) -> Snapshot:
         """Take a snapshot of both stores."""
@@ -97,7 +97,7 @@ class V3Database:
     async def read(self) -> ReadTransaction:
         """Commit, then open the whole database for reading. The caller must close it."""
         await self._commit()
-        return self._storage.read_database()
+        return self._storage.backend.read()
 
     async def _write(self, work: Callable[[], Result], meter: Histogram | None = None) -> Result:
         """Run a disk write in a thread, recording its duration in `meter` or as a commit."""
@@ -113,7 +113,7 @@ class V3Database:
 
     def _report_size(self) -> None:
         """Tell the member how large the file is, for its quota."""
-        size = self._storage.database_bytes
-        self._driver.member.v3.database_bytes_in_use = self._storage.database_bytes_in_use
+        size = self._storage.backend.size
+        self._driver.member.v3.database_bytes_in_use = self._storage.backend.size_in_use
         if size != self._driver.member.v3.database_bytes:
             self._driver.feed(DatabaseMeasured(self._driver.now_ms, size))

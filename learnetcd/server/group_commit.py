@@ -108,5 +108,5 @@ class GroupCommit:
         """
         while True:
             await trio.sleep(COMMIT_INDEX_SYNC_S)
-            if not self._driver.storage.is_synced:
+            if not self._driver.storage.wal.is_synced:
                 self._sync_requested.set()

@@ -14,14 +14,16 @@ completion as inputs: see `group_commit` for the log, and `database` for snapsho
 **Steps are short**, because a member cannot send heartbeats while it is computing. Large entries go
 through the `applier`, and the timer fires every millisecond while there is a backlog.
 
-**A disk error stops the member.** A failed write leaves the disk in an unknown state, so the driver
-never retries.
+**A disk error stops the member**, because it leaves the disk in an unknown state.
+
+**Gates** let a user pause the member (`gates`). Otherwise `run_or_queue(action)` calls the action.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 """
 
 from __future__ import annotations
 
+import operator
 from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -80,17 +82,8 @@ from learnetcd.server.waiting_client import (
 MAX_WALL_CLOCK_DRIFT_MS = 100
 
 
-def ignore_input(input: Input) -> None:
-    """The default observer does nothing."""
-
-
-def run_immediately(action: Callable[[], None]) -> None:
-    """The default `in_batch` simply runs the action."""
-    action()
-
-
-def drop_message(message: Message) -> None:
-    """The default `send`, for a member that has no peers."""
+def ignore(value: object) -> None:
+    """The default `observer`, and the `send` of a member that has no peers."""
 
 
 Condition = Callable[[Member], bool]
@@ -107,7 +100,7 @@ class MemberDriver:
         request_ids: Iterator[int],
         gates: Gates | None = None,
         clock: Clock | None = None,
-        observer: Callable[[Input], None] = ignore_input,
+        observer: Callable[[Input], None] = ignore,
         disk_use: PurgeLimits | None = None,
         meters: Meters | None = None,
         tokens: Tokens | None = None,
@@ -115,9 +108,9 @@ class MemberDriver:
         self.member = member
         self.storage = storage
         self.gates = gates or Gates()
-        self.send: Callable[[Message], None] = drop_message
+        self.send: Callable[[Message], None] = ignore
         """Sends a message to another member."""
-        self.in_batch: Callable[[Callable[[], None]], None] = run_immediately
+        self.in_batch: Callable[[Callable[[], None]], None] = operator.call
         """Runs an action that may respond to many clients, and sends the responses together."""
         self.failure: BaseException | None = None
         """The error that stopped the member."""
@@ -174,6 +167,9 @@ class MemberDriver:
         except Exception as error:
             self.fail(error)
 
+    def _feed_when_open(self, gate: Gate, input: Input) -> None:
+        gate.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
+
     def _resume_effects(self) -> None:
         if not self._is_running_effects:
             self._run_effects()
@@ -193,21 +189,18 @@ class MemberDriver:
     def _perform(self, effect: Effect) -> Gate | None:
         """Perform one effect, and return the gate that follows it, if any."""
         match effect:
-            case Reply():
+            case Reply() | NotifyWatcher() | NotifyV3Watcher():
                 self._deliver_to_client(effect)
                 return self.gates.answered
             case WriteWal():
-                self.storage.write(effect.entries, effect.hard_state)
+                self.storage.write(effect.entries, effect.hard_state)  # only buffers them
                 return self.gates.written
             case SyncWal():
-                self._group_commit.request_sync(effect.batch)
-            case Apply():
+                self._group_commit.request_sync(effect.batch)  # leads to the input `WalSynced`
+            case Apply():  # leads to the input `ApplyDue`, usually at once
                 self.gates.committed.run_or_queue(
                     partial(self._applier.apply, effect.through), effect
                 )
-            case NotifyWatcher() | NotifyV3Watcher():
-                self._deliver_to_client(effect)
-                return self.gates.answered
             case LearnToken():
                 self.tokens.add(effect.token, effect.user, self.now_ms)
             case ForgetTokens():
@@ -295,10 +288,7 @@ class MemberDriver:
         """Cancel a request whose client has disconnected."""
         client = self._clients.pop(request_id, None)
         if client is not None and request_id not in self._held_requests:
-            input = RequestCancelled(self.now_ms, request_id)
-            self.gates.received.run_or_queue(
-                lambda: self.feed(replace(input, at=self.now_ms)), input
-            )
+            self._feed_when_open(self.gates.received, RequestCancelled(self.now_ms, request_id))
 
     def is_waiting(self, request_id: int) -> bool:
         """Whether this request's client is still waiting."""
@@ -314,7 +304,8 @@ class MemberDriver:
         LOCAL_CLIENT_HOOK.get()(request_id, request)
         self.submit(request_id, request, client)
         try:
-            await client.has_response.wait()
+            if client.response is None:  # a read may have been served already
+                await client.has_response.wait()
         except trio.Cancelled:
             self.cancel(request_id)
             raise
@@ -347,21 +338,17 @@ class MemberDriver:
 
     def receive(self, message: Message) -> None:
         """Deliver a message from a peer to the member."""
-
-        def report() -> None:
-            self.in_batch(lambda: self.feed(MessageReceived(self.now_ms, message)))
-
+        report = partial(self.in_batch, lambda: self.feed(MessageReceived(self.now_ms, message)))
         self.gates.delivered.run_or_queue(report, message)
 
     def report_unreachable(self, member_id: int) -> None:
         """A message to another member could not be delivered."""
-        input = PeerUnreachable(self.now_ms, member_id)
-        self.gates.delivered.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
+        self._feed_when_open(self.gates.delivered, PeerUnreachable(self.now_ms, member_id))
 
     def report_snapshot(self, member_id: int, delivered: bool) -> None:
         """A snapshot was delivered to another member, or could not be."""
         input = SnapshotReported(self.now_ms, member_id, delivered)
-        self.gates.delivered.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
+        self._feed_when_open(self.gates.delivered, input)
 
     # -- time ---------------------------------------------------------------------------------
 
@@ -437,14 +424,15 @@ class MemberDriver:
 
     def kill(self) -> None:
         """Simulate a killed process: no client receives any further response."""
-        self.observer = ignore_input
-        self._queue.clear()
-        self._clients.clear()
-        self._stopped.set()
+        self.observer = ignore
+        self._stop()
 
     def fail(self, error: BaseException) -> None:
         """Stop after an error. Queued effects are dropped: they may depend on what failed."""
         self.failure = error
+        self._stop()
+
+    def _stop(self) -> None:
         self._queue.clear()
         self._clients.clear()
         self._stopped.set()

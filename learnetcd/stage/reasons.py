@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.core.member.api_v3.v3_clients import is_serializable
+from learnetcd.core.member.api_v3.v3_reads import is_serializable
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, ReadKind, Request, WatchRequest
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest

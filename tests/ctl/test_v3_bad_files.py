@@ -46,7 +46,7 @@ def snapshot(tmp_path, monkeypatch):
     store = Mvcc()
     for index in range(1, 40):
         put = PutRequest(b"k%d" % index, b"value" * 40)
-        store.apply(V3Command(0, V3Request(put)).message(), index)
+        store.apply(V3Command(0, V3Request(put)).raft_request, index)
     database = backend.serialize_store(store)
     monkeypatch.chdir(tmp_path)
     (tmp_path / "s.db").write_bytes(database + sha256(database).digest())

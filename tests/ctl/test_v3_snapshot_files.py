@@ -107,7 +107,7 @@ def test_kubernetes_objects_are_decoded(tmp_path):
     puts = [PutRequest(b64decode(vector["key"]), b64decode(vector["value"])) for vector in vectors]
     store = Mvcc()
     for index, put in enumerate([*puts, PutRequest(b"/registry/broken", b"k8s\0\x1b[2J")], 1):
-        store.apply(V3Command(0, V3Request(put)).message(), index)
+        store.apply(V3Command(0, V3Request(put)).raft_request, index)
     (tmp_path / "db").write_bytes(backend.serialize_store(store))
     lines = ctl("get", "", "--prefix", "--decode", "--snapshot", tmp_path / "db").out.splitlines()
     assert {

@@ -262,7 +262,7 @@ def test_snapshot_is_reported_saved_once_it_is_on_disk():
         for _ in range(12):
             await wait_for_response(driven.submit(PUT))
         await eventually(lambda: SnapshotSaved in driven.input_types())
-        assert driven.storage.newest_snapshot.index > 10
+        assert driven.storage.wal.snapshot.index > 10
 
     run(test, snapshot_entries=10, keep_entries=2)
 

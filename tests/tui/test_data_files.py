@@ -79,7 +79,7 @@ def write_member(folder: Path, pairs: list[tuple[bytes, bytes]]) -> Path:
         is_create = key.startswith(b"/registry/") and key not in dict(pairs[: index - 1])
         request = build_transaction(key, 0, value) if is_create else PutRequest(key, value)
         command = V3Command(index, V3Request(request))
-        store.apply(command.message(), index)
+        store.apply(command.raft_request, index)
         records.append(raftpb.Entry(term=2, index=index, data=command.encode()))
     write_wal(folder / "member/wal", [*records, raftpb.HardState(2, 0xA, len(pairs))])
     (folder / "member/snap").mkdir()
@@ -294,7 +294,7 @@ def test_reading_a_database_costs_the_same_for_each_key_and_reports_progress(
         store = Mvcc()
         for index in range(1, count + 1):
             put = PutRequest(b"%d" % index, b"v" * 1000)
-            store.apply(V3Command(index, V3Request(put)).message(), index)
+            store.apply(V3Command(index, V3Request(put)).raft_request, index)
         (tmp_path / "db").write_bytes(serialize_store(store))
         fractions.clear()
         files = read_data_files(DataPaths(tmp_path, "database", database=tmp_path / "db"), progress)

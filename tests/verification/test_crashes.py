@@ -71,7 +71,7 @@ def marker_before_the_file():
         self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
         self.wal.sync()
         with self.wal.fail_permanently():
-            self._backend.save(snapshot)
+            self.backend.save(snapshot)
             content = storage.mapping.to_snapshot(snapshot)
             snapshots.write(self._files, self.directory, content)
 

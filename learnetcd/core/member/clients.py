@@ -6,7 +6,7 @@ r"""Clients: how a member handles a request, and when it may respond.
     any write    > propose it; respond once its entry is applied here
     change      /
     watch          confirm immediately, then notify of events as they occur (`watches`)
-    v3             depends on the request (`v3_clients`)
+    v3             a write is proposed (`v3_clients`); for the rest, see `v3_reads`
 
 The member that received a request is the one that responds, and only after it has applied the entry
 itself (Raft §5.3; etcd's wait list). A client that keeps using the same member therefore reads its
@@ -29,7 +29,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypeAlias, assert_never
 
 from learnetcd.core.member import leases, proposals, watches
-from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3 import v3_clients, v3_reads
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import Command, expiration_time_ns
 from learnetcd.core.member.effects import Effect, Reply
@@ -37,6 +37,7 @@ from learnetcd.core.member.execution import result_of, to_client_result
 from learnetcd.core.member.request import (
     AuthRequest,
     ClusterRequest,
+    Handling,
     KeyRequest,
     MemberResponse,
     MembershipRequest,
@@ -85,17 +86,19 @@ class PendingRequest:
 # -- asking -----------------------------------------------------------------------------------
 
 
-def submit(member: Member, request_id: int, request: Request, effects: list[Effect]) -> bool:
-    """Serve a request now or leave it pending. Return True if the Raft core was called."""
+def submit(member: Member, request_id: int, request: Request, effects: list[Effect]) -> Handling:
+    """Serve a request now or leave it pending."""
     member.trace(RequestReceived(request_id, request))
     match request:
+        case V3Request():
+            return v3_clients.submit(member, request_id, request, effects)
         case KeyRequest(is_local_read=True):
             result = read(member, request)
             reply(member, request_id, request, result, effects, event_type=LocalReadAnswered)
         case KeyRequest(method=Method.GET, read=ReadKind.INDEX):
             register_pending(member, request_id, request)
             request_read_index(member, request_id)
-            return True
+            return Handling.RAFT_CALLED
         case KeyRequest() | ClusterRequest() | AuthRequest():
             register_pending(member, request_id, request)
             payload = command_of(member, request_id, request).encode()
@@ -106,22 +109,20 @@ def submit(member: Member, request_id: int, request: Request, effects: list[Effe
             return propose_if_fits(member, request_id, change, effects)
         case WatchRequest():
             watch(member, request_id, request, effects)
-        case V3Request():
-            return v3_clients.submit(member, request_id, request, effects)
         case _:
             assert_never(request)
-    return False
+    return Handling.ANSWERED
 
 
 def propose_if_fits(
     member: Member, request_id: int, payload: bytes | ConfigChange, effects: list[Effect]
-) -> bool:
-    """Propose a payload unless it is too large. Return True if the Raft core was called."""
+) -> Handling:
+    """Propose a payload unless it is too large."""
     if proposals.fits(payload):
         return proposals.propose(member, request_id, payload)
     too_large = EtcdError(INVALID_FORM, proposals.TOO_LARGE, 0)
     respond_if_waiting(member, request_id, too_large, effects)
-    return False
+    return Handling.ANSWERED
 
 
 def read(member: Member, request: KeyRequest) -> Event | EtcdError:
@@ -277,7 +278,7 @@ def serve_linearizable_reads(member: Member, effects: list[Effect]) -> None:
             del member.fresh_reads[request_id]
             request = member.waiting[request_id].request
             if isinstance(request, V3Request):
-                v3_clients.resume_after_read_index(member, request_id, request, effects)
+                v3_reads.resume_after_read_index(member, request_id, request, effects)
                 continue
             assert isinstance(request, KeyRequest), f"request {request_id} is not a read: {request}"
             respond_if_waiting(member, request_id, read(member, request), effects)

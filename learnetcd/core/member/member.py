@@ -68,6 +68,7 @@ from learnetcd.core.member.inputs import (
     WallClockRead,
     WalSynced,
 )
+from learnetcd.core.member.request import Handling
 from learnetcd.core.member.v3 import V3State, v3_store_from_snapshot
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.raft.config import Config
@@ -192,8 +193,9 @@ class Member:
             raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():
-                if not clients.submit(self, input.request_id, input.request, effects):
-                    return effects  # the Raft core was not called, so it has no new work
+                handling = clients.submit(self, input.request_id, input.request, effects)
+                if handling is not Handling.RAFT_CALLED:
+                    return effects
             case MessageReceived(message=ForwardProposal() as message):
                 proposals.handle_forwarded(self, message)
             case MessageReceived():

@@ -38,8 +38,6 @@ Differs: an etcd leader appends each proposal separately, and drops proposals th
 leadership transfer. Ours appends pending proposals as a batch, and forwards them to the next
 leader. etcd also accepts a write of nearly 10 MiB and then cannot read its own log on restart; we
 reject such a write.
-
-Read next: `apply`.
 """
 
 from __future__ import annotations
@@ -48,6 +46,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from learnetcd.core.member.request import Handling
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import MAX_PAYLOAD_BYTES, NO_MEMBER
 from learnetcd.core.raft.messages import ForwardProposal
@@ -69,15 +68,14 @@ def fits(payload: bytes | ConfigChange) -> bool:
     return len(data) <= MAX_PAYLOAD_BYTES
 
 
-def propose(member: Member, request_id: int, payload: bytes | ConfigChange) -> bool:
-    """Propose a payload now and return True, or hold it for later and return False."""
+def propose(member: Member, request_id: int, payload: bytes | ConfigChange) -> Handling:
+    """Propose a payload now, or hold it for later."""
     member.held[request_id] = payload
-    reason = hold_reason(member)
-    if reason:
+    if reason := hold_reason(member):
         member.trace(ProposalHeld(request_id, reason))
-    else:
-        propose_held(member)
-    return not reason
+        return Handling.HELD
+    propose_held(member)
+    return Handling.RAFT_CALLED
 
 
 def propose_no_op(member: Member) -> None:

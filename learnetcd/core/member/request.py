@@ -234,6 +234,14 @@ def require_valid_text(*texts: str) -> None:
                 ) from None
 
 
+class Handling(Enum):
+    """What a member did with a new request. Only the last leaves Raft with new work."""
+
+    ANSWERED = "served or rejected from the member's own state"
+    HELD = "kept in `Member.held` until it can be proposed"
+    RAFT_CALLED = "proposed, or waiting for a read index"
+
+
 class Outcome(Enum):
     """What a client can know about the fate of its request."""
 

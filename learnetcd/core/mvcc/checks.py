@@ -52,24 +52,31 @@ DEFAULT_MAX_OPERATIONS = 128
 """The default limit on each list in a transaction (`--max-txn-ops`)."""
 
 
-def check(
-    request: RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest,
-    max_operations: int = DEFAULT_MAX_OPERATIONS,
-) -> None:
+def check(request: Message, max_operations: int = DEFAULT_MAX_OPERATIONS) -> None:
     """Raise `RpcError` if the request is invalid."""
-    if isinstance(request, TxnRequest):
-        check_operations(request, max_operations)
-        for branch in (request.success, request.failure):
-            check_intervals(branch)
-        return
-    reject_if(not request.key, KEY_NOT_PROVIDED)
-    if isinstance(request, RangeRequest):
-        # An unknown enum value is decoded as a plain integer.
-        is_known_target = isinstance(request.sort_target, SortTarget)
-        reject_if(not (is_known_target and isinstance(request.sort_order, SortOrder)), INVALID_SORT)
-    elif isinstance(request, PutRequest):
-        reject_if(request.ignore_value and bool(request.value), VALUE_PROVIDED)
-        reject_if(request.ignore_lease and bool(request.lease), LEASE_PROVIDED)
+    match request:
+        case PutRequest():
+            reject_if(not request.key, KEY_NOT_PROVIDED)
+            reject_if(request.ignore_value and bool(request.value), VALUE_PROVIDED)
+            reject_if(request.ignore_lease and bool(request.lease), LEASE_PROVIDED)
+        case RangeRequest():
+            reject_if(not request.key, KEY_NOT_PROVIDED)
+            # An unknown enum value is decoded as a plain integer.
+            reject_if(not isinstance(request.sort_target, SortTarget), INVALID_SORT)
+            reject_if(not isinstance(request.sort_order, SortOrder), INVALID_SORT)
+        case DeleteRangeRequest():
+            reject_if(not request.key, KEY_NOT_PROVIDED)
+        case TxnRequest():
+            check_operations(request, max_operations)
+            for branch in (request.success, request.failure):
+                check_intervals(branch)
+        case AlarmRequest(action=AlarmAction.ACTIVATE):
+            reject_if(not (request.memberID or request.alarm), EMPTY_ALARM)
+        # The rest would crash etcd 3.4 members.
+        case AuthRoleGrantPermissionRequest(perm=None):
+            raise RpcError(PERMISSION_NOT_GIVEN)
+        case AuthUserAddRequest(name=name) | AuthRoleAddRequest(name=name):
+            reject_if(len(name.encode("utf-8", "surrogateescape")) > MAX_NAME_BYTES, NAME_TOO_LONG)
 
 
 def reject_if(wrong: bool, status: Status) -> None:
@@ -90,21 +97,6 @@ def check_operations(request: TxnRequest, max_operations: int) -> None:
             check_operations(operation.request, max_operations - longest)
         else:
             check(operation.request)
-
-
-def check_account(request: Message) -> None:
-    """Raise `RpcError` for a user or role request that would crash etcd 3.4 members."""
-    match request:
-        case AuthRoleGrantPermissionRequest(perm=None):
-            raise RpcError(PERMISSION_NOT_GIVEN)
-        case AuthUserAddRequest(name=name) | AuthRoleAddRequest(name=name):
-            reject_if(len(name.encode("utf-8", "surrogateescape")) > MAX_NAME_BYTES, NAME_TOO_LONG)
-
-
-def check_alarm(request: AlarmRequest) -> None:
-    """Raise `RpcError` for a request to activate an alarm with no member and no type."""
-    is_empty = not (request.memberID or request.alarm)
-    reject_if(request.action == AlarmAction.ACTIVATE and is_empty, EMPTY_ALARM)
 
 
 # --- each key once ------------------------------------------------------------------------------

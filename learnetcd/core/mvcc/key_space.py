@@ -274,7 +274,7 @@ class KeySpace:
         if self.newest.get(record.kv.key) is record:
             del self.newest[record.kv.key]
 
-    # -- what watches over it -----------------------------------------------------------------
+    # -- for comparing and rewinding ----------------------------------------------------------
 
     def __len__(self) -> int:
         """How many records there are."""

@@ -6,14 +6,14 @@ requests, every member ends up with the same store and the same responses:
     store = Mvcc()
     store.apply(InternalRaftRequest(put=PutRequest(b"a", b"1")), index=5).answer     PutResponse
     store.range(RangeRequest(b"a")).kvs[0].value                                     b"1"
-    store.apply(InternalRaftRequest(put=PutRequest(b"a", lease=9)), index=6).answer  a violation
+    store.apply(InternalRaftRequest(put=PutRequest(b"a", lease=9)), index=6).answer  an error
 
 This is multi-version concurrency control (MVCC): a write leaves old versions in place, so
 historical reads and watches need no locks (see `key_space`).
 
-The *consistent index* is the index of the last entry applied to the store, and is saved atomically
-with that entry's effects. A restarting member uses it to skip the entries that are already in its
-database. Otherwise a put could be applied twice, incrementing its key's version twice.
+The store is in memory. Its *consistent index* is the index of the last entry applied to it, and is
+saved atomically with the keys (`server.database`). A restarting member uses it to skip the entries
+that its database already has. Otherwise a put could be applied twice, and get a second revision.
 
 Users and roles are also part of the store. A logged request names its caller, and is rejected if
 the caller lacks permission (`access`).
@@ -163,10 +163,7 @@ class Mvcc:
         return read_range(self.keys, request)
 
     def put(self, request: PutRequest) -> PutResponse:
-        """Write a key.
-
-        Raise `RuleViolationError` if its lease, or a key that it needs, is missing.
-        """
+        """Write a key. Raise `RuleViolationError` if a lease or key that it needs is missing."""
         check_lease(self.leases, request)
         check_key(self.keys, request)
         response = put(self.keys, self.leases, request)
@@ -235,7 +232,7 @@ class Mvcc:
         self.alarms, response = alarms.apply_request(self.alarms, request)
         return response
 
-    # -- what may not be done -----------------------------------------------------------------
+    # -- checks -------------------------------------------------------------------------------
 
     def _check_access(self, request: InternalRaftRequest) -> None:
         """Reject a request that its caller lacks permission for."""
@@ -254,7 +251,7 @@ class Mvcc:
         """Build a header with the revision. The member adds its IDs and term."""
         return ResponseHeader(revision=self.revision)
 
-    # -- what watches over it -----------------------------------------------------------------
+    # -- for comparing and rewinding ----------------------------------------------------------
 
     def __repr__(self) -> str:
         return f"Mvcc({len(self.keys)} records, revision={self.revision})"

@@ -17,12 +17,8 @@ before `sync` was called is durable. No other data is guaranteed to be, however 
 
 **Threads.** `sync`, `save_snapshot` and `purge` may each run in a separate thread while another
 thread calls `write`, but none of them may run concurrently with itself. For this purpose, `save_v3`
-counts as `save_snapshot`. A driver can therefore write from its event loop, and start a sync in a
-worker thread whenever data is pending and no sync is in progress:
-
-    loop      write 5    write 6  write 7                  write 8
-    worker       sync (5) ........... | sync (6, 7) .............. | sync (8)
-    another        save_snapshot .................................
+counts as `save_snapshot`. A driver can therefore write from its event loop, and sync in a worker
+thread (`server.group_commit`).
 
 A snapshot's state is a fork of the `Store`, taken on the event loop and never modified afterward,
 which the worker serializes. Before a member saves its own snapshot, it must have written a commit
@@ -53,7 +49,6 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 
-from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot, StoredState
 from learnetcd.core.raft.rules import DEFAULT_RULES, Rules
@@ -61,7 +56,6 @@ from learnetcd.core.wire import etcdserverpb
 from learnetcd.etcd.disk import directory as names
 from learnetcd.etcd.disk import mapping, snapshots
 from learnetcd.etcd.disk.backend import Backend
-from learnetcd.etcd.disk.bolt.read_transaction import ReadTransaction
 from learnetcd.etcd.disk.directory import (
     PRIVATE_FOLDER,
     SNAPSHOT_FILE,
@@ -74,7 +68,7 @@ from learnetcd.etcd.disk.files import File, Files
 from learnetcd.etcd.disk.purge import MAX_SNAPSHOTS, MAX_WALS, purge_segments, purge_snapshots
 from learnetcd.etcd.disk.recovery import RecoveredState, is_new, recover
 from learnetcd.etcd.disk.scan import SEGMENT_BYTES
-from learnetcd.etcd.disk.wal import Wal, continue_wal, create_wal
+from learnetcd.etcd.disk.wal import Wal
 from learnetcd.etcd.disk.window import Window
 
 EMPTY_STATE = StoredState(Snapshot(0, 0, Configuration(())))
@@ -99,8 +93,9 @@ class Storage:
         self.wal = wal
         self.repairs = repairs
         """Descriptions of the repairs made when opening, to be reported to the operator."""
+        self.backend = backend
+        """The v3 database. Write to it only through this class, which remembers a failure."""
         self._files = files
-        self._backend = backend
 
     def write(self, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
         """Append to the WAL. The data is not durable until the next `sync`."""
@@ -111,18 +106,13 @@ class Storage:
         """Make everything written so far durable."""
         self.wal.sync()
 
-    @property
-    def is_synced(self) -> bool:
-        """Whether no writes are waiting for a sync."""
-        return self.wal.is_synced
-
     def save_snapshot(self, snapshot: Snapshot) -> None:
         """Save a snapshot file. It takes effect at the next `sync`.
 
         The file is written before its marker, and recovery ignores a file that has no marker.
         """
         with self.wal.fail_permanently():
-            self._backend.save(snapshot)
+            self.backend.save(snapshot)
             snapshots.write(self._files, self.directory, mapping.to_snapshot(snapshot))
         self.wal.append_marker(SnapshotName(snapshot.term, snapshot.index))
 
@@ -131,52 +121,24 @@ class Storage:
     def save_v3(self, snapshot: Snapshot) -> None:
         """Commit the v3 store in `snapshot` to the database, without writing a snapshot file."""
         with self.wal.fail_permanently():
-            self._backend.save(snapshot)
-
-    @property
-    def v3_index(self) -> int:
-        """The index of the last entry whose changes are in the database."""
-        return self._backend.index
-
-    @property
-    def database_bytes(self) -> int:
-        """The size of the database."""
-        return self._backend.size
-
-    @property
-    def database_bytes_in_use(self) -> int:
-        """The size of the database, excluding free pages."""
-        return self._backend.size_in_use
-
-    def read_database(self) -> ReadTransaction:
-        """Open a view of the database for a follower or an operator. The caller must close it."""
-        return self._backend.read()
+            self.backend.save(snapshot)
 
     def defragment(self) -> OSError | None:
         """Rewrite the database to reclaim free space. Return the error if no copy could be made."""
         with self.wal.fail_permanently():
-            return self._backend.defragment()
-
-    def load_received_database(self, index: int, data: bytes) -> Mvcc:
-        """Load the database sent with the leader's snapshot, and hold it until that is saved."""
-        return self._backend.hold_received_database(index, data)
+            return self.backend.defragment()
 
     # -- old files ----------------------------------------------------------------------------
-
-    @property
-    def newest_snapshot(self) -> SnapshotName:
-        """The snapshot that a restart would use."""
-        return self.wal.snapshot
 
     def purge(self, max_wals: int = MAX_WALS, max_snapshots: int = MAX_SNAPSHOTS) -> None:
         """Delete the oldest files in excess of these limits. A limit of 0 keeps all files."""
         purge_segments(self._files, self.directory, self.wal.held[0][0], max_wals)
-        purge_snapshots(self._files, self.directory, self.newest_snapshot, max_snapshots)
+        purge_snapshots(self._files, self.directory, self.wal.snapshot, max_snapshots)
 
     def close(self) -> None:
         """Close the files and release their locks. Unsynced writes are lost."""
         self.wal.close()
-        self._backend.close()
+        self.backend.close()
 
 
 # --- a new member -------------------------------------------------------------------------------
@@ -207,8 +169,9 @@ def create(
             entries=list(map(mapping.to_entry, stored.entries)),
             hard_state=mapping.to_hard_state(stored.hard_state) if stored.entries else None,
         )
-        wal = create_wal(files, directory, metadata, segment_bytes, first)
+        wal = Wal(files, directory, metadata.encode(), segment_bytes)
         opened.callback(wal.close)
+        wal.begin(first)
         # Last, because a non-empty `db` implies that a WAL existed.
         backend.save(EMPTY_STATE.snapshot)
     return Storage(files, directory, metadata, wal, backend)
@@ -262,7 +225,8 @@ def open_storage(
         opened.callback(backend.close)
         if recovered.scan.torn:
             _back_up_torn_segment(files, directory, recovered)
-        wal = continue_wal(files, directory, recovered, held, segment_bytes)
+        wal = Wal(files, directory, recovered.metadata.encode(), segment_bytes)
+        wal.resume(recovered, held)
         snapshots.rename_broken(files, directory, list(recovered.broken))
         _catch_up_database(files, backend, recovered)
     repairs = tuple(_describe_repairs(directory, recovered))

@@ -105,7 +105,7 @@ def apply(store: Mvcc, entries: Iterable[Entry]) -> None:
             assert isinstance(entry.payload, bytes), "a membership change is not a v3 request"
             command = decode_command(entry.payload)
             if isinstance(command, V3Command):
-                store.apply(command.message(), entry.index)
+                store.apply(command.raft_request, entry.index)
 
 
 def copy(files: Files, directory: Directory, found: RecoveredV3) -> bytes:

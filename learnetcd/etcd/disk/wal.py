@@ -5,13 +5,8 @@
 
 The log is "write-ahead" because a member writes a vote or entry to it before responding.
 
-    append   entry 5, state      entry 6, state      entry 7, state
-    sync     entry 5, state   |  entry 6, entry 7, state
-             |<- the disk is busy ->|
-
-Records appended during a sync are buffered, and the next sync writes them as a single `window`.
-With this *group commit*, a hundred concurrent clients wait for one sync rather than a hundred, and
-`append` never blocks.
+Records appended during a sync are buffered, and the next sync writes them as a single `window`, so
+`append` never blocks. Only `_write` makes them durable.
 
     0000...0-0000...0.wal   [ head | records ....................................... | 0 0 ]
     0.tmp                   [ head | 0 0 0 0 ...                                           ]
@@ -47,7 +42,7 @@ from collections import deque
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from learnetcd.core.wire import etcdserverpb, raftpb, walpb
+from learnetcd.core.wire import raftpb, walpb
 from learnetcd.etcd.disk import mapping
 from learnetcd.etcd.disk.directory import (
     PRIVATE_FILE,
@@ -60,7 +55,6 @@ from learnetcd.etcd.disk.errors import DiskFailedError
 from learnetcd.etcd.disk.files import File, Files
 from learnetcd.etcd.disk.record import LENGTH_BYTES, MAX_DATA, RecordType, make_record, pack_record
 from learnetcd.etcd.disk.recovery import RecoveredState
-from learnetcd.etcd.disk.scan import SEGMENT_BYTES
 from learnetcd.etcd.disk.window import Window, could_share_one_sync
 
 NEXT_FILE = "0.tmp"
@@ -76,7 +70,7 @@ class Wal:
     def __init__(
         self, files: Files, directory: Directory, metadata: bytes, segment_bytes: int
     ) -> None:
-        """Use `create_wal` or `continue_wal`."""
+        """Call `begin` next for a new WAL, or `resume` for a recovered one."""
         self.held: list[tuple[SegmentName, File]] = []
         """The locked segments, oldest first. No process may delete them."""
         self.snapshot = SnapshotName(0, 0)
@@ -178,7 +172,10 @@ class Wal:
     # --- writing ---------------------------------------------------------------------------
 
     def _write(self, window: Window) -> None:
-        """Write one window and sync it."""
+        """Write one window and sync it.
+
+        Until `file.sync()` returns, a power failure may keep all, some or none of its sectors.
+        """
         assert not (
             self._uncommitted_snapshots and window.entries and window.early_state is None
         ), (
@@ -324,33 +321,3 @@ class Wal:
             self._files.sync_folder(self._directory.wal_parent)
             self._reserve(0)
         self.release()
-
-
-def create_wal(
-    files: Files,
-    directory: Directory,
-    metadata: etcdserverpb.Metadata,
-    segment_bytes: int = SEGMENT_BYTES,
-    first: Window | None = None,
-) -> Wal:
-    """Create a new member's WAL."""
-    wal = Wal(files, directory, metadata.encode(), segment_bytes)
-    try:
-        wal.begin(first or Window())
-    except BaseException:
-        wal.close()
-        raise
-    return wal
-
-
-def continue_wal(
-    files: Files,
-    directory: Directory,
-    recovered: RecoveredState,
-    held: list[tuple[SegmentName, File]],
-    segment_bytes: int = SEGMENT_BYTES,
-) -> Wal:
-    """Resume writing a recovered WAL whose segments are already open and locked."""
-    wal = Wal(files, directory, recovered.metadata.encode(), segment_bytes)
-    wal.resume(recovered, held)
-    return wal

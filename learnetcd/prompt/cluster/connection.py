@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import cast
 
-from learnetcd.core.member.api_v3.v3_clients import header, is_serializable
+from learnetcd.core.member.api_v3.v3_clients import header
+from learnetcd.core.member.api_v3.v3_reads import is_serializable
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import MemberResponse

@@ -145,7 +145,9 @@ class Peers:
         assert isinstance(install, InstallSnapshot), f"a snapshot was unpacked, not {install}"
         snapshot = install.snapshot
         try:
-            v3 = self._driver.storage.load_received_database(snapshot.index, delivery.database)
+            v3 = self._driver.storage.backend.hold_received_database(
+                snapshot.index, delivery.database
+            )
         except CorruptDataError as error:
             server_log.warn_rarely("rejected a snapshot", reason=str(error))
             return partial(responses.plain_error, 400, str(error))

@@ -23,12 +23,7 @@ from typing import Self, TypeAlias, TypeVar
 import trio
 
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import DONE, Code, RpcError, Status
-from learnetcd.errors import unwrap_exception_group
-from learnetcd.server.failures import log_failed_request
-
-INTERNAL_ERROR = Status(Code.INTERNAL, "etcdserver: internal error; the server log has the cause")
-
+from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
 
 MessageT = TypeVar("MessageT", bound=Message)
 
@@ -36,10 +31,12 @@ MessageT = TypeVar("MessageT", bound=Message)
 class Call(ABC):
     """A call in progress."""
 
-    __slots__ = ()
-
     metadata: Mapping[str, str]
     """The metadata that the client sent with the call."""
+    scope: trio.CancelScope
+    """The scope of the handler: cancelled when the call ends before its handler does."""
+    ended_by: Status | None
+    """Why it was cancelled; None if the client has disconnected."""
 
     @property
     @abstractmethod
@@ -54,9 +51,10 @@ class Call(ABC):
     async def send(self, response: Message) -> None:
         """Send one response of a stream, waiting until the client can accept it."""
 
-    @abstractmethod
     def end(self, status: Status | None = None) -> None:
         """End the call early. A status of None means that the client has disconnected."""
+        self.ended_by = status
+        self.scope.cancel()
 
     async def request(self) -> Message:
         """Wait for the call's single request."""
@@ -84,21 +82,6 @@ class Call(ABC):
 
 Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
 """Handles the calls to one method."""
-
-
-async def run_handler(path: str, handling: Awaitable[None]) -> Status:
-    """Handle a call, and return the status that its client gets."""
-    status = DONE
-    try:
-        await handling
-    except* RpcError as errors:
-        error = unwrap_exception_group(errors)
-        assert isinstance(error, RpcError), "the group has nothing else"
-        status = error.status
-    except* Exception as bugs:
-        log_failed_request(path, bugs)
-        status = INTERNAL_ERROR
-    return status
 
 
 LARGE_REQUEST_BYTES = 1 << 16

@@ -19,7 +19,6 @@ Differs: while authentication is disabled, a token is ignored. etcd 3.4 rejects 
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 
 import trio
 
@@ -29,6 +28,7 @@ from learnetcd.core.mvcc.accounts import FIRST_REVISION
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import INVALID_TOKEN, RpcError
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.member_requests import execute
@@ -36,7 +36,7 @@ from learnetcd.server.v3.member_requests import execute
 INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Client:
     """A client on whose behalf one call submits several requests in turn."""
 

@@ -36,8 +36,8 @@ from learnetcd.server.http.explain_header import REQUEST_HEADER, ExplainMiddlewa
 from learnetcd.server.http.responder import Responder, Stream
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.pacing import yield_if_slice_expired
-from learnetcd.server.v3.call import Call, parse_without_blocking, run_handler
-from learnetcd.server.v3.service import Service
+from learnetcd.server.v3.call import Call, parse_without_blocking
+from learnetcd.server.v3.service import Service, run_handler
 from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK
 
 METADATA = "grpc-metadata-"
@@ -129,10 +129,7 @@ class JsonCall(Call):
         self._headers = headers
         self._response: bytes | None = None
         """The body of a response with one message."""
-        self._scope = trio.CancelScope()
-        """Cancelled when the call ends before its handler does."""
-        self._ended_by: Status | None = None
-        """Why it was cancelled; None if the client has disconnected."""
+        self.scope, self.ended_by = trio.CancelScope(), None
         self._has_begun = False
         """Whether the headers of a streaming response have been sent."""
         self.explainer: ExplainMiddleware | None = None
@@ -149,17 +146,17 @@ class JsonCall(Call):
 
     def on_end(self, connection: Responder) -> None:
         """The response is complete, or the client has left."""
-        self._scope.cancel()
+        self.scope.cancel()
 
     async def _respond(self) -> None:
         if self.explainer is not None:
             LOCAL_CLIENT_HOOK.set(self._begin_trace)
         status, began = None, trio.current_time()
         self._counts.started += 1
-        with self._scope:
+        with self.scope:
             status = await run_handler(self._method.path, self._handle())
-        if self._scope.cancel_called:  # perhaps a moment after the handler was done
-            status = self._ended_by
+        if self.scope.cancel_called:  # perhaps a moment after the handler was done
+            status = self.ended_by
         self._counts.record_end(status, trio.current_time() - began)
         self._end_traces()
         if status is None:
@@ -267,8 +264,3 @@ class JsonCall(Call):
         self._send_head_once()
         await self._connection.write_large(parts)
         self._counts.record_sent(sum(map(len, parts)))
-
-    def end(self, status: Status | None = None) -> None:
-        """End the call early. A status of None means that the client has disconnected."""
-        self._ended_by = status
-        self._scope.cancel()

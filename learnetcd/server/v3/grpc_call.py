@@ -40,20 +40,6 @@ UNREADABLE_IN_STREAM = "grpc: failed to unmarshal the received message"
 class GrpcCall(Call):
     """A call in progress."""
 
-    __slots__ = (
-        "_arrived",
-        "_connection",
-        "_frames",
-        "_unacknowledged",
-        "counts",
-        "ended_by",
-        "has_client_finished",
-        "metadata",
-        "method",
-        "scope",
-        "stream_id",
-    )
-
     def __init__(
         self,
         connection: GrpcConnection,
@@ -69,11 +55,7 @@ class GrpcCall(Call):
         """The call's HTTP/2 stream ID."""
         self.method = method
         self.metadata = metadata
-        """The headers of the request."""
-        self.scope: trio.CancelScope
-        """The scope of the handler's task: cancelled when the call ends before its handler does."""
-        self.ended_by: Status | None = errors.DEADLINE_EXCEEDED
-        """Why it was cancelled; None if the client has disconnected."""
+        self.ended_by = errors.DEADLINE_EXCEEDED  # unless `end` gives another reason
         encoding = metadata.get("grpc-encoding", "identity")
         self._frames = FrameReader(encoding, max_message_bytes)
         self._unacknowledged = 0
@@ -99,8 +81,8 @@ class GrpcCall(Call):
                 code = Code.INTERNAL if self.method.streaming else Code.UNKNOWN
                 raise RpcError(Status(code, "unexpected EOF"))
             self._arrived = trio.Event()
-            self.acknowledge()
-            self._connection.expect(self.stream_id, self._frames.missing)
+            self._connection.acknowledge(self.stream_id, self._unacknowledged, self._frames.missing)
+            self._unacknowledged = 0
             await self._arrived.wait()
         self.counts.record_received(len(data))
         if not self._frames.is_empty:
@@ -122,13 +104,7 @@ class GrpcCall(Call):
         if self._arrived is not None:
             self._arrived.set()
 
-    def acknowledge(self) -> None:
-        """Credit the bytes received so far back to the client's window."""
-        if self._unacknowledged:
-            size, self._unacknowledged = self._unacknowledged, 0
-            self._connection.acknowledge(self.stream_id, size)
-
-    # -- answers ------------------------------------------------------------------------------
+    # -- responses ----------------------------------------------------------------------------
 
     async def send(self, response: Message) -> None:
         """Send one response of a stream, waiting until the client can accept it."""
@@ -154,8 +130,3 @@ class GrpcCall(Call):
             await self._connection.write(self.stream_id, chunk)
             await yield_if_slice_expired()
         self.counts.record_sent(size)
-
-    def end(self, status: Status | None = None) -> None:
-        """End the call early. A status of None means that the client has disconnected."""
-        self.ended_by = status
-        self.scope.cancel()

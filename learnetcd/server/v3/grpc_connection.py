@@ -19,6 +19,7 @@ Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 from __future__ import annotations
 
 import socket
+import time
 from collections.abc import Iterator
 from functools import partial
 
@@ -49,11 +50,11 @@ from learnetcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.server.http.connection import HEADER_TIMEOUT_S, LINGER_S, WRITE_TIMEOUT_S
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.pacing import yield_if_slice_expired
-from learnetcd.server.v3.call import Handler, run_handler
+from learnetcd.server.v3.call import Handler
 from learnetcd.server.v3.grpc_call import GrpcCall
 from learnetcd.server.v3.http_stream import HttpStream
 from learnetcd.server.v3.keepalive import PingCount
-from learnetcd.server.v3.service import Service
+from learnetcd.server.v3.service import Service, run_handler
 from learnetcd.server.v3.window_waiters import WindowWaiters
 
 CHUNK_BYTES = 1 << 16
@@ -102,7 +103,7 @@ class GrpcConnection:
         if not data:
             self.close()
         if self.is_closing:
-            return  # it is late
+            return
         self.waiting_since = self._server.now
         self._is_pinged = False
         self._process(self._http2.receive(data))
@@ -156,16 +157,11 @@ class GrpcConnection:
     def _is_busy(self) -> bool:
         return bool(self.calls or self._requests)
 
-    def acknowledge(self, stream_id: int, size: int) -> None:
-        """Credit `size` bytes back to the client's window."""
-        if not self.is_closing:
-            self._http2.release(stream_id, size)
-            self.flush()
-
-    def expect(self, stream_id: int, size: int) -> None:
-        """Let the client send the remaining bytes of a message all at once."""
-        if size and not self.is_closing:
-            self._http2.widen_window(stream_id, size)
+    def acknowledge(self, stream_id: int, received: int, missing: int) -> None:
+        """Credit received bytes back to a stream's window, and open it for the missing ones."""
+        if (received or missing) and not self.is_closing:
+            self._http2.release(stream_id, received)
+            self._http2.widen_window(stream_id, missing)
             self.flush()
 
     # -- calls --------------------------------------------------------------------------------
@@ -201,37 +197,28 @@ class GrpcConnection:
 
     async def _respond(self, call: GrpcCall, handler: Handler) -> None:
         """Run a call's handler until it finishes, the client leaves or the deadline passes."""
-        status = None
-        began = trio.current_time()
+        status, began = None, time.perf_counter()
         call.counts.started += 1
         try:
             status = await run_handler(call.method.path, self._handle(call, handler))
         finally:  # the call may also be cancelled a moment after the handler was done
             if call.scope.cancel_called:
                 status = call.ended_by
-            call.counts.record_end(status, trio.current_time() - began)
-            self._finish_call(call, status)
+            call.counts.record_end(status, time.perf_counter() - began)
+            del self.calls[call.stream_id]
+            self._finish(call.stream_id, status or errors.STOPPED)
+            self.flush()
+            self._end_if_idle()
 
     async def _handle(self, call: GrpcCall, handler: Handler) -> None:
         response = await handler(call)
         if response is not None:
             await call.write(response)
 
-    def _finish_call(self, call: GrpcCall, status: Status | None) -> None:
-        """Remove a call, and send its status if the client is still there."""
-        del self.calls[call.stream_id]
-        self._finish(call.stream_id, status or errors.STOPPED)
-        self.flush()
-        self._end_if_idle()
-
     def _finish(self, stream_id: int, status: Status) -> None:
         if not self.is_closing:
             self._http2.finish(stream_id, status)
             self._pings.reset_strikes()
-
-    def _cancel_calls(self, status: Status | None = None) -> None:
-        for call in self.calls.values():
-            call.end(status)
 
     # -- plain HTTP requests ------------------------------------------------------------------
 
@@ -349,12 +336,14 @@ class GrpcConnection:
 
     def give_up(self) -> None:
         """End all calls: the server stops."""
-        self._cancel_calls(errors.STOPPED)
+        for call in self.calls.values():
+            call.end(errors.STOPPED)
         for request in self._requests.values():
             request.give_up()
 
     def _abandon_streams(self) -> None:
-        self._cancel_calls()
+        for call in self.calls.values():
+            call.end()
         for request in self._requests.values():
             request.close()
 

@@ -1,6 +1,7 @@
 """The v3 handlers: which function serves each RPC.
 
-    /etcdserverpb.KV/Put                    the member: `_execute`, then `member_requests`
+    /etcdserverpb.KV/Put                    the member, unchanged: `_execute`
+    /etcdserverpb.KV/Range                  the member, or a thread: `large_reads`
     /etcdserverpb.Lease/LeaseKeepAlive      the leader: `leases`
     /etcdserverpb.Watch/Watch               a stream of events: `watch`
     /etcdserverpb.Auth/Authenticate         a token for a password: `accounts`
@@ -27,10 +28,10 @@ from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import NO_LEADER, Code, RpcError, Status
-from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.etcd.v3 import state
-from learnetcd.etcd.v3.services import METHODS, path_of
+from learnetcd.etcd.v3.services import METHODS, Method, path_of
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3 import lock_service
@@ -50,6 +51,7 @@ from learnetcd.server.v3.maintenance import (
     snapshot,
     status,
 )
+from learnetcd.server.v3.member_requests import execute
 from learnetcd.server.v3.members import change_members, list_members, promote
 from learnetcd.server.v3.watch import watch
 
@@ -99,7 +101,7 @@ class V3Api:
         """Streams that must end if the leader is lost."""
         handlers: dict[str, Handler] = {
             **dict.fromkeys(PASS_THROUGH_METHODS, self._execute),
-            **dict.fromkeys(("KV/Range", "KV/Txn"), self._execute_and_count_reads),
+            **dict.fromkeys(("KV/Range", "KV/Txn"), self._execute_read),
             "KV/Compact": partial(compact, driver, self._callers),
             "Watch/Watch": partial(watch, driver, self._callers, progress_s=progress_s),
             "Lease/LeaseKeepAlive": partial(keep_alive, driver, peers, self._callers),
@@ -130,26 +132,27 @@ class V3Api:
             "v3electionpb.Election/Resign": partial(lock_service.resign, self._callers),
         }
         self.handlers: dict[str, Handler] = {
-            path_of(name): partial(self._respond, name, handler)
+            path_of(name): partial(self._respond, name, METHODS[path_of(name)], handler)
             for name, handler in handlers.items()
         }
         """By path."""
 
     # -- before each call ---------------------------------------------------------------------
 
-    async def _respond(self, name: str, handler: Handler, call: Call) -> Message | None:
+    async def _respond(
+        self, name: str, method: Method, handler: Handler, call: Call
+    ) -> Message | None:
         """Run a call's handler, if this member may serve it."""
         member = self._driver.member
-        state.check_learner(member, METHODS[path_of(name)].request)
+        state.check_learner(member, method.request)
         if name in ROOT_METHODS:
             await self._require_root(name, call)
         elif name in AUTHENTICATED_METHODS:
             await self._callers.require_user(call)
-        if "hasleader" not in call.metadata:
-            return await handler(call)
-        if member.raft.leader == NO_MEMBER:
+        needs_leader = "hasleader" in call.metadata
+        if needs_leader and member.raft.leader == NO_MEMBER:
             raise RpcError(NO_LEADER)
-        if not METHODS[path_of(name)].streaming:
+        if not (needs_leader and method.streaming):
             return await handler(call)
         self._streams_requiring_leader.add(call)
         try:
@@ -183,18 +186,20 @@ class V3Api:
 
     # -- calls --------------------------------------------------------------------------------
 
-    async def _execute_and_count_reads(self, call: Call) -> Message:
-        response = await self._execute(call)
-        self._driver.meters.store.record_served(response)
-        return response
-
     async def _execute(self, call: Call) -> Message:
+        """Submit the request as its user (`callers`), and wait in `MemberDriver.execute`."""
         request = await call.request()
+        return await execute(self._driver, request, await self._callers.authorize(call, request))
+
+    async def _execute_read(self, call: Call) -> Message:
+        request = await call.request()
+        assert isinstance(request, RangeRequest | TxnRequest), f"unexpected request: {request}"
         if isinstance(request, RangeRequest) and not request.serializable:
             state.check_learner(self._driver.member, RangeRequest, is_linearizable=True)
-        return await self._large_reads.execute(
-            request, await self._callers.authorize(call, request)
-        )
+        caller = await self._callers.authorize(call, request)
+        response = await self._large_reads.execute(request, caller)
+        self._driver.meters.store.record_served(response)
+        return response
 
 
 def has_leader_or_timed_out(until_ms: int, member: Member) -> bool:

@@ -130,9 +130,8 @@ class HttpStream(Responder):
                 await self._connection.write_headers(self._stream_id, ((":status", "100"),))
                 self._connection.flush()
             while not self._has_body:
-                self._connection.expect(
-                    self._stream_id, self._max_body_bytes + 1 - self._body.tell()
-                )
+                missing = self._max_body_bytes + 1 - self._body.tell()
+                self._connection.acknowledge(self._stream_id, 0, missing)
                 await self._changed.park()
         await yield_if_slice_expired()
 

@@ -17,8 +17,7 @@ from typing import TypeVar
 
 import trio
 
-from learnetcd.core.member.api_v3 import v3_clients
-from learnetcd.core.member.api_v3.v3_clients import is_large
+from learnetcd.core.member.api_v3 import v3_clients, v3_reads
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.mvcc import work
 from learnetcd.core.mvcc.account_rules import Caller
@@ -38,28 +37,27 @@ Result = TypeVar("Result")
 
 
 class LargeReadExecutor:
-    """Submits requests to one member, diverting large reads to a thread."""
+    """Submits ranges and transactions to one member, diverting large reads to a thread."""
 
     def __init__(self, driver: MemberDriver) -> None:
         self._driver = driver
         self._readers = trio.CapacityLimiter(READERS)
 
-    async def execute(self, message: Message, caller: Caller) -> Message:
-        """Return the response to any member request, raising `RpcError` if it fails."""
-        driver = self._driver
-        if isinstance(message, RangeRequest | TxnRequest) and is_large(driver.member, message):
+    async def execute(self, message: RangeRequest | TxnRequest, caller: Caller) -> Message:
+        """Return the response, raising `RpcError` if the request fails."""
+        if v3_reads.is_large(self._driver.member, message):
             if isinstance(message, RangeRequest) or is_read_only(message):
                 return await self._read(message, caller)
-            if v3_clients.reads_at_revision(message):
+            if v3_reads.reads_at_revision(message):
                 await self._read_on_store_fork(
                     message, caller, lambda store: store.check_txn(message)
                 )
-        return await execute(driver, message, caller)
+        return await execute(self._driver, message, caller)
 
     async def _read(self, message: RangeRequest | TxnRequest, caller: Caller) -> Message:
         request = V3Request(message, caller)
         result, _ = await self._read_on_store_fork(
-            message, caller, lambda store: v3_clients.read_from(store, request)
+            message, caller, lambda store: v3_reads.read_from(store, request)
         )
         if isinstance(result, RpcError):
             raise result
@@ -76,9 +74,7 @@ class LargeReadExecutor:
             for operation in work.operations(message)
             if isinstance(operation, RangeRequest)
         )
-        one_key = RangeRequest(
-            key, serializable=v3_clients.is_serializable(message), count_only=True
-        )
+        one_key = RangeRequest(key, serializable=v3_reads.is_serializable(message), count_only=True)
         await execute(self._driver, one_key, caller)
         return await trio.to_thread.run_sync(
             read, member.v3.store.fork(), limiter=self._readers, abandon_on_cancel=True

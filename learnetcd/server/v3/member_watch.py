@@ -20,7 +20,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.etcd.v3.outcomes import failure_status
 from learnetcd.server.failures import log_failed_request
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.v3.call import INTERNAL_ERROR
+from learnetcd.server.v3.service import INTERNAL_ERROR
 
 
 async def wait_for_events(

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable
+
+from learnetcd.core.wire.rpcpb.errors import DONE, Code, RpcError, Status
+from learnetcd.errors import unwrap_exception_group
 from learnetcd.etcd.api.meters import CallCounts, Meters
 from learnetcd.etcd.v3.frames import MAX_MESSAGE_BYTES
 from learnetcd.etcd.v3.services import METHODS, Streaming
+from learnetcd.server.failures import log_failed_request
 from learnetcd.server.v3.call import Handler
 from learnetcd.server.v3.keepalive import Keepalive
 
+INTERNAL_ERROR = Status(Code.INTERNAL, "etcdserver: internal error; the server log has the cause")
 GRPC_TYPES = {
     Streaming.NONE: "unary",
     Streaming.REQUESTS: "client_stream",
@@ -34,3 +40,18 @@ class Service:
         self.counts = {path: CallCounts() for path in METHODS}
         for path, counts in self.counts.items():
             meters.calls[path, GRPC_TYPES[METHODS[path].streaming]] = counts
+
+
+async def run_handler(path: str, handling: Awaitable[None]) -> Status:
+    """Handle a call, and return the status that its client gets."""
+    status = DONE
+    try:
+        await handling
+    except* RpcError as errors:
+        error = unwrap_exception_group(errors)
+        assert isinstance(error, RpcError), "the group has nothing else"
+        status = error.status
+    except* Exception as bugs:
+        log_failed_request(path, bugs)
+        status = INTERNAL_ERROR
+    return status

@@ -51,8 +51,9 @@ from learnetcd.server.failures import log_failed_request
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.pacing import yield_if_slice_expired
-from learnetcd.server.v3.call import INTERNAL_ERROR, Call
+from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Authenticator
+from learnetcd.server.v3.service import INTERNAL_ERROR
 
 MAX_UNSENT_RESPONSES = 128
 """The maximum number of responses buffered per stream."""

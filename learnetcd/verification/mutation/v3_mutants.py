@@ -123,7 +123,7 @@ V3_MUTANTS = (
         "own-knowledge",
         "serves every read from its own store, as if it were serializable",
         LINEARIZABILITY,
-        module="core.member.api_v3.v3_clients",
+        module="core.member.api_v3.v3_reads",
         old="return message.serializable",
         new="return True",
         hint="v3",

@@ -342,7 +342,7 @@ def test_a_database_that_never_stops_changing_is_reported(files, monkeypatch):
 def test_records_of_an_interrupted_compaction_do_not_come_back(files):
     def apply_requests(store, *requests):
         for request in requests:
-            store.apply(V3Command(0, V3Request(request)).message(), store.consistent_index + 1)
+            store.apply(V3Command(0, V3Request(request)).raft_request, store.consistent_index + 1)
         return Snapshot(store.consistent_index, 2, Configuration((1,)), v3=store)
 
     store = Mvcc()

@@ -14,7 +14,8 @@ from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.etcd.disk.memory_files import MemoryFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.scan import scan
-from learnetcd.etcd.disk.wal import create_wal
+from learnetcd.etcd.disk.wal import Wal
+from learnetcd.etcd.disk.window import Window
 from learnetcd.verification.crash_points.disk_model import are_equivalent
 from tests.etcd.disk.workload import (
     MEMBERS,
@@ -356,7 +357,7 @@ def test_wal_is_not_purged_up_to_an_unreadable_snapshot():
     older, newest = names.snapshots(runner.files, Directory(ROOT))
     files = with_file_content(runner.files, f"{ROOT}/member/snap/{newest}", b"")
     opened_storage, _ = storage.open_storage(files, ROOT, 2048)
-    assert opened_storage.newest_snapshot == older
+    assert opened_storage.wal.snapshot == older
     opened_storage.purge(1, 1)
     opened_storage.close()
     assert load_stored(files).snapshot.index == older.index
@@ -384,7 +385,8 @@ def handcrafted_wal(batches):
     files = MemoryFiles()
     for folder in (ROOT, f"{ROOT}/member"):
         files.make_folder(folder, 0o700)
-    wal = create_wal(files, Directory(ROOT), METADATA, SEGMENT_BYTES)
+    wal = Wal(files, Directory(ROOT), METADATA.encode(), SEGMENT_BYTES)
+    wal.begin(Window())
     for entries, state in batches:
         wal.append([entry(*pair) for pair in entries], state and raftpb.HardState(*state))
         wal.sync()

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import trio
 
-from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3 import v3_reads
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.inputs import ApplyDue, TimerFired
 from learnetcd.core.mvcc.account_rules import ANONYMOUS
@@ -27,7 +27,7 @@ from learnetcd.core.wire.rpcpb.kv import (
 from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
 from learnetcd.server import applier
-from learnetcd.server.v3 import watch
+from learnetcd.server.v3 import member_requests, watch
 from learnetcd.server.v3.large_reads import LargeReadExecutor
 from tests.server.test_member_driver import DrivenMember, held, run, wait_for_response
 from tests.server.v3.test_watch import AnonymousAuth, FakeWatchCall
@@ -43,7 +43,9 @@ LEASE = 7
 
 async def execute(driven: DrivenMember, message: Any) -> Any:
     with trio.fail_after(TIMEOUT_S):
-        return await LargeReadExecutor(driven.driver).execute(message, ANONYMOUS)
+        if isinstance(message, RangeRequest | TxnRequest):
+            return await LargeReadExecutor(driven.driver).execute(message, ANONYMOUS)
+        return await member_requests.execute(driven.driver, message)
 
 
 async def fill(driven: DrivenMember) -> None:
@@ -91,7 +93,7 @@ def test_a_large_read_sees_one_revision_while_writes_continue(message):
         async def read() -> None:
             responses.append(await execute(driven, message))
 
-        async with paused_in(v3_clients, "read_from", read):
+        async with paused_in(v3_reads, "read_from", read):
             await next_timer(driven)
             assert (await execute(driven, DeleteRangeRequest(KEYS[0]))).deleted == 1
         assert responses == [expected]
@@ -175,7 +177,7 @@ def test_a_physical_compaction_returns_when_the_records_have_left_the_database()
         await execute(driven, DeleteRangeRequest(*ALL))
         await execute(driven, CompactionRequest(22))
         await driven.driver.database.save()
-        with driven.storage.read_database() as reader:
+        with driven.storage.backend.read() as reader:
             assert not list(reader.bucket(b"key").items())
 
     run(test, step_work=STEP)

@@ -51,7 +51,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     """Adopt the store of an executed command, and notify its client and the watchers."""
     member.v3.store, member.v3.shares_store = execution.store, False
     command, result = execution.command, execution.result
-    request, raft_request = command.request.message, execution.raft_request
+    request = command.request.message
     member.trace(EntryApplied(entry.index, entry.term, command.request, result))
     if isinstance(execution.event, BranchTaken):
         member.v3.last_branch = execution.event
@@ -64,13 +64,12 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     leases.update_clock(member, request, result)
     if not isinstance(result, RpcError):
         emit_token_effects(request, result, effects)
-    may_raise_alarm = member.config.alarm_on_apply and not member.v3.store.alarms
-    if command.request_id in member.waiting and v3_clients.is_over_quota(member, raft_request):
+    is_waiting = command.request_id in member.waiting
+    checks_quota = is_waiting or (member.config.alarm_on_apply and not member.v3.store.alarms)
+    if checks_quota and v3_clients.is_over_quota(member, command.raft_request):
         # A committed write takes effect on every member. Only later writes can be prevented.
         v3_clients.raise_alarm(member)
         result = RpcError(NO_SPACE)
-    elif may_raise_alarm and v3_clients.is_over_quota(member, raft_request):
-        v3_clients.raise_alarm(member)
     clients.respond_if_waiting(member, command.request_id, result, effects)
     v3_watches.notify(member, effects)
 

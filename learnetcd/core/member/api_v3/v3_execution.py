@@ -16,7 +16,6 @@ from learnetcd.core.mvcc.transaction import Branch
 from learnetcd.core.tracing.v3 import BranchTaken, LeaseEnded
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import RpcError
-from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
 from learnetcd.fast_dataclass import fast_dataclass
 
@@ -28,8 +27,6 @@ class Execution:
     index: int
     """The index of its log entry."""
     command: V3Command
-    raft_request: InternalRaftRequest
-    """The command in its log representation."""
     store: Mvcc
     """The store after the command."""
     result: Message | RpcError | None
@@ -39,15 +36,15 @@ class Execution:
 
 def execute(store: Mvcc, index: int, command: V3Command) -> Execution:
     """Execute a log entry's command on a store. A compaction is started but not finished."""
-    request, raft_request = command.request.message, command.message()
+    request = command.request.message
     leased = store.leases.keys_of(request.ID) if isinstance(request, LeaseRevokeRequest) else []
-    applied = store.apply(raft_request, index, sweep=False)
+    applied = store.apply(command.raft_request, index, sweep=False)
     event: BranchTaken | LeaseEnded | None = None
     if applied.branch is not None:
         event = explain_txn_branch(applied.branch)
     elif isinstance(request, LeaseRevokeRequest) and not isinstance(applied.answer, RpcError):
         event = LeaseEnded(request.ID, tuple(leased), store.revision)
-    return Execution(index, command, raft_request, store, applied.answer, event)
+    return Execution(index, command, store, applied.answer, event)
 
 
 def explain_txn_branch(branch: Branch) -> BranchTaken:

@@ -14,6 +14,7 @@ Source: etcd 3.4 etcdserver/v3_server.go, processInternalRaftRequestOnce.
 
 from __future__ import annotations
 
+from dataclasses import field
 from typing import Any, TypeAlias, cast, get_args
 
 from learnetcd.core.member.api_v3.v3_descriptions import describe_request
@@ -103,23 +104,25 @@ class V3Request:
         return f"{describe_request(self.message)}{name}"
 
 
-@fast_dataclass(frozen=True, slots=True)
+@fast_dataclass(slots=True)
 class V3Command:
     """A v3 request as it is replicated through the log."""
 
     request_id: int
     """0 if no client is waiting for it."""
     request: V3Request
+    raft_request: InternalRaftRequest = field(init=False, compare=False, repr=False)
+    """The message that is stored in the log entry."""
 
-    def message(self) -> InternalRaftRequest:
-        """Build the message that is stored in the log entry."""
+    def __post_init__(self) -> None:
         message, caller = self.request.message, self.request.caller
-        kwargs: dict[str, Any] = {FIELDS[type(message)]: message}
-        return InternalRaftRequest(header=RequestHeader(self.request_id, *caller), **kwargs)
+        fields: dict[str, Any] = {FIELDS[type(message)]: message}
+        header = RequestHeader(self.request_id, *caller)
+        self.raft_request = InternalRaftRequest(header=header, **fields)
 
     def encode(self) -> bytes:
         """Encode the command as a log entry payload."""
-        return self.message().encode()
+        return self.raft_request.encode()
 
     def __str__(self) -> str:
         return str(self.request)

@@ -20,7 +20,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.core.member import clients
-from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3 import v3_clients, v3_reads
 from learnetcd.core.member.api_v3.v3_descriptions import describe_response
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.effects import Effect, NotifyV3Watcher, Reply
@@ -49,7 +49,7 @@ def handle_request(
         clients.reply(member, request_id, request, WatchResponse(header), effects)
         return
     v3 = member.v3
-    v3_clients.check_access(v3.store, request)
+    v3_reads.check_access(v3.store, request)
     others_are_synced = not v3.watchers.has_unsynced
     v3.watchers.watch(request_id, request.message, v3.store.keys)
     created = WatchResponse(header, created=True)
