@@ -111,11 +111,9 @@ class Applier:
 def estimate_work(store: Mvcc, entry: Entry, limit: int) -> int:
     """Estimate an entry's work units. Any result above `limit` means "too many"."""
     payload = entry.payload
-    if not isinstance(payload, bytes) or not payload:
-        return work.OPERATION_COST
-    if len(payload) >= LARGE_PAYLOAD:
+    if isinstance(payload, bytes) and len(payload) >= LARGE_PAYLOAD:
         return limit + 1
-    command = decode_command(payload)
+    command = decode_command(payload) if isinstance(payload, bytes) and payload else None
     if not isinstance(command, V3Command):
         return work.OPERATION_COST
     if isinstance(command.request.message, CompactionRequest):

@@ -27,15 +27,10 @@ from learnetcd.garbage_collection import tune_for_server
 from learnetcd.server import server_log
 from learnetcd.server.assembly import Server, StartupValues, assemble
 from learnetcd.server.bootstrap import attributes, preflight
-from learnetcd.server.data_directory import (
-    MemberData,
-    is_first_start,
-    open_or_create_data,
-)
+from learnetcd.server.data_directory import MemberData, is_first_start, open_or_create_data
 from learnetcd.server.gates import Gates
-from learnetcd.server.http.server import (
-    HttpServer,
-)
+from learnetcd.server.http.server import HttpServer
+from learnetcd.server.member_driver import ignore
 from learnetcd.server.observe import leadership
 from learnetcd.server.observe.recording import MemberStart, record_nothing
 from learnetcd.server.observe.trace_stream import Formatters
@@ -53,16 +48,12 @@ under load Python's default would delay it by 5 ms, which is longer than the syn
 """
 
 
-def ignore_start(server: Server) -> None:
-    """The default `started` does nothing."""
-
-
 async def serve(
     settings: Settings,
     *,
     gates: Gates | None = None,
     record: Callable[[MemberStart], Callable[[Input], None]] = record_nothing,
-    started: Callable[[Server], None] = ignore_start,
+    started: Callable[[Server], None] = ignore,
     files: Files | None = None,
     formatters: Formatters | None = None,
     overrides: Overrides = NO_OVERRIDES,

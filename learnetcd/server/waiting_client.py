@@ -64,12 +64,8 @@ class LocalClient:
         log_failed_request(type(self).__name__, error)
 
 
-def _ignore_request(request_id: int, request: Request) -> None:
-    """The default hook, which ignores the request."""
-
-
 LOCAL_CLIENT_HOOK: ContextVar[Callable[[int, Request], object]] = ContextVar(
-    "LOCAL_CLIENT_HOOK", default=_ignore_request
+    "LOCAL_CLIENT_HOOK", default=lambda request_id, request: None
 )
 """Called with the ID and request each time a task is about to submit one, so that it can be
 explained to a client or shown in the TUI.

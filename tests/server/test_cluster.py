@@ -84,7 +84,7 @@ class Cluster:
             opened.callback(data.storage.close)
             server = assemble(settings, data, ports, None, record_nothing)
             self.servers[index] = server
-            await servers.run(server, servers.ignore_start)
+            await servers.run(server, lambda server: None)
 
     def end(self, index):
         self.scopes[index].cancel()

@@ -73,8 +73,6 @@ FallbackHandler: TypeAlias = "Callable[[HttpRequest, str], Result]"
 class Api:
     """One member's client API."""
 
-    __slots__ = ("_exact_routes", "_prefix_routes", "facts", "fallback", "member")
-
     def __init__(self, member: Member, facts: ServerInfo) -> None:
         self.member = member
         self.facts = facts

@@ -86,8 +86,6 @@ PeerResult = HttpResponse | Submission | Delivery | RawSnapshot | OpenedStream
 class Endpoints:
     """The peer port of one member."""
 
-    __slots__ = ("local", "member")
-
     def __init__(self, member: Member, local: LocalIdentity) -> None:
         self.member = member
         self.local = local

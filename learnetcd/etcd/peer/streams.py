@@ -60,8 +60,6 @@ def add_length_prefix(data: bytes) -> bytes:
 class ReceiveBuffer:
     """A buffer of bytes that have been received but not yet decoded."""
 
-    __slots__ = ("_at", "_data")
-
     def __init__(self) -> None:
         self._data = b""
         self._at = 0

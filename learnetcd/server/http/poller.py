@@ -31,8 +31,6 @@ import trio
 class Poller:
     """The sockets of a server, each with the function to call."""
 
-    __slots__ = ("_afterwards", "_is_calling", "_selector")
-
     def __init__(self) -> None:
         self._selector = selectors.DefaultSelector()
         self._is_calling = False

@@ -122,20 +122,6 @@ class Proxy:
 class ForwardedRequest:
     """One forwarded request and its response."""
 
-    # fmt: off
-    __slots__ = (
-        "_body",
-        "_endpoints",
-        "_has_begun",
-        "_proxy",
-        "_proxy_headers",
-        "_tried",
-        "_upstream",
-        "client",
-        "request",
-    )
-    # fmt: on
-
     def __init__(self, proxy: Proxy, request: HttpRequest, proxy_headers: Headers) -> None:
         """`proxy_headers` holds the proxy's own response headers."""
         self._proxy = proxy

@@ -108,21 +108,6 @@ def timeout_seconds(limit_ms: int) -> float:
 class Upstream:
     """One connection to a member."""
 
-    # fmt: off
-    __slots__ = (
-        "_is_listening",
-        "_limit",
-        "_pool",
-        "_reader",
-        "_requester",
-        "_rest",
-        "_socket",
-        "host",
-        "is_closed",
-        "url",
-    )
-    # fmt: on
-
     def __init__(self, url: str, connected: socket.socket, pool: UpstreamPool) -> None:
         self.url = url
         self.host = urlsplit(url).netloc

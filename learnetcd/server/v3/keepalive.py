@@ -51,8 +51,6 @@ def keepalive_from_settings(settings: Settings) -> Keepalive:
 class PingCount:
     """Counts the strikes of one client."""
 
-    __slots__ = ("_last_at", "_min_interval_s", "_reset_pending", "_strikes")
-
     def __init__(self, rules: Keepalive) -> None:
         """Start with no strikes. The first ping is always allowed."""
         self._min_interval_s = rules.min_interval_s

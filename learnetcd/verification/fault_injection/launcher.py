@@ -14,8 +14,9 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.server import server_log
+from learnetcd.server.member_driver import ignore
 from learnetcd.server.options.configuration import read_settings
-from learnetcd.server.server import ignore_start, serve_blocking
+from learnetcd.server.server import serve_blocking
 from learnetcd.server.shutdown import exit_with_signal
 from learnetcd.verification.fault_injection.faulty_files import FaultyFiles
 
@@ -25,7 +26,7 @@ def launch(faults: Path, args: Sequence[str]) -> int:
     settings, _ = read_settings(args, os.environ, lambda path: Path(path).read_text("utf-8"))
     server_log.open_log(settings)
     try:
-        ended_by = serve_blocking(settings, ignore_start, files=FaultyFiles(faults))
+        ended_by = serve_blocking(settings, ignore, files=FaultyFiles(faults))
     except UserError as error:
         server_log.error(str(error))
         return 1
