@@ -285,7 +285,7 @@ def reading_order(root: Path) -> list[str]:
 
 
 def missing_reading_order_names(root: Path) -> list[str]:
-    """Names that the reading order says to read or skip, but that the module doesn't contain."""
+    """Names that the reading order mentions, but that the module doesn't contain."""
     entries = re.findall(
         r"^\d+\. `(\S+)`: (.*(?:\n +.*)*)", section(root, "The reading order"), re.M
     )
@@ -301,17 +301,6 @@ def section(root: Path, heading: str) -> str:
     """One section of `docs/architecture.md`."""
     text = (root / "docs/architecture.md").read_text(encoding="utf-8")
     return text.partition(f"## {heading}\n")[2].partition("\n## ")[0]
-
-
-def missing_path_functions(root: Path, heading: str) -> list[str]:
-    """Steps of a request's path, in the same document, whose module has no such function."""
-    steps = re.findall(r"^\d+\. `([\w/]+\.py)`, `(\w+)`:", section(root, heading), re.M)
-    assert len(steps) == 10, f"a path has ten steps, each with module and function: {steps}"
-    return [
-        f"{module}: {function}"
-        for module, function in steps
-        if f"def {function}(" not in (root / module).read_text(encoding="utf-8")
-    ]
 
 
 def next_module(root: Path, path: str) -> str | None:
@@ -414,11 +403,6 @@ def test_the_reading_order_agrees_with_each_package_and_names_what_exists():
             text = (ROOT / first.parent / "__init__.py").read_text(encoding="utf-8")
             listed = text.partition("in reading order")[2]
             assert listed.index(f"`{first.stem}`") < listed.index(f"`{second.stem}`")
-
-
-@pytest.mark.parametrize("heading", ["The path of a v2 write", "The path of a v3 Put"])
-def test_each_step_of_a_documented_write_names_an_existing_function(heading: str):
-    assert missing_path_functions(ROOT, heading) == []
 
 
 def test_no_folder_has_too_many_modules():

@@ -3,7 +3,7 @@
     due        a timer has expired                       | the member does not know yet
     received   a request has arrived                     | the member does not know yet
     proposed   its entry is in the in-memory log         | it is not written yet
-    written    the entry was written to the file         | no sync has been requested yet
+    written    the entry is in the WAL's buffer          | no sync has been requested yet
     synced     the entry is durable                      | the member does not know yet
     sent       a message was sent                        | the next effect is waiting
     delivered  a peer's message has arrived              | the member does not know yet

@@ -11,6 +11,8 @@ Syncs run in a worker thread, one at a time. A failed sync stops the member and 
 because a retry could report success even though the data has been lost.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
+
+Read next: `etcd.disk.wal`.
 """
 
 from __future__ import annotations

@@ -12,8 +12,6 @@ results as further inputs. A driver is essentially a `match` over these few clas
     LearnToken, ForgetTokens   -> nothing
 
 A driver may merge several syncs and confirm only the highest batch (group commit).
-
-Read next: `proposals`.
 """
 
 from __future__ import annotations

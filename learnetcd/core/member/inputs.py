@@ -3,8 +3,6 @@
 An input is a fact: a timer fired, a message arrived, or a disk write finished. Each carries `at`,
 the member's clock in milliseconds, which is the member's only source of time. A member's inputs are
 its complete history, and replaying them produces the same effects.
-
-Read next: `effects`.
 """
 
 from __future__ import annotations

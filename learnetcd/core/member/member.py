@@ -29,6 +29,8 @@ leader is being saved; the keys of asked_reads, fresh_reads and held are all in 
 in arrival order.
 
 Source: etcd 2.3 etcdserver/server.go, the loop in run; one goroutine there, one function here.
+
+Read next: `core.member.api_v3.v3_clients`.
 """
 
 from __future__ import annotations

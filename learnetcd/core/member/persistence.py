@@ -15,6 +15,8 @@ can always be learned again. Such a batch counts as saved as soon as it is writt
 confirmed in order, however, so it may have to wait for an earlier one.
 
 Source: etcd 2.3 etcdserver/raft.go; raft.MustSync; Thesis §10.2.1 for writing in parallel.
+
+Read next: `server.group_commit`.
 """
 
 from __future__ import annotations

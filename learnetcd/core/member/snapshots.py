@@ -30,6 +30,8 @@ Source: Raft §7, Figure 13; etcd 2.3 etcdserver/server.go, snapshot and applySn
 
 Differs: etcd's documentation says that a member takes a snapshot after `--snapshot-count` entries.
 Like etcd's code, ours takes it one entry later.
+
+Read next: `etcd.disk.storage`.
 """
 
 from __future__ import annotations

@@ -19,6 +19,8 @@ Users and roles are also part of the store. A logged request names its caller, a
 the caller lacks permission (`access`).
 
 Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore_txn.go.
+
+Read next: `server.database`.
 """
 
 from __future__ import annotations

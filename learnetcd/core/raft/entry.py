@@ -11,8 +11,6 @@ determines the entry's payload and all preceding entries, on every member.
 A payload is either a client's command, which is opaque to the core, or a `ConfigChange`, which the
 core interprets. An empty payload is the no-op entry that an etcd leader appends at the start of its
 term.
-
-Read next: `rules`.
 """
 
 from __future__ import annotations

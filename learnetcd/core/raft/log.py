@@ -18,8 +18,6 @@ is never truncated, which is asserted.
 
 Left out: reading entries from disk. As in etcd, a member keeps all entries since its last
 compaction in memory.
-
-Read next: `roles`.
 """
 
 from __future__ import annotations

@@ -15,8 +15,6 @@ exception: their term is 0, because they play no part in elections.
 Differs: in the paper, a heartbeat is an empty AppendEntries. As in etcd, ours is a separate message
 with no consistency check, so it is small and can be acknowledged immediately. In exchange, its
 commit index must never exceed the last entry that the receiver is known to have.
-
-Read next: `log`.
 """
 
 from __future__ import annotations

@@ -35,8 +35,6 @@ their responses.
 
 Left out: *which* index may be committed. A leader may count replicas only for an entry of its own
 term (Raft §5.4.2).
-
-Read next: `entry`.
 """
 
 from collections.abc import Callable, Mapping

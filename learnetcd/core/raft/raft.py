@@ -15,7 +15,7 @@ Time is measured in ticks. `elapse_to(now)` advances the clock without firing ti
 returns when the next timer is due, and `fire_timer()` fires the due timers. A host can also call
 `tick()` once per tick.
 
-Read next: `election`.
+Read next: `core.raft.replication`.
 """
 
 from __future__ import annotations

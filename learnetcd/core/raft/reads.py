@@ -19,8 +19,6 @@ Using the client's request id instead allowed an old response to confirm a retri
 
 Differs: when an etcd leader is the only voter, it serves a linearizable read immediately. Ours
 first commits an entry of its own term, because its commit index may have been lost in a restart.
-
-Read next: `core.store.node`.
 """
 
 from __future__ import annotations

@@ -16,8 +16,6 @@ only a `Leader` has progress. With pre-vote enabled, a candidate first checks wh
 (`learnetcd/figures/role_diagram.py`) is generated from the same table.
 
 Source: Raft §5.1, Figures 2 and 4.
-
-Read next: `raft`.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ batch was handed out, because a later leader may have overwritten the same entri
 Source: Raft Figure 2 ("updated on stable storage before responding to RPCs"); etcd/raft's
 asynchronous storage writes.
 
-Read next: `reads`.
+Read next: `core.member.persistence`.
 """
 
 from __future__ import annotations

@@ -12,8 +12,6 @@ A *refresh* changes only a key's deadline. A client that renews a lease every se
 up all of the key's watchers, so refresh events are flagged and never delivered to watchers.
 
 Source: etcd 2.3 store/event.go.
-
-Read next: `store`.
 """
 
 from __future__ import annotations

@@ -19,8 +19,6 @@ Times are in nanoseconds since the Unix epoch, as in etcd's log. The caller supp
 nothing in this package reads a clock.
 
 Source: etcd 2.3 store/node.go, store/node_extern.go (NodeExtern).
-
-Read next: `event`.
 """
 
 from __future__ import annotations

@@ -27,8 +27,6 @@ Source: etcd 2.3 store/store.go.
 
 Differs: a key with more than 200 path components is rejected, so that a recursive walk cannot
 overflow the stack. etcd accepts any depth.
-
-Read next: `watch`.
 """
 
 from __future__ import annotations

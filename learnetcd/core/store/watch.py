@@ -23,8 +23,6 @@ Source: etcd 2.3 store/watcher_hub.go, store/watcher.go.
 
 Left out: the 100-event channel between the hub and the client, and dropping a watcher whose channel
 is full. The server decides how much to buffer for a slow client.
-
-Read next: `core.member.inputs`.
 """
 
 from __future__ import annotations

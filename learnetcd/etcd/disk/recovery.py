@@ -19,6 +19,8 @@ member that has lost its log but kept its identity may vote twice in one term an
 writes (etcd #13509).
 
 Source: etcd 3.4 etcdserver/server.go NewServer, wal/wal.go.
+
+Read next: `core.member.snapshots`.
 """
 
 from __future__ import annotations

@@ -34,6 +34,8 @@ full segment after its successor exists, whereas etcd does so before (see `scan`
 Left out: preparing the next segment in the background, which makes a cut cheap in etcd.
 
 Source: etcd 3.4 wal/wal.go Create, Save, cut; wal/file_pipeline.go.
+
+Read next: `core.member.api_v3.v3_apply`.
 """
 
 from __future__ import annotations

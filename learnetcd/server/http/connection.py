@@ -15,6 +15,8 @@ sent. This also prevents a client that never reads from exhausting our memory. A
 is served in time slices, so that it cannot delay heartbeats and other clients.
 
 Source: Go's net/http server.go (one goroutine reads ahead while another responds).
+
+Read next: `server.v3.grpc_connection`.
 """
 
 from __future__ import annotations
@@ -136,7 +138,10 @@ class Connection(Responder):
                         self._send(writer.CONTINUE)
                     break
         except InvalidHttpError as invalid:
-            self._reject(invalid)
+            if isinstance(invalid, Http2Preface) and self._server.connect_http2 is not None:
+                self._hand_over()
+            else:
+                self._reject(invalid)
         except Exception as error:
             self.fail(error)
         if not self.transport.is_reading:
@@ -164,13 +169,14 @@ class Connection(Responder):
         """Whether we owe the client nothing."""
         return self.state in (State.READING, State.CLOSING) and not self.unsent
 
+    def _hand_over(self) -> None:
+        """Pass the socket, and the bytes read from it, to an HTTP/2 connection."""
+        connected = self.transport.detach()
+        self._server.upgrade(connected, self.certificate_name, self.reader.unparsed_bytes)
+        self._leave_server()
+
     def _reject(self, invalid: InvalidHttpError) -> None:
-        """End the connection, or hand it over if the client speaks HTTP/2."""
-        if isinstance(invalid, Http2Preface) and self._server.connect_http2 is not None:
-            connected = self.transport.detach()
-            self._server.upgrade(connected, self.certificate_name, self.reader.unparsed_bytes)
-            self._leave_server()
-            return
+        self._transition("no more requests")  # first, because sending may call `_on_drained`
         if invalid.response is not None:
             self._send(writer.encode_response(invalid.response, None, keep_alive=False))
         self._end_when_sent()

@@ -14,6 +14,8 @@ Differs: a frame that violates HTTP/2 gets the error that RFC 9113 specifies. et
 frames, and silently closes the connection after others.
 
 Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
+
+Read next: `server.v3.handlers`.
 """
 
 from __future__ import annotations

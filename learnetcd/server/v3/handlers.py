@@ -16,6 +16,8 @@ Some calls affect the membership or the database as a whole, which key permissio
 When authentication is enabled, they require the root role, or at least a user.
 
 Source: etcd 3.4 etcdserver/api/v3rpc (interceptor.go for the checks before each call).
+
+Read next: `server.member_driver`.
 """
 
 from __future__ import annotations

@@ -9,6 +9,8 @@ waiting locally, how large the database is, and whether this member is the leade
 expiry.
 
 Source: etcd 3.4 etcdserver/server.go, applyEntryNormal; etcdserver/apply.go, quotaApplierV3.
+
+Read next: `core.mvcc.mvcc`.
 """
 
 from __future__ import annotations

@@ -7,6 +7,8 @@ Nothing here changes the store or the disk. Errors that can be detected without 
 rejected before they cost a log entry. Permissions are checked when the entry is applied.
 
 Source: etcd 3.4 etcdserver/v3_server.go, etcdserver/quota.go.
+
+Read next: `core.raft.raft`.
 """
 
 from __future__ import annotations
