@@ -158,7 +158,7 @@ def bundle_script(*, has_python: bool) -> str:
     A page that is opened as a local file may not load modules, so the module is inlined as a
     constant.
     """
-    exports = "widget, Predictions, Stage, makeTextArea, openWalk"
+    exports = "widget, Predictions, Stage, makeTextArea, openWalk, element, action"
     exports += ", Sandbox, drawClientGraph, duration" * has_python
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"

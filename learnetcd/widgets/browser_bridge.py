@@ -18,14 +18,13 @@ from typing import Any
 from learnetcd.controller.controller import ACTIONS, Controller
 from learnetcd.controller.keys import KEYS, Key, panes_of
 from learnetcd.controller.lists import LISTS, SelectionList
-from learnetcd.controller.target import Target
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.svg import Markup
 from learnetcd.session.session import Session
 from learnetcd.stage import to_json
 from learnetcd.widgets import panes, prompts
-from learnetcd.widgets.stage_bridge import StageBridge
+from learnetcd.widgets.stage_bridge import StageBridge, parse_click_target
 from learnetcd.widgets.transcript import Transcript
 
 BROWSER_NAMES = {
@@ -232,24 +231,3 @@ def next_expanded_pane(names: list[str], last: str) -> str:
     """Return the pane after `last` in a key's cycle, or the first one; empty if there are none."""
     panes = [EXPANDABLE_PANES[name] for name in names if name in EXPANDABLE_PANES]
     return "" if not panes else panes[(panes.index(last) + 1) % len(panes) if last in panes else 0]
-
-
-def parse_click_target(text: str) -> Target:
-    """Parse the name of a clicked object: `entry 1 3`, `message 1 2 7`, `branch main`."""
-    kind, _, rest = text.partition(" ")
-    if kind == "branch":
-        return Target("branch", name=rest)
-    numbers = [int(number) for number in rest.split()]
-    match kind, numbers:
-        case "event", [member, number, ordinal, step]:
-            return Target("event", index=step, event=(member, number, ordinal))
-        case "message", [sender, receiver, number]:
-            return Target("message", link=(sender, receiver), index=number)
-        case (("entry" | "revision" | "lease"), [member, index]):
-            return Target(kind, member=member, index=index)
-        case (("client" | "choice" | "step" | "term"), [index]):
-            return Target(kind, index=index)
-        case (("member" | "vote" | "timer"), [member]):
-            return Target(kind, member=member)
-        case _:
-            raise UserError(f"Nothing is named {text!r}.")

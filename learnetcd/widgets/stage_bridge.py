@@ -171,15 +171,28 @@ class StageBridge:
             self.controller.notice = ""
 
     def _parse_target(self, text: str) -> Target:
-        match text.split():
-            case ["message", name]:
-                packet = self.stage.packet(name)
-                return Target("message", link=packet.link, index=packet.number)
-            case ["member", member]:
-                return Target("member", member=int(member))
-            case ["entry", member, index]:
-                return Target("entry", member=int(member), index=int(index))
-            case ["client", request]:
-                return Target("client", index=int(request))
-            case _:
-                raise UserError(f"There is nothing named {text!r} on the stage.")
+        if not text.startswith("message "):
+            return parse_click_target(text)
+        packet = self.stage.packet(text.removeprefix("message "))
+        return Target("message", link=packet.link, index=packet.number)
+
+
+def parse_click_target(text: str) -> Target:
+    """Parse the name of a clicked object: `entry 1 3`, `message 1 2 7`, `branch main`."""
+    kind, _, rest = text.partition(" ")
+    if kind == "branch":
+        return Target("branch", name=rest)
+    numbers = [int(number) for number in rest.split()]
+    match kind, numbers:
+        case "event", [member, number, ordinal, step]:
+            return Target("event", index=step, event=(member, number, ordinal))
+        case "message", [sender, receiver, number]:
+            return Target("message", link=(sender, receiver), index=number)
+        case (("entry" | "revision" | "lease"), [member, index]):
+            return Target(kind, member=member, index=index)
+        case (("client" | "choice" | "step" | "term"), [index]):
+            return Target(kind, index=index)
+        case (("member" | "vote" | "timer"), [member]):
+            return Target(kind, member=member)
+        case _:
+            raise UserError(f"Nothing is named {text!r}.")

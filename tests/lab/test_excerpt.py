@@ -14,10 +14,9 @@ FIRST, SECOND, *_ = EVENING.excerpts
 
 CHAPTER = f"""<article><section><h1>A chapter</h1><p>The introduction (chapter 8)</p>
 <section id="taken"><h2>{FIRST.headings[0]}<a>¶</a></h2>
-<div data-exercise-name="{FIRST.exercise_names[0]}"><p class="admonition-title">Required</p></div>
-<div data-exercise-name="extra"><p class="admonition-title">Extra</p><p>The extra task</p>
-<div class="work"></div></div>
-<div data-exercise-name="real"><p class="admonition-title">On real servers</p></div>
+<div data-exercise-name="{FIRST.exercise_names[0]}">
+<div class="exercise"><p class="admonition-title">Exercise 1.2: Required</p></div></div>
+<div data-exercise-name="extra"><p>The extra task</p></div>
 </section>
 <section id="skipped"><h2>Skipped</h2>{evening.excerpt_template(FIRST.chapter)}</section>
 </section></article>
@@ -34,19 +33,16 @@ def excerpt_url(tmp_path: Path) -> str:
     return f"{tmp_path.as_uri()}/{evening.address(FIRST)}"
 
 
-def test_an_excerpt_hides_other_sections_and_folds_other_exercises(excerpt_url: str, page: Page):
+def test_an_excerpt_hides_other_sections_and_other_exercises(excerpt_url: str, page: Page):
     page.goto(excerpt_url)
     expect(page.locator(".excerpt-header + h1")).to_have_text(FIRST.question)
     expect(page.locator(".sidebar-tree li")).to_have_count(len(EVENING.excerpts))
     expect(page.locator(".sidebar-tree .current-page")).to_contain_text(FIRST.question)
-    expect(page.get_by_text("On real servers")).to_have_count(0)
     expect(page.locator("h2")).to_have_text([f"{FIRST.headings[0]}¶"])
     expect(page.locator(".toc-tree li")).to_have_text(["Taken"])
     expect(page.get_by_text("The introduction", exact=True)).to_be_visible()
-    expect(page.get_by_text("Required")).to_be_visible()
-    expect(page.get_by_text("The extra task")).to_be_hidden()
-    page.get_by_text("If you have time: Extra").click()
-    expect(page.get_by_text("The extra task")).to_be_visible()
+    expect(page.locator(".admonition-title")).to_have_text("Your turn: Required")
+    expect(page.get_by_text("The extra task")).to_have_count(0)
     assert PAGE_ERRORS == []
 
 

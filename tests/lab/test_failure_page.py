@@ -23,6 +23,6 @@ def test_nothing_covers_the_failure_and_its_traceback_keeps_its_lines(page: Page
     expect(page.locator(".violation")).to_have_text("AttributeError")
     expect(page.locator(".code-line.decisive")).to_contain_text("votes.append(voter)")
     page.keyboard.press("ArrowRight")
-    expect(page.locator(".ending")).to_have_count(0)
+    expect(page.get_by_role("dialog")).to_have_count(0)
     page.get_by_role("button", name="Why?").click()
     expect(page.locator(".note p")).to_contain_text(["votes.append(voter)", "called from line"])

@@ -90,10 +90,8 @@ const loaded = {};
 function load(name) {
   return (loaded[name] ??= new Promise((resolve) => {
     waiting.set(name, resolve);
-    const script = document.createElement("script");
-    script.src = versioned(`runs/${name}.js`);
-    script.onload = script.onerror = checkVersion;
-    document.head.append(script);
+    const src = versioned(`runs/${name}.js`);
+    document.head.append(element("script", { src, onload: checkVersion, onerror: checkVersion }));
   }));
 }
 

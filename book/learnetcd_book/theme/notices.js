@@ -4,12 +4,6 @@
 // that it loads, which bypasses older copies in the cache. The server may still have a newer build than the
 // page, so the page compares their versions whenever it has loaded a recording or Python.
 
-function element(name, options = {}, ...children) {
-  const made = Object.assign(document.createElement(name), options);
-  made.append(...children);
-  return made;
-}
-
 const notices = document.body.appendChild(element("div", { className: "notices" }));
 
 function notify(notice, ...parts) {
@@ -17,7 +11,7 @@ function notify(notice, ...parts) {
   notices.append(notice);
 }
 
-const closeButton = (notice) => element("button", { type: "button", onclick: () => notice.remove() }, "Close");
+const closeButton = (notice) => action("Close", () => notice.remove());
 
 const versioned = (path) => new URL(`${path}?v=${VERSION}`, here);
 
@@ -32,7 +26,7 @@ async function checkVersion() {
   } catch {
     return; // offline, so nothing newer was loaded
   }
-  const reload = element("button", { type: "button", onclick: () => location.reload() }, "Reload");
+  const reload = action("Reload", () => location.reload());
   const kept = HAS_PYTHON ? " Your answers and code are kept." : "";
   notify(updated, `This site has been updated, and the page may not work until you reload it.${kept} `, reload);
 }

@@ -15,10 +15,6 @@ function readAddress() {
   return { level, code: code.startsWith("LE") ? code : "", step: Number(step ?? LAST) };
 }
 
-/** @param {string} label @param {() => unknown} onclick */
-const action = (label, onclick, className = "") =>
-  element("button", { type: "button", className, onclick }, label);
-
 /**
  * Shows a model on a new stage. If Python can't open it, the stage's place says why.
  * @param {Model} model

@@ -147,8 +147,8 @@ const STARTS = "Starting Python in your browser. This takes a few seconds.";
 // A stepper backed by Python, for a recorded run, the run in the page's URL, or an exercise.
 async function live(details) {
   const { run: name, tries, shared, title = "A shared run" } = details.dataset;
-  const link = Object.assign(document.createElement("a"), { className: "share", textContent: "Link to this run at this step" });
-  const verdict = Object.assign(document.createElement("p"), { className: "verdict", role: "status" });
+  const link = element("a", { className: "share" }, "Link to this run at this step");
+  const verdict = element("p", { className: "verdict", role: "status" });
   const told = ({ code, shown }) => {
     link.href = new URL(`../run.html#${code}@${shown.step}`, here);
   };

@@ -25,6 +25,7 @@ declare function drawClientGraph(element: HTMLElement, graph: ClientGraph): void
 declare function duration(ms: number): string;
 declare function saying(sentence: string): object;
 declare function unpack(packed?: string): Promise<PlaygroundData>;
+declare function action(label: string, onclick: () => unknown, className?: string): HTMLButtonElement;
 declare function element<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
   properties?: object,

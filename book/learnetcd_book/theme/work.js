@@ -77,7 +77,7 @@ async function makeEditor(label, isPython, onEdit, size = { minLines: 8, maxLine
 
 async function writeHere(details) {
   const exercise = details.dataset.writes;
-  const reply = element("div", { role: "status" }, element("p", {}, "Starting Python in your browser. This takes a few seconds."));
+  const reply = element("div", { role: "status" }, element("p", {}, STARTS));
   details.append(reply);
   let editor;
   const failure = element("div");
@@ -121,8 +121,7 @@ async function writeHere(details) {
     unfold(stage);
   };
   const button = (name, act) => {
-    const made = element("button", { type: "button" }, name);
-    made.addEventListener("click", async () => {
+    const made = action(name, async () => {
       made.disabled = true;
       await act().catch(({ message }) => say({ said: message }));
       made.disabled = false;
@@ -193,7 +192,7 @@ function exportButton(reply) {
       reply.textContent = message;
     }
   };
-  return element("button", { type: "button", onclick }, "Export my work");
+  return action("Export my work", onclick);
 }
 
 for (const place of document.querySelectorAll(".own-files")) {
@@ -210,6 +209,5 @@ for (const place of document.querySelectorAll(".own-files")) {
     };
     reader.readAsDataURL(pick.files[0]);
   });
-  const importButton = element("button", { type: "button", onclick: () => pick.click() }, "Import work from a file");
-  place.append(exportButton(reply), importButton, pick, reply);
+  place.append(exportButton(reply), action("Import work from a file", () => pick.click()), pick, reply);
 }

@@ -1,9 +1,10 @@
-// What a page of the book needs: the widget, the predictions, the editors and the sandbox.
+// What a page of the book needs: the widget, the predictions, the editors, the sandbox and helpers.
 
 import { drawClientGraph, duration } from "./client_graph.js";
 import { Predictions } from "./prediction.js";
 import { openWalk } from "./raft_editor.js";
 import { Sandbox } from "./sandbox.js";
+import { button, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 import { makeTextArea } from "./text_area.js";
 import widget from "./widget.js";
@@ -17,4 +18,6 @@ export default {
   Sandbox,
   drawClientGraph,
   duration,
+  element: html,
+  action: button,
 };

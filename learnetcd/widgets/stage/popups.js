@@ -103,19 +103,18 @@ export class Popup {
   /**
    * @param {string} label
    * @param {HTMLElement[]} content
-   * @param {Element} [beside] With it the popup is a menu next to this element; without it, a card.
-   * @param {string} look
+   * @param {Element} [beside] With it the popup is a menu next to this element; without it, a note.
    */
-  open(label, content, beside, look = beside ? "menu" : "note") {
+  open(label, content, beside) {
     const { element } = this;
     if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
     const closer = button("✕", () => this.close(), "close");
     closer.ariaLabel = "Close";
     element.replaceChildren(...content, ...(beside ? [] : [closer]));
-    Object.assign(element, { hidden: false, ariaLabel: label, className: `popup ${look}` });
+    Object.assign(element, { hidden: false, ariaLabel: label, className: beside ? "popup menu" : "popup note" });
     element.removeAttribute("style");
     const stage = /** @type {HTMLElement} */ (element.closest(".le-stage"));
-    const parent = look === "note" ? stage : stage.querySelector(".scene");
+    const parent = beside ? stage.querySelector(".scene") : stage;
     if (element.parentElement !== parent) parent?.append(element);
     stage.style.removeProperty("--note-height");
     stage.style.setProperty("--note-height", `${element.offsetHeight}px`);
@@ -127,7 +126,7 @@ export class Popup {
       element.style.top = `${clamp(top, 4, area.height - element.offsetHeight - 4)}px`;
     }
     if (!stage.contains(document.activeElement)) return;
-    if (look === "note") element.scrollIntoView({ block: "nearest" });
+    if (!beside) element.scrollIntoView({ block: "nearest" });
     ((beside && element.querySelector("button")) || element).focus({ preventScroll: true });
   }
 

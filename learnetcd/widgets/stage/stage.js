@@ -366,11 +366,11 @@ export class Stage {
     this.#onRest?.();
   }
 
-  /** The run has ended: offer to repeat it, to break it, or to go on to the next scene. */
+  /** The run has ended: offer to repeat it, to break it, or to go on. A recording has "Again" already. */
   #offerMore() {
     const { script } = this;
     this.#hasEnded = false;
-    if (!script || this.element.matches(".bare, .predicts, .film")) return;
+    const [address, name] = [this.#following, script?.following];
     const again = () => {
       this.#press(() => this.seek(0));
       this.autoplay();
@@ -381,15 +381,12 @@ export class Stage {
         .find(Boolean);
       if (victim) this.#select(victim);
     };
-    const [address, name] = [this.#following, script.following];
-    // Do not cover a failure only to offer "Again", which the controls have too.
-    if (this.beat?.after.violation && !(script.interactive || address || name)) return;
     const proceed = () =>
       address ? location.assign(address) : this.#press(() => this.#send?.({ do: "play", words: name }));
     const offers = [button("Again", again)];
-    if (script.interactive && !this.beat?.board) offers.push(button("Break it", breakIt));
+    if (script?.interactive && !this.beat?.board) offers.push(button("Break it", breakIt));
     if (address || name) offers.push(button("Next scene", proceed, "next"));
-    this.#popup.open("The end of the scene", offers, undefined, "ending");
+    if (script?.interactive || address || name) this.#popup.open("The end of the scene", offers);
   }
 
   #update() {
