@@ -43,6 +43,8 @@ class PromptBridge:
         for line in transcript.earlier:
             self._history.append(with_real_ids(line.removeprefix(INPUT), self._progress()[1]))
             controller.prompt.run(self._history[-1])
+        if transcript.earlier:  # the page shows those commands already
+            controller.prompt.run("clear")
         controller.stage = Stage(controller.session, self._step)
 
     def run(self, line: str) -> None:

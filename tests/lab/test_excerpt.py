@@ -15,7 +15,7 @@ FIRST, SECOND, *_ = EVENING.excerpts
 CHAPTER = f"""<article><section><h1>A chapter</h1><p>The introduction (chapter 8)</p>
 <section id="taken"><h2>{FIRST.headings[0]}<a>¶</a></h2>
 <div data-exercise-name="{FIRST.exercise_names[0]}">
-<div class="exercise"><p class="admonition-title">Exercise 1.2: Required</p></div></div>
+<div class="exercise"><p class="admonition-title">Exercise 1.a: Required</p></div></div>
 <div data-exercise-name="extra"><p>The extra task</p></div>
 </section>
 <section id="skipped"><h2>Skipped</h2>{evening.excerpt_template(FIRST.chapter)}</section>

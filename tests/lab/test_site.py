@@ -57,6 +57,7 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A small site: a run, two exercises, a scene, a transcript, and the page of links."""
     folder = tmp_path_factory.mktemp("site")
     work = work_area_block("3.3", exercise_by_id("3.3")[1])
+    _, (part, reads), *_ = transcripts(chapter_by_number(10)).items()
     bodies = {
         "index.html": frames.collapsible_stepper("first-leader") + work,
         "scene.html": frames.stage_element("first-leader"),
@@ -68,10 +69,9 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         "node.html": frames.stage_element(NODE_INCIDENT),
         "run.html": SHARED_RUN_STEPPER,
         "playground.html": playground_element(),
-        "transcript.html": '<div class="transcript" data-name="reads"><pre>As printed</pre></div>',
+        "transcript.html": f'<div class="transcript" data-name="reads"><pre>{part.text}</pre></div>',
     }
     write_pages(folder, bodies, has_python=True)
-    _, reads, *_ = transcripts(chapter_by_number(10)).values()
     script = frames.transcript_script("reads", reads)
     (folder / "_static" / "runs" / "reads.js").write_text(script, encoding="utf-8")
     for name in (INCIDENT, NODE_INCIDENT):
@@ -205,8 +205,9 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     with page.expect_request("**/learnetcd.bundle"):
         page.goto(f"{site}/transcript.html")
     field, log = page.get_by_role("textbox", name="etcdctl command"), page.get_by_role("log")
-    expect(page.get_by_text("As printed")).to_be_visible()
-    expect(log).to_contain_text("$ etcdctl put color blue")  # from the transcript before it
+    expect(page.locator(".upcoming")).to_contain_text("$ etcdctl get color --rev=4")
+    expect(page.locator(".transcript > pre")).to_be_hidden()
+    expect(log).to_be_empty()  # although the transcript before it has run
 
     field.press("Enter")
     field.press_sequentially("put note '<b>early</b>'")
@@ -215,7 +216,7 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     expect(log.locator(".pending")).to_have_count(3)
     held[0].continue_()
     expect(log.locator(".pending")).to_have_count(0, timeout=PYTHON_MS)
-    assert log.locator("div").all_inner_texts()[-5:] == [
+    assert log.locator("div").all_inner_texts() == [
         *("$ etcdctl del color", "1"),
         *("$ put note '<b>early</b>'", "OK", "$ etcdctl get color"),
     ]
@@ -244,7 +245,7 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
 def test_a_transcript_is_printed_if_python_cannot_start(folder: Path, page: Page):
     page.goto((folder / "transcript.html").as_uri())
     expect(page.locator(".verdict")).to_contain_text("Python could not start")
-    expect(page.get_by_text("As printed")).to_be_visible()
+    expect(page.locator(".transcript > pre")).to_be_visible()
     expect(page.locator(".le-stage")).to_be_hidden()
 
 

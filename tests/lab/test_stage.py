@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.cli import main
 from learnetcd.figures.stage.stage_animation import animation
@@ -80,6 +80,24 @@ def test_the_stage_is_small_readable_and_steady(
     expect(view.stage.locator(".leader .disc")).to_have_css("fill", "rgb(242, 177, 52)")
     expect(view.stage.locator(".leader .crown")).to_be_visible()
     assert PAGE_ERRORS == []
+
+
+def test_a_noun_and_its_object_highlight_each_other(browser: Browser):
+    with browser.new_page(has_touch=True, reduced_motion="reduce") as page:
+        view = StagePage(page, scene("first-leader"))
+        view.press("Next")
+        noun, pointed = view.caption.locator(".noun").first, page.locator(".member[data-pointed]")
+        expect(page.locator(".member:not([data-receded]) .name")).to_have_text(["S2"])
+        receded = [".member[data-receded] .name", "fill"], [".member[data-receded] .disc", "fill"]
+        assert page.evaluate(CONTRAST, receded) >= 4.5
+        for point in (noun.hover, noun.tap, lambda: view.button("Why?").press("Shift+Tab")):
+            view.stage.locator(".heading").hover()
+            expect(pointed).to_have_count(0)
+            point()
+            expect(pointed.locator(".name")).to_have_text("S2")
+        view.stage.locator(".heading").hover()
+        page.locator(".candidate").hover()
+        expect(noun).to_have_attribute("data-pointed", "")
 
 
 def test_a_scene_shows_its_prompt_on_request_and_keeps_its_size(still_page: Page):
@@ -259,7 +277,9 @@ def test_the_keyboard_alone_can_step_explain_and_crash(still_page: Page):
     view.stage.focus()
     for key in ("ArrowRight", "PageDown", "ArrowRight", "ArrowRight", "ArrowLeft", "?"):
         still_page.keyboard.press(key)
-    expect(view.stage.get_by_role("dialog")).to_contain_text("majority")
+    why, controls = view.stage.get_by_role("dialog"), view.stage.locator(".controls")
+    expect(why).to_contain_text("majority")
+    assert why.bounding_box()["y"] > controls.bounding_box()["y"]
     still_page.keyboard.press("Escape")
     view.button("S2, leader, term 1").focus()
     still_page.keyboard.press("Enter")

@@ -30,7 +30,7 @@ function showExcerpt(template) {
     paragraph.innerHTML = paragraph.innerHTML
       .replace(/\s\((chapter\s\d+|To use a real server[^)]*)\)/g, "")
       .replace(/(?<=[Tt]his\s)chapter/g, "part")
-      .replace(/^Exercise [\d.]+:/, "Your turn:");
+      .replace(/^Exercise [\w.]+:/, "Your turn:");
   }
 
   const [header, footer, sidebar] = template.content.children;

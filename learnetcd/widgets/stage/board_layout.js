@@ -232,12 +232,8 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
         const end = Math.max(x, endOf(line));
         const drop = first < 0 && isAboveCard ? this.height - thickness / 2 + 4 : 0;
         const points = elbow({ x, y: y + drop }, y, end);
-        strokes.push({
-          id: `line ${id}`,
-          element: id,
-          look: `${is_cursor ? "cursor" : "life"} ${tone}`,
-          points,
-        });
+        const look = `${is_cursor ? "cursor" : "life"} ${tone}`;
+        strokes.push({ id: `line ${id}`, element: id, look, points });
         if (is_cursor) blocks.push(area(`bar ${id}`, `bar ${tone}`, end - 2, end + 2, y - 10, y + 10, id));
       }
       for (const marker of markers) {

@@ -69,7 +69,7 @@ export function layOut(width, height, ids, layers, longestEntry) {
     /** Whether a box is inside the cluster's area. @type {(box: Box) => boolean} */
     holds: ({ x, y, width: across, height: down }) =>
       Math.min(x, cluster.width - x) > across / 2 && Math.min(y, cluster.height - y) > down / 2,
-    /** With this many members, labels are shorter and unused links are fainter. */
+    /** With this many members, labels are shorter. */
     isLarge: ids.length > 5,
     /** The center of a member or of the client. @type {(id: number) => Point} */
     at: (id) => points.get(id) ?? client,

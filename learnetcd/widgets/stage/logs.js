@@ -102,7 +102,7 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
   // A tall tile needs both of its lines for a long entry, or for an entry and the one that it replaced.
   const hasTwoLines = height >= 38;
   const isLong = entry.text.length * CHARACTER > width - 6;
-  const broken = isLong && entry.text.match(/^(.+) (\S+)$/)?.slice(1);
+  const broken = isLong && entry.text.match(/^(.+;|.+) (.+)$/)?.slice(1);
   const rows = (hasTwoLines && (entry.was ? [entry.was, entry.text] : broken)) || [entry.text];
   const hasBand = beat.after.shows_terms !== false;
   const isBandBelow = hasBand && hasTwoLines && rows.length === 1;
@@ -116,12 +116,8 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
     rectangle(width, height, 6, "face"),
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
-      return text(
-        x,
-        16 * row - 8 * (rows.length - Number(!isBandBelow)),
-        abridged(words, width - 6 - 1.75 * x),
-        look,
-      );
+      const y = 16 * row - 8 * (rows.length - Number(!isBandBelow));
+      return text(x, y, abridged(words, width - 6 - 1.75 * x), look);
     }),
     hasBand &&
       group(band, `band band-${entry.term % 4}`, [

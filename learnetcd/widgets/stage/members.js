@@ -140,8 +140,7 @@ export function links(moment) {
     const fault = a_to_b !== b_to_a ? "one way" : isCut && "cut";
     const isIdle = !find(frame, a)?.up || !find(frame, b)?.up;
     const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${fault ? `, ${fault}` : ""}`;
-    const isFaint = layout.isLarge && !fault && [a, b].every((id) => find(frame, id)?.role === "follower");
-    const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}${isFaint ? " faint" : ""}`;
+    const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}`;
     const parts = isCut
       ? [line(from, toward(middle, from, 16)), line(to, toward(middle, to, 16)), cross(middle, 6)]
       : [line(from, to)];
