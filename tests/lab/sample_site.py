@@ -22,7 +22,7 @@ EXCERPT = EVENING.excerpts[0]
 INCIDENT = INCIDENTS[0]
 PAGES = (
     *("index", "course", "evening", "playground", "on-call", "walk"),
-    *("scenes/index", f"scenes/{INCIDENT}"),
+    *("scenes/index", f"scenes/{INCIDENT}", "scenes/first-leader"),
     *(CHAPTER.slug, EXCERPT.chapter.slug, "manual/publishing", "learnetcd.recipes.lock"),
 )
 

@@ -139,7 +139,7 @@ def test_a_shared_link_has_a_preview(kind: str, context: BrowserContext):
 @pytest.mark.parametrize("size", [{"width": 1366, "height": 768}, {"width": 390, "height": 844}])
 def test_a_scenes_page_needs_no_scrolling(size: dict[str, int], page: Page):
     page.set_viewport_size(size)
-    page.goto(f"scenes/{SCENE}.html")
+    page.goto("scenes/first-leader.html")
     for part in (".picture", ".sentence", ".controls .next", ".controls .play"):
         expect(page.locator(part)).to_be_in_viewport(ratio=1)
 

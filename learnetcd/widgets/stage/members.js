@@ -136,8 +136,8 @@ export function links(moment) {
     const from = toward(layout.at(a), layout.at(b), layout.reach + 3);
     const to = toward(layout.at(b), layout.at(a), layout.reach + 3);
     const middle = between(from, to, 0.5);
-    const isCut = !a_to_b && !b_to_a;
-    const fault = a_to_b !== b_to_a ? "one way" : isCut && "cut";
+    const [isCut, isOneWay] = [!a_to_b && !b_to_a, a_to_b !== b_to_a];
+    const fault = isOneWay ? "one way" : isCut && "cut";
     const isIdle = !find(frame, a)?.up || !find(frame, b)?.up;
     const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${fault ? `, ${fault}` : ""}`;
     const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}`;
@@ -146,12 +146,13 @@ export function links(moment) {
       : [line(from, to)];
     // A link that is cut in one direction has an arrow in the direction that still works.
     const [start, end] = a_to_b ? [from, to] : [to, from];
+    const showsLoss = frame.lost?.some((one) => [a, b].includes(one.sender) && [a, b].includes(one.receiver));
     const attributes = { key: `${a} ${b}`, class: look, "data-element": `link-${a}-${b}` };
     return shape("g", { ...attributes, ...moment.button(`link ${a} ${b}`, label) }, [
       line(from, to, "grip"),
       ...parts,
-      a_to_b !== b_to_a && arrow(toward(end, start, 10), end),
-      a_to_b !== b_to_a && text(middle.x, middle.y + (Math.abs(from.y - to.y) < 1 ? 22 : 0), "one way"),
+      isOneWay && arrow(toward(end, start, 10), end),
+      isOneWay && !showsLoss && text(middle.x, middle.y + (Math.abs(from.y - to.y) < 1 ? 22 : 0), "one way"),
     ]);
   });
 }

@@ -111,7 +111,11 @@ export class Popup {
     const closer = button("✕", () => this.close(), "close");
     closer.ariaLabel = "Close";
     element.replaceChildren(...content, ...(beside ? [] : [closer]));
-    Object.assign(element, { hidden: false, ariaLabel: label, className: beside ? "popup menu" : "popup note" });
+    Object.assign(element, {
+      hidden: false,
+      ariaLabel: label,
+      className: beside ? "popup menu" : "popup note",
+    });
     element.removeAttribute("style");
     const stage = /** @type {HTMLElement} */ (element.closest(".le-stage"));
     const parent = beside ? stage.querySelector(".scene") : stage;
