@@ -58,6 +58,7 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("site")
     work = work_area_block("3.3", exercise_by_id("3.3")[1])
     _, (part, reads), *_ = transcripts(chapter_by_number(10)).items()
+    text = part.text
     bodies = {
         "index.html": frames.collapsible_stepper("first-leader") + work,
         "scene.html": frames.stage_element("first-leader"),
@@ -69,7 +70,7 @@ def folder(runtime: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         "node.html": frames.stage_element(NODE_INCIDENT),
         "run.html": SHARED_RUN_STEPPER,
         "playground.html": playground_element(),
-        "transcript.html": f'<div class="transcript" data-name="reads"><pre>{part.text}</pre></div>',
+        "transcript.html": f'<div class="transcript" data-name="reads"><pre>{text}</pre></div>',
     }
     write_pages(folder, bodies, has_python=True)
     script = frames.transcript_script("reads", reads)
