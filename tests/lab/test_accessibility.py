@@ -144,6 +144,14 @@ def test_a_scenes_page_needs_no_scrolling(size: dict[str, int], page: Page):
         expect(page.locator(part)).to_be_in_viewport(ratio=1)
 
 
+def test_the_evening_has_no_inspect_and_no_outlook_below_a_question(page: Page):
+    page.goto(evening.address(EXCERPT))
+    page.locator("details.stage").first.scroll_into_view_if_needed()
+    for hidden in (page.get_by_text("Inspect", exact=True), page.get_by_text("Then: ")):
+        expect(hidden.first).to_be_attached()
+        expect(hidden.locator("visible=true")).to_have_count(0)
+
+
 def open_exercise(page: Page) -> None:
     page.goto(f"{CHAPTER.slug}.html")
     page.locator("details[data-writes] > summary").first.click()
