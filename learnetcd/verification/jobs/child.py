@@ -26,10 +26,9 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
-from time import process_time
 from typing import TYPE_CHECKING, TextIO
 
-from learnetcd.verification.jobs.pool import UNMODIFIED, Report
+from learnetcd.verification.jobs.pool import UNMODIFIED, Report, cpu_seconds
 from learnetcd.verification.mutation.mutants import MUTANTS
 from learnetcd.verification.mutation.patching import patch
 
@@ -89,10 +88,10 @@ def run_seeds(
 
     first, end, stride, seconds, *hint = args
     for seed in range(int(first), int(end), int(stride)):
-        if process_time() > float(seconds):
+        if cpu_seconds() > float(seconds):
             return
         report = CHECKS[check](seed, student_code, *hint)
-        yield report | {"cpu": process_time()}
+        yield report | {"cpu": cpu_seconds()}
         if "found" in report:
             return
 
@@ -115,7 +114,7 @@ def run_scenes(names: Sequence[str]) -> Iterator[Report]:
             sentence = "\n".join(str(mismatch) for mismatch in result.mismatches)
         except Exception as error:  # usually a failed assertion in a broken member
             sentence = f"{type(error).__name__}: {error}"
-        report: Report = {"scene": name, "cpu": process_time()}
+        report: Report = {"scene": name, "cpu": cpu_seconds()}
         if sentence:
             report |= {"found": f"scene {name}", "sentence": sentence}
         yield report
@@ -126,7 +125,7 @@ def run_tests(args: Sequence[str]) -> Iterator[Report]:
     try:
         import pytest
     except ImportError:
-        yield {"tests": 0, "cpu": process_time()}
+        yield {"tests": 0, "cpu": cpu_seconds()}
         return
 
     class Listener:
@@ -150,7 +149,7 @@ def run_tests(args: Sequence[str]) -> Iterator[Report]:
     options = ["-x", "-q", "-p", "no:cacheprovider", "--no-header", "--durations=0"]
     with contextlib.redirect_stdout(io.StringIO()):
         pytest.main([*options, *args], plugins=[listener])
-    result: Report = {"tests": listener.passed, "cpu": process_time()}
+    result: Report = {"tests": listener.passed, "cpu": cpu_seconds()}
     if listener.failed:
         name = listener.failed.rpartition("::")[2] or listener.failed
         result |= {"found": f"test {name}", "sentence": listener.failed}

@@ -16,6 +16,7 @@ import json
 import os
 import subprocess
 import sys
+import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
@@ -36,6 +37,11 @@ ROOT = Path(__file__).parents[3]
 
 Report = dict[str, Any]
 """A JSON report, possibly from another process. Findings have a `found` field."""
+
+
+def cpu_seconds() -> float:
+    """This process's CPU time, which excludes other programs on the machine."""
+    return time.process_time()
 
 
 def run_seeds(check: str, seeds: range, *, own: str = "", on: str = "") -> Iterator[Report]:

@@ -11,13 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from time import process_time
 
 from learnetcd.garbage_collection import tune_for_search
 from learnetcd.simulator.setup import Setup
 from learnetcd.student_code.adapters import with_student_code
 from learnetcd.student_code.file import StudentCode
-from learnetcd.verification.jobs.pool import UNMODIFIED, Report
+from learnetcd.verification.jobs.pool import UNMODIFIED, Report, cpu_seconds
 from learnetcd.verification.jobs.runner import SPREAD
 from learnetcd.verification.model.model_checker import Search
 from learnetcd.verification.model.moves import Bounds
@@ -34,12 +33,12 @@ def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Repo
     if own is not None:
         starts = [replace(start, setup=with_student_code(start.setup, own)) for start in starts]
     checker = Search(depth=int(depth))
-    began = reported_at = process_time()
+    began = reported_at = cpu_seconds()
     for _ in checker.rounds(starts, Bounds() if strategy == SPREAD else None, int(seed)):
-        if process_time() > began + float(seconds):
+        if cpu_seconds() > began + float(seconds):
             break
-        if process_time() > reported_at + 0.5:
-            reported_at = process_time()
+        if cpu_seconds() > reported_at + 0.5:
+            reported_at = cpu_seconds()
             yield search_report(checker, strategy)
     report = search_report(checker, strategy)
     if checker.counterexample is not None:
@@ -56,10 +55,9 @@ def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Repo
 
 def search_report(checker: Search, strategy: str) -> Report:
     """Report a search's progress."""
-    return {
+    report: Report = {
         "how": strategy,
         "states": len(checker.keys),
         "transitions": checker.transitions,
-        "complete": checker.exhaustive_depth,
-        "cpu": process_time(),
     }
+    return report | {"complete": checker.exhaustive_depth, "cpu": cpu_seconds()}
