@@ -34,6 +34,7 @@ from learnetcd_lessons.terminal.pages import played
 STORY = Path(__file__).with_name("start_story.txt").read_text(encoding="utf-8")
 *BEGINNING, ENDING, ENDING_WITHOUT_LINE = STORY.split("---\n")
 MESSAGE_KINDS = ("request", "response", "entry", "ack", "vote-request", "ballot", "crossed-ballot")
+ROLE_LOOKS: dict[str, Look] = {"leader": "leader", "candidate": "vote", "down": "fault"}
 
 CHILD = """\
 import pickle, sys
@@ -110,13 +111,12 @@ def nouns(frame: Frame) -> dict[str, Noun]:
 
     add("shop", "plain", f"client-{frame.clients[-1].id}")
     for member in frame.members:
-        tile, leads = member.log[-1], member.role == "leader"
+        tile = member.log[-1]
         value = f"entry-{member.id}-{tile.index}"
-        for word in [member.name, *["leader"] * leads]:
-            add(word, "leader" if leads else "member", f"member-{member.id}", value)
+        for word in (member.name, member.role):
+            add(word, ROLE_LOOKS.get(member.role, "member"), f"member-{member.id}", value)
         add(tile.text.partition("=")[2], "committed", value)
-        if tile.was:
-            add(tile.was.partition("=")[2], "fault", value)
+        add(tile.was.partition("=")[2], "fault", value)
     return found
 
 

@@ -82,7 +82,8 @@ def test_a_chapter_shows_no_scene_syntax(chapter):
 
 
 def test_the_other_pages_and_generated_questions_show_no_scene_syntax():
-    texts = [claims.text(), files("learnetcd_book").joinpath("pages/index.md").read_text("utf-8")]
+    start_page = files("learnetcd_book").joinpath("templates/start.html")
+    texts = [claims.text(), start_page.read_text("utf-8")]
     for form in map(BeliefTestForm, FORMS):
         texts += (form.text(number) for number in range(1, len(QUESTIONS) + 1))
     for topic in predictions.TOPICS:

@@ -38,7 +38,7 @@ export function tell(acts) {
     for (const [number, { element }] of captions[act].entries())
       element.classList.toggle("pending", !isTold && number > first);
     next.textContent = isTold ? (section.dataset.button ?? "") : "Skip ahead";
-    find("#spoken").textContent = isTold && act > 0 ? section.innerText : "";
+    find("#spoken").textContent = isTold && act > 0 ? section.textContent : "";
     const onEnd = () => {
       pause = setTimeout(show, first + 1 < beats.length ? PAUSE_MS : 0, act, first + 1);
     };
