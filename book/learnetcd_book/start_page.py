@@ -24,7 +24,7 @@ from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
 from learnetcd.source_lookup import source_of
 from learnetcd.stage import Beat, Frame, Member, Stage, to_json
-from learnetcd.stage.nouns import link_words
+from learnetcd.stage.nouns import STATUS_LOOKS, link_words
 from learnetcd.stage.sentence import Look, Noun
 from learnetcd.verification.mutation.mutant import LEADER_COMPLETENESS, Mutant
 from learnetcd.widgets import scripts, styles
@@ -34,7 +34,6 @@ from learnetcd_lessons.terminal.pages import played
 STORY = Path(__file__).with_name("start_story.txt").read_text(encoding="utf-8")
 *BEGINNING, ENDING, ENDING_WITHOUT_LINE = STORY.split("---\n")
 MESSAGE_KINDS = ("request", "response", "entry", "ack", "vote-request", "ballot", "crossed-ballot")
-ROLE_LOOKS: dict[str, Look] = {"leader": "leader", "candidate": "vote", "down": "fault"}
 
 CHILD = """\
 import pickle, sys
@@ -93,7 +92,7 @@ def simplify(beat: Beat, opening: Frame) -> Beat:
         and (flight.fate == "arrives" or (flight.fate == "lost" and beat.kind == "timeout"))
         and (label := labels.get((message.kind, message.sender), message.label))
     ]
-    caption = link_words(str(beat.caption), nouns(after))
+    caption = link_words(str(beat.caption), nouns(after), links_numbers=True)
     senders = (f"member-{flight.message.sender}" for flight in flights)
     return replace(
         beat, before=ready, ready=ready, after=after, flights=tuple(flights),
@@ -114,7 +113,7 @@ def nouns(frame: Frame) -> dict[str, Noun]:
         tile = member.log[-1]
         value = f"entry-{member.id}-{tile.index}"
         for word in (member.name, member.role):
-            add(word, ROLE_LOOKS.get(member.role, "member"), f"member-{member.id}", value)
+            add(word, STATUS_LOOKS.get(member.status, "member"), f"member-{member.id}", value)
         add(tile.text.partition("=")[2], "committed", value)
         add(tile.was.partition("=")[2], "fault", value)
     return found

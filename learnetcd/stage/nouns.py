@@ -36,14 +36,15 @@ class CaptionSubject(Actor):
         super().__init__(Sentence(*parts), is_plural=len(ids) > 1)
 
 
-def link_words(text: str, names: Names) -> Sentence:
+def link_words(text: str, names: Names, *, links_numbers: bool = False) -> Sentence:
     """Split plain text into words, and make nouns of those that are names."""
     parts: list[str | Noun] = []
     tokens = text.split(" ")
     for token, following in zip(tokens, [*tokens[1:], ""], strict=True):
         word = token.rstrip(".,:;?!").removesuffix("'s")
         is_article = token in ("a", "A") and following not in ("and", "is", "to", "with")
-        noun = word if is_article or word.isdigit() else names.get(word, word)
+        is_count = word.isdigit() and not links_numbers
+        noun = word if is_article or is_count else names.get(word, word)
         parts += [" " if parts else "", noun, token.removeprefix(word)]
     return Sentence(*parts)
 

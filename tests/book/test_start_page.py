@@ -3,6 +3,7 @@
 import pytest
 
 from learnetcd.stage import Beat
+from learnetcd.stage.sentence import Noun
 from learnetcd_book import start_page
 from tests.widgets.readme_picture import PICTURE, REFRESH, story, words_in
 
@@ -52,6 +53,10 @@ def test_without_the_line_the_stale_member_wins_and_erases_a_write(acts: list[li
         "✓ orders=41",
     )
     assert [one.log[-1].was for one in acts[4][-1].after.members] == ["", "orders=42", "orders=42"]
+
+
+def test_the_last_sentence_points_at_the_lost_value(acts: list[list[Beat]]):
+    assert Noun("42", "fault", ("entry-2-1", "entry-3-1")) in acts[4][-1].sentence
 
 
 def test_the_animation_in_the_readme_has_the_current_text(acts: list[list[Beat]]):
