@@ -185,7 +185,7 @@ def _draw_component(x: float, y: float, height: float, stages: list[RequestStage
     for index, stage in enumerate(stages):
         middle = y + 6 + LINE * (index + 0.5)
         labels += [
-            draw_text(x + 24, middle, str(stage.number), "leader", at="end"),
+            draw_text(x + 24, middle, str(stage.number), "durable", at="end"),
             draw_text(x + 34, middle, stage.action, size=14),
         ]
-    return group(outlined("rect", "leader", 0.18, stroke_width=2, **bounds), *labels)
+    return group(outlined("rect", "durable", 0.18, stroke_width=2, **bounds), *labels)
