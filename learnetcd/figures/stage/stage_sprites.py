@@ -78,9 +78,8 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
     for row, count in enumerate(meters):
         at = Box(layout.meters.x, layout.meters.y + pitch * (row - (len(meters) - 1) / 2) + 6)
         name = f"meter-{count.kind}-{count.owner}"
-        yield Sprite(
-            Layer.METER, in_focus(meter(count, frame, layout), name, subjects), at, count.owner
-        )
+        markup = in_focus(meter(count, frame, layout), name, subjects)
+        yield Sprite(Layer.METER, markup, at, count.owner)
 
 
 def draw_link(link: Link, layout: Layout) -> Markup:
@@ -193,14 +192,16 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
     for member in frame.members:
         boxes = [layout.tile(member.id, column) for column in range(layout.columns)]
         name = text(-cell.width / 2 - 18, 0, shorten_to_width(member.name, 30), font_weight=700)
-        name = in_focus(name, f"member-{member.id}", subjects)
+        name = in_focus(name, own := f"member-{member.id}", subjects)
         slots = (draw_rectangle(cell, 6, "none", RULE, Box(box.x - cell.x, 0)) for box in boxes)
         yield Sprite(Layer.BACKDROP, Markup(name + "".join(slots)), boxes[0])
-        for entry in member.log:
-            if entry.index in indexes:
-                box = boxes[indexes.index(entry.index)]
+        for index, box in zip(indexes, boxes, strict=True):
+            if entry := next((one for one in member.log if one.index == index), None):
                 markup = tile(entry, cell, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
+                yield Sprite(Layer.TILE, markup, box, member.id)
+            elif index <= member.snapshot_index:
+                markup = in_focus(text(0, 0, "snapshot", font_weight=700), own, subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id)
 
 
@@ -218,7 +219,11 @@ def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
         parts.append(draw_rectangle(band, 4, colors.TERMS[entry.term % 4], at=band))
         parts.append(text(band.x, band.y, term, colors.ON_LEADER))
     label, was = (shorten_to_width(words, inside.width) for words in (entry.text, entry.was))
-    parts.append(value(inside, label, was * (box.height >= 30), ink))
+    rows = wrap(entry.text, max(2, int(inside.width / stage_layout.CHARACTER_WIDTH)))
+    if len(rows) == 2 and box.height >= 38 and not (shows_term or was):
+        parts += [value(Box(0, y), row, "", ink) for y, row in zip((-8, 8), rows, strict=True)]
+    else:
+        parts.append(value(inside, label, was * (box.height >= 30), ink))
     if entry.state == "committed":
         x, y = box.width / 2 - 4, 4 - box.height / 2
         parts.append(element("circle", cx=x, cy=y, r=7, fill=WHITE, stroke=color))

@@ -117,10 +117,12 @@ def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     """A frame at rest."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
     resting = layout.resting_positions(frame)
+    cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
+    cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
     for message in (one for one in (*frame.messages, *frame.lost) if one.id in resting):
         markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
         shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
-        if message in frame.lost:
+        if message in frame.lost and (message.sender, message.receiver) not in cuts:
             end = resting[message.id].toward(layout.positions[message.receiver], 0.5)
             shapes.append(Sprite(Layer.NOTE, sprites.cross(Box(0, 0), 8), end))
     for member, left in timers(frame, longest_timeout([frame])).items():
