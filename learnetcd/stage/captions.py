@@ -290,8 +290,11 @@ def _election_caption(
             template, values = "{0} has {1} and becomes the leader of term {2}.", [votes, term]
             label = f"{subject.name} leads"
         case elections.LeaderSteppedDown(old_term=old_term, term=term):
-            values = [f"learns of term {term}" if term > old_term else "no longer has a quorum"]
-            template, label = "{0} {1} and steps down.", f"{subject.name} steps down"
+            template = "{0} no longer has a quorum and steps down."
+            if term > old_term and (packet := span.causes[0].packet):
+                template = "{0} learns of term {1} from {2} and steps down."
+                values = term, CaptionSubject(packet.sender)
+            label = f"{subject.name} steps down"
         case elections.LeaderLearned(leader=leader):
             template, values = "{0} {0:accept} {1} as leader.", [CaptionSubject(leader)]
         case _:

@@ -47,8 +47,6 @@ def evidence(span: Span) -> Iterator[str]:
             yield f"message-{message_id(*step.packet.key)}"
             if isinstance(step.decision, Drop) and span.after.alive(step.packet.receiver):
                 links.add(step.packet.link)
-            elif kind == "step-down":
-                yield f"member-{step.packet.sender}"
         if isinstance(step.decision, Hold | Release | Duplicate):
             yield f"message-{message_id(*step.decision.key)}"
         for _, event in step.events if kind else ():

@@ -318,7 +318,7 @@ def test_a_label_disappears_with_its_caption():
         ('" One.\n@ S9: a', r"line \d+: There is no member S9. .* are S1, S2, S3\."),
         ('" One.\n@ S4: a', "no member S4"),
         ('" One.\n@ s2: a', "no member s2"),
-        ('start S4\n" One.\n@ S5: a', "no member S5 .* S3, S4"),
+        ('start S4\n" One.\n@ S5: a', "no member S5.* S3, S4"),
     ],
 )
 def test_an_invalid_label_is_an_error(body: str, error: str):
