@@ -9,8 +9,7 @@ from learnetcd.stage.board import Board
 
 def defects(board: Board) -> Iterator[str]:
     """Describe each duplicate ID, and each reference to a row, tile or column that is missing."""
-    parts = (*board.rows, *board.tiles, *board.lines, *board.bands, *board.markers, *board.arrows)
-    for part_id, uses in Counter(part.id for part in parts).items():
+    for part_id, uses in Counter(part.id for part in board.parts).items():
         if uses > 1:
             yield f"the ID {part_id!r} is used {uses} times"
     rows, width = {row.id for row in board.rows}, len(board.columns)

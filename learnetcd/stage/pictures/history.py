@@ -34,9 +34,8 @@ class Chart:
         """Judge the recent calls, and leave out the oldest until the rest fit."""
         self.situation, self.names = situation, situation.client_names
         calls = recent_calls(situation.world)
-        self.points = linearization_points(
-            calls, is_complete=len(situation.world.clients) <= RECENT
-        )
+        is_complete = len(situation.world.clients) <= RECENT
+        self.points = linearization_points(calls, is_complete=is_complete)
         self.point_of = {point.call: point for point in reversed(self.points)}
         # In a scene with named clients, the other requests only set the initial values.
         background = situation.background_until
@@ -103,8 +102,8 @@ class Chart:
 
 
 def draw(situation: BeatContext) -> Board:
-    """Draw the keys, and then the clients."""
-    chart, parts = Chart(situation), list[Part]()
+    """Draw the keys, the clients, and the members that are in trouble."""
+    chart, world, parts = Chart(situation), situation.world, list[Part]()
     for key in sorted(chart.changes):
         parts += Row(f"key {key}", fit(key[1]), is_code=True), *_value_tiles(chart, key)
     expected = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
@@ -113,9 +112,12 @@ def draw(situation: BeatContext) -> Board:
         parts.append(_client_row(chart, row, name, lane))
         for call in lane:
             parts += _call_bar(chart, row, call), *_marks(chart, row, call)
+    faults = {m: wording.describe_member_fault(world, m) for m in world.member_ids}
+    if notes := tuple(Text(f"S{member}: {fault}") for member, fault in faults.items() if fault):
+        parts.append(Row("cluster", "cluster", notes=notes[:3]))
     columns = [""] * chart.columns.now + ["now"]
     if chart.has_hidden_calls:
-        columns[0] = f"{len(situation.world.clients) - len(chart.calls)} earlier"
+        columns[0] = f"{len(world.clients) - len(chart.calls)} earlier"
     parts = parts or [Row("empty", "", notes=(Text("no requests yet", "muted"),))]
     return build_board("time →", columns, parts)
 
@@ -192,9 +194,8 @@ def describe(situation: BeatContext) -> str:
     if new:
         call = (misfits or new)[-1]
         trouble = wording.describe_fault_during_call(situation, call)
-        return wording.build_call_caption(
-            chart.actor(call), call, chart.point_of.get(call), trouble
-        )
+        point = chart.point_of.get(call)
+        return wording.build_call_caption(chart.actor(call), call, point, trouble)
     known = {call.id for call in recent_calls(situation.before) if call.applied_at}
     for call in chart.calls:
         if call.applied_at and call.is_indeterminate_write and call.id not in known:

@@ -268,10 +268,8 @@ def draw(situation: BeatContext) -> Board:
         notes[WAL] = slow_disk
     group = f"inside {path.name} ({world_queries.role_name(world, path.id)})"
     rows = [_client_row(path)]
-    rows += [
-        Row(part, part, group=group, notes=(notes[part],) if part in notes else ())
-        for part in PARTS
-    ]
+    for part in PARTS:
+        rows.append(Row(part, part, group=group, notes=(notes[part],) if part in notes else ()))
     rows += [_peer_row(path, peer) for peer in path.peers]
     if hidden := len(world.member_ids) - 1 - len(path.peers):
         rows[-1] = replace(rows[-1], notes=(*rows[-1].notes, Text(f"{hidden} more not shown")))

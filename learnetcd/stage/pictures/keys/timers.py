@@ -24,9 +24,8 @@ def duration_text(left_ns: int) -> str:
 
 
 def _countdown_ring(left_ns: int, ttl_s: int) -> CountdownRing:
-    return CountdownRing(
-        min(1.0, max(0, left_ns) / (max(1, ttl_s) * SECOND_NS)), duration_text(left_ns)
-    )
+    fraction = max(0, left_ns) / (max(1, ttl_s) * SECOND_NS)
+    return CountdownRing(min(1.0, fraction), duration_text(left_ns))
 
 
 def lease_countdown(run: Run, client: Client) -> CountdownRing | None:

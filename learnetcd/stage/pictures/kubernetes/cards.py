@@ -30,9 +30,9 @@ SLOW_SYNC_MS = 1_000
 def card(
     first: str, second: str = "", tone: Tone = "plain", ring: CountdownRing | None = None
 ) -> Card:
-    """A card whose last line has its tone."""
-    lines = [Text(first), Text(second, tone)] if second else [Text(first, tone)]
-    return Card(tuple(lines), "bad" if tone == "bad" else "plain", ring)
+    """A card whose last line has a tone. The card is red if that line is."""
+    lines = (Text(first), Text(second, tone)) if second else (Text(first, tone),)
+    return Card(lines, "bad" if tone == "bad" else "plain", ring)
 
 
 def lost_updates(calls: Sequence[Call]) -> list[str]:

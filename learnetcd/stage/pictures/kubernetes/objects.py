@@ -149,10 +149,8 @@ class ObjectGrid:
         for key in self.versions:
             notes = self._replica_status(key) if counts_pods else ()
             yield Row(row_id(key), texts.label(key), notes=notes)
-        others = self.keys.key_count - sum(
-            self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY)
-        )
-        if others:
+        known = sum(self.keys.get(key) is not None for key in (*self.versions, COMPACT_KEY))
+        if others := self.keys.key_count - known:
             yield Row("more", "…", notes=(Text(texts.count(others, "more key"), "muted"),))
 
     def _replica_status(self, key: bytes) -> tuple[Text, ...]:
