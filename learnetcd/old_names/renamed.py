@@ -1,5 +1,17 @@
 """The classes, functions, attributes and arguments that have been renamed."""
 
+CLIENT_ERRORS = {
+    "Changed": "CompareFailedError",
+    "KeyMissing": "KeyNotFoundError",
+    "KeyTaken": "KeyExistsError",
+    "NobodyAnswered": "ClusterUnreachableError",
+    "NotAllowed": "PermissionDeniedError",
+    "NotAnEtcd": "NotEtcdError",
+    "Refused": "RequestRejectedError",
+    "TooLate": "HistoryCompactedError",
+    "Unknown": "OutcomeUnknownError",
+}
+
 RENAMED: dict[str, dict[str, str]] = {
     "learnetcd.cli": {"HelpLooks": "HelpOptions", "how_help_looks": "help_options"},
     "learnetcd.cli.commands.row": {
@@ -18,30 +30,10 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "learnetcd.cli.parser": {"HelpLooks": "HelpOptions", "how_help_looks": "help_options"},
     "learnetcd.cli.simulate": {"Teller": "RunPrinter"},
-    "learnetcd.client": {
-        "Changed": "CompareFailedError",
-        "KeyMissing": "KeyNotFoundError",
-        "KeyTaken": "KeyExistsError",
-        "NobodyAnswered": "ClusterUnreachableError",
-        "NotAllowed": "PermissionDeniedError",
-        "NotAnEtcd": "NotEtcdError",
-        "Refused": "RequestRejectedError",
-        "TooLate": "HistoryCompactedError",
-        "Unknown": "OutcomeUnknownError",
-    },
+    "learnetcd.client": CLIENT_ERRORS,
     "learnetcd.client.client": {"Client.__init__(shown)": "credentials"},
     "learnetcd.client.mirror": {"Mirror.take_in": "apply"},
-    "learnetcd.client.results": {
-        "Changed": "CompareFailedError",
-        "KeyMissing": "KeyNotFoundError",
-        "KeyTaken": "KeyExistsError",
-        "NobodyAnswered": "ClusterUnreachableError",
-        "NotAllowed": "PermissionDeniedError",
-        "NotAnEtcd": "NotEtcdError",
-        "Refused": "RequestRejectedError",
-        "TooLate": "HistoryCompactedError",
-        "Unknown": "OutcomeUnknownError",
-    },
+    "learnetcd.client.results": CLIENT_ERRORS,
     "learnetcd.client.v3": {
         "Answer": "KeyValueResult",
         "LeaseMissing": "LeaseNotFoundError",

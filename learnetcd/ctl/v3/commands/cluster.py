@@ -183,14 +183,14 @@ def null_if_empty(call: Call, results: Sequence[object]) -> Sequence[object] | N
 def status(call: Call) -> None:
     """Show the status that each endpoint reports."""
     results: list[tuple[str, StatusResponse]] = []
-    endpoint_count = 0
+    has_failed = False
     for endpoint, client in selected_endpoints(call):
-        endpoint_count += 1
         try:
             response = send_request(client, "maintenance/status", StatusRequest(), StatusResponse)
             results.append((str(endpoint), response))
         except RequestError as error:
             print_error(f"Failed to get the status of endpoint {endpoint} ({error})\n")
+            has_failed = True
     titles = [title for title, _ in fields_for_version(call, status_cells("", StatusResponse()))]
     rows = [
         [cell for _, cell in fields_for_version(call, status_cells(*result))] for result in results
@@ -200,7 +200,7 @@ def status(call: Call) -> None:
         call, (field for result in results for field in status_fields(*result))
     )
     show_rows(call, titles, rows, null_if_empty(call, json), fields)
-    if len(results) < endpoint_count:
+    if has_failed:
         raise CommandEnded(REJECTED)
 
 
@@ -253,9 +253,7 @@ def hash_keys(call: Call) -> None:
     for endpoint, client in selected_endpoints(call):
         try:
             response = host().call_grpc(client, "Maintenance/HashKV", request, HashKVResponse)
-            if (
-                call.emulates_etcd_3_6 and not response.hash_revision
-            ):  # older servers do not report it
+            if call.emulates_etcd_3_6 and not response.hash_revision:  # older servers omit it
                 latest = (response.header or ResponseHeader()).revision
                 response = replace(response, hash_revision=max(request.revision, 0) or latest)
             results.append((str(endpoint), response))

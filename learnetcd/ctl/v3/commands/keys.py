@@ -225,9 +225,7 @@ def format_response(call: Call, response: Message) -> Iterator[str]:
 def format_key_value(call: Call, kv: KeyValue) -> Iterator[str]:
     """Return a key and its value, a line each."""
     if call.bool_flag("decode"):
-        from learnetcd.ctl.v3.kubernetes_output import (
-            format_decoded,  # few commands need the decoder
-        )
+        from learnetcd.ctl.v3.kubernetes_output import format_decoded  # few commands need it
 
         yield from format_decoded(kv, with_key=not call.bool_flag("print-value-only"))
         return
