@@ -151,8 +151,7 @@ def draw_table(rows: list[Row]) -> str:
     for row in rows:
         parts.append(line((MARGIN, y - 2), (edges[-1], y - 2)))
         cells = [
-            wrap_lines(cell, width)
-            for cell, (_, width) in zip(([row.command], row.store, [row.log]), COLUMNS, strict=True)
+            wrap_lines(text, width) for text, (_, width) in zip(cells_of(row), COLUMNS, strict=True)
         ]
         for x, cell in zip(edges, cells, strict=False):
             parts += [
@@ -161,6 +160,11 @@ def draw_table(rows: list[Row]) -> str:
         y += LINE * max(map(len, cells)) + 4
     description = " ".join(text_lines(rows))
     return picture(edges[-1], y + 8, "Commands and their effects", description, *parts)
+
+
+def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:
+    """Return the contents of a row's three cells."""
+    return (one.command,), one.store, (one.log,)
 
 
 def wrap_lines(said: Sequence[str], width: int) -> list[str]:

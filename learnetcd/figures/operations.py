@@ -140,14 +140,14 @@ class Chart:
 
     def svg(self) -> str:
         """Draw a row for each operation."""
-        below = wrap(self.conclusion(), COLUMNS)
+        below = [row for text in self.verdict_lines() for row in wrap(text, COLUMNS)]
         bottom = TOP + ROW * len(self.visible) + 22
         summary = truncate_to_width(self.hidden_summary(), WIDTH - 2 * MARGIN, 13)
         return picture(
             WIDTH,
             bottom + 20 * len(below),
             self.title(),
-            self.conclusion(),
+            " ".join(self.verdict_lines()),
             draw_text(MARGIN, 24, truncate_to_width(self.title(), WIDTH - 2 * MARGIN)),
             draw_text(MARGIN, 48, summary, "dim", size=13),
             *map(self._draw_operation_bar, self.visible),
@@ -216,13 +216,13 @@ class Chart:
             f"{describe_key_state(held)}"
         )
 
-    def conclusion(self) -> str:
-        """The verdict in words."""
+    def verdict_lines(self) -> tuple[str, ...]:
+        """The conclusion in words."""
         match self.verdict.finding:
             case Linearizable.LINEARIZABLE:
-                return "In the numbered order, every response is correct."
+                text = "In the numbered order, every response is correct."
             case Linearizable.UNKNOWN:
-                return (
+                text = (
                     "The search reached its limit, so it is unknown whether the history is "
                     "linearizable."
                 )
@@ -230,11 +230,12 @@ class Chart:
                 stuck = self.verdict.stuck
                 assert stuck is not None, "a search that failed says where"
                 held = self.values[id(self.verdict.order[-1])] if self.verdict.order else None
-                return (
+                text = (
                     f"✕ {describe_operation(stuck)} fits nowhere. After the others the key "
                     f"{describe_key_state(held)}, and no other order explains more of the "
                     "responses."
                 )
+        return (text,)
 
     def text_lines(self) -> Iterable[str]:
         """Yield the operations in linearization order, followed by those that weren't placed."""
@@ -249,7 +250,7 @@ class Chart:
                 yield f"    ✕  {describe_operation(operation)}, {times_of(operation)}: fits nowhere"
             elif id(operation) not in self.numbers:
                 yield f"    -  {describe_operation(operation)}, {times_of(operation)}: not placed"
-        yield self.conclusion()
+        yield from self.verdict_lines()
 
 
 def select_operations(

@@ -195,14 +195,14 @@ class AnimationBuilder(KeyframeAnimation):
     def _swap_sprites(self, beat: Beat, arrivals: dict[int, float], begins: float) -> float:
         """Replace the sprites that differ after a beat, and return when the last one has."""
         after = list(build_sprites(beat.after, self.layout, beat.subjects))
-        latest = begins
+        latest, tiles = begins, {one.at for one in self.visible if one.depth is Layer.TILE}
         for sprite in [*sorted(self.visible - set(after)), *after]:
             ms = begins if sprite.depth is Layer.BACKDROP else arrivals.get(sprite.owner, begins)
             if sprite.depth in (Layer.MEMBER, Layer.TILE):
                 ms += self._pause_at_majority(beat, sprite.owner)
             if sprite not in after:
                 self._fade(sprite, ms, sprite.at, 0)
-            elif sprite.depth is Layer.TILE and self.visible and not self._has_tile(sprite.at):
+            elif sprite.depth is Layer.TILE and self.visible and sprite.at not in tiles:
                 self._fade(sprite, ms, self.layout.positions[sprite.owner], 1)  # from its member
                 self.tracks[sprite].append(Keyframe(ms + FADE_MS + LAND_MS, sprite.at, 1))
             elif sprite not in self.visible:
@@ -218,6 +218,3 @@ class AnimationBuilder(KeyframeAnimation):
     def _make_unique(self, markup: Markup) -> Sprite:
         """A moving sprite needs a track of its own, even if another one looks the same."""
         return Sprite(Layer.MESSAGE, markup, owner=len(self.tracks))
-
-    def _has_tile(self, at: Box) -> bool:
-        return any(sprite.depth is Layer.TILE and sprite.at == at for sprite in self.visible)

@@ -54,9 +54,7 @@ def still_image(frame: Frame, sentence: str) -> Markup:
     """One frame above a caption, which starts with the timers if an election is due."""
     layout = lay_out([frame], WIDE)
     if not any(member.role == "leader" for member in frame.members):
-        left = [
-            f"{member.name} {member.timer_ms:,} ms" for member in frame.members if member.timer_ms
-        ]
+        left = [f"{one.name} {one.timer_ms:,} ms" for one in frame.members if one.timer_ms]
         sentence = f"Election timers: {', '.join(left)}. {sentence}" if left else sentence
     below, height = caption(sentence, layout, 16)
     return image(WIDE, height, sentence, picture(frame, layout, ()), below)
