@@ -142,19 +142,13 @@ export function links(moment) {
     const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${fault ? `, ${fault}` : ""}`;
     const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}`;
     const showsLoss = frame.lost?.some((one) => [a, b].includes(one.sender) && [a, b].includes(one.receiver));
-    const parts = isCut
-      ? [
-          line(from, toward(middle, from, 16)),
-          line(to, toward(middle, to, 16)),
-          !showsLoss && cross(middle, 6),
-        ]
-      : [line(from, to)];
     // A link that is cut in one direction has an arrow in the direction that still works.
     const [start, end] = a_to_b ? [from, to] : [to, from];
     const attributes = { key: `${a} ${b}`, class: look, "data-element": `link-${a}-${b}` };
     return shape("g", { ...attributes, ...moment.button(`link ${a} ${b}`, label) }, [
       line(from, to, "grip"),
-      ...parts,
+      ...(isCut ? [from, to].map((point) => line(point, toward(middle, point, 16))) : [line(from, to)]),
+      isCut && !showsLoss && cross(middle, 6),
       isOneWay && arrow(toward(end, start, 10), end),
       isOneWay && !showsLoss && text(middle.x, middle.y + (Math.abs(from.y - to.y) < 1 ? 22 : 0), "one way"),
     ]);
