@@ -91,11 +91,11 @@ def test_a_noun_and_its_object_highlight_each_other(browser: Browser):
         receded = [".member[data-receded] .name", "fill"], [".member[data-receded] .disc", "fill"]
         assert page.evaluate(CONTRAST, receded) >= 4.5
         for point in (noun.hover, noun.tap, lambda: view.button("Why?").press("Shift+Tab")):
-            view.stage.locator(".heading").hover()
+            view.stage.locator(".heading").tap()
             expect(pointed).to_have_count(0)
             point()
             expect(pointed.locator(".name")).to_have_text("S2")
-        view.stage.locator(".heading").hover()
+        view.stage.locator(".heading").tap()
         page.locator(".candidate").hover()
         expect(noun).to_have_attribute("data-pointed", "")
 
@@ -455,6 +455,11 @@ def test_a_browser_draws_the_log_indexes_of_the_model(page: Page):
     expect(view.stage.locator(".gap")).to_have_count(1)
     labels = view.stage.locator(".row.leads").first.locator(".tile title").all_text_contents()
     assert [int(label.split()[1]) for label in labels] == frame.columns(len(labels))
+
+
+def test_a_shortened_entry_does_not_lose_a_member(still_page: Page):
+    view = StagePage(still_page, scene("joint-commit"))
+    expect(view.stage.locator(".tile").first.locator(".code").last).to_contain_text("remove S2")
 
 
 def test_the_browser_shows_what_a_candidate_will_need(still_page: Page):

@@ -117,7 +117,7 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
     ...rows.map((words, row) => {
       const look = entry.was && row < rows.length - 1 ? "code was" : "code";
       const y = 16 * row - 8 * (rows.length - Number(!isBandBelow));
-      return text(x, y, abridged(words, width - 6 - 1.75 * x), look);
+      return text(x, y, abridged(words, width - (x ? 20 : 4)), look);
     }),
     hasBand &&
       group(band, `band band-${entry.term % 4}`, [

@@ -80,7 +80,7 @@ export function fitted(words, width) {
  * @type {(request: string, width: number) => string} */
 export function abridged(request, width) {
   const fits = request.length * CHARACTER <= width;
-  return fitted(fits ? request : request.replace(/^(\S+) \S+ (\S+)$/, "$1 $2"), width);
+  return fitted(fits ? request : request.replace(/^(\S+) [^\s,]+ (\S+)$/, "$1 $2"), width);
 }
 
 /**
