@@ -15,7 +15,7 @@ def test_why_leads_on_to_the_code_which_follows_the_beats(page: Page, width: int
     expect(pane).to_be_hidden()
     stage.press("Next", "Why?", "Show the code", "Next")
     expect(pane).to_contain_text("handle_vote_request")
-    expect(pane.locator(".decisive")).to_contain_text("it has not voted in this term")
+    expect(pane.locator(".decisive").first).to_contain_text("it has not voted in this term")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     page.keyboard.press("Escape")
     expect(pane).to_be_hidden()
