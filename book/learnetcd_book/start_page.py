@@ -126,10 +126,11 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
         old, new = ([tile for tile in one.log if "=" in tile.text] for one in (earlier, member))
         was = old[-1].text if len(old) > len(new) else ""
         log = [replace(tile, index=n, state="committed", was=was) for n, tile in enumerate(new, 1)]
-        return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=(), was_term=0)
+        member = replace(member, was_term=0, was_leader=False)
+        return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=())
 
     members = tuple(map(simplify_member, frame.members, opening.members))
     return replace(
-        frame, members=members, messages=(), lost=(), meters=(), shows_terms=False,
+        frame, members=members, messages=(), lost=(), arrived=(), meters=(), shows_terms=False,
         first_index=1, last_index=2, diverges_at=0,
     )  # fmt: skip

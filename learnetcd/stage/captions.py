@@ -5,12 +5,13 @@ The caption says what happened in this run. The reason states the rule of Raft t
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.core.tracing import replication as log
 from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.network import Packet
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.world import World
 from learnetcd.stage.frames import (
@@ -66,7 +67,7 @@ def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
     steps = span.causes
     if not steps:
         reason = "heartbeat" if world_queries.has_leader(span.after) else "leaderless"
-        return _build_text("heartbeat", _idle_caption(span), "", (), reason, *evidence(span))
+        return _build_text("heartbeat", _idle_caption(span), "", (), reason)
     cause = steps[0].cause
     assert cause is not None
     subject = CaptionSubject(*(step.cause.member for step in steps if step.cause))
@@ -125,25 +126,28 @@ def _build_text(
 
 
 def _idle_caption(span: Span) -> str:
-    heartbeats = [
-        (member, event.leader)
-        for step in span.steps
-        for member, event in step.events
-        if isinstance(event, log.HeartbeatHeard)
-    ]
+    events = (pair for step in span.steps for pair in step.events)
+    heartbeats = [(id_, one.leader) for id_, one in events if isinstance(one, log.HeartbeatHeard)]
+    packets = [step.packet for step in span.steps if step.packet]
     if heartbeats:
         leader = heartbeats[-1][1]
         subject = CaptionSubject(*(member for member, sender in heartbeats if sender == leader))
-        template = "Heartbeats from {0} reset the election {1} of {2}."
+        template = "{0} from {1} reset the election {2} of {3}."
+        noun = _messages("Heartbeats", (one for one in packets if one.receiver in subject.members))
         timers = "timers" if subject.is_plural else "timer"
-        return compose(template, CaptionSubject(leader), timers, subject)
-    if any(isinstance(step.decision, decisions.Drop) for step in span.steps):
-        if world_queries.has_leader(span.after):
-            return "The leader's heartbeats reach nobody."
-        return "The remaining messages are lost."
-    if any(step.packet for step in span.steps):
-        return "The remaining messages arrive and change nothing."
+        return compose(template, noun, CaptionSubject(leader), timers, subject)
+    drops = (step for step in span.steps if isinstance(step.decision, decisions.Drop))
+    if lost := [step.packet for step in drops if step.packet]:
+        links = tuple(f"link-{min(one.link)}-{max(one.link)}" for one in lost)
+        receivers = CaptionSubject(*(one.receiver for one in lost))
+        return compose("The {0} to {1} are lost.", Noun("messages", "plain", links), receivers)
+    if packets:
+        return compose("The last {0} arrive and change nothing.", _messages("messages", packets))
     return "Time passes, and nothing changes."
+
+
+def _messages(words: str, packets: Iterable[Packet]) -> Noun:
+    return Noun(words, "entry", tuple(f"message-{message_id(*one.key)}" for one in packets))
 
 
 def _lost_message_caption(steps: list[Step], world: World) -> str:
@@ -151,11 +155,10 @@ def _lost_message_caption(steps: list[Step], world: World) -> str:
     message = message_from_packet(packets[0], world.now)
     words = MESSAGE_NOUNS.get(message.kind, "message")
     words = f"copy of {message.label}" if message.kind in ("entry", "request") else words
-    noun = Noun(words, "entry", tuple(f"message-{message_id(*one.key)}" for one in packets))
     is_cut = packets[0].link in world.cuts
     template = "{0:'s} {1} cannot reach {2}." if is_cut else "{0:'s} {1} to {2} is lost."
     receivers = CaptionSubject(*(packet.receiver for packet in packets))
-    return compose(template, CaptionSubject(message.sender), noun, receivers)
+    return compose(template, CaptionSubject(message.sender), _messages(words, packets), receivers)
 
 
 def _action_caption(
@@ -292,8 +295,8 @@ def _election_caption(
         case elections.LeaderSteppedDown(old_term=old_term, term=term):
             template = "{0} no longer has a quorum and steps down."
             if term > old_term and (packet := span.causes[0].packet):
-                template = "{0} learns of term {1} from {2} and steps down."
-                values = term, CaptionSubject(packet.sender)
+                template = "{0} learns of {1} from {2} and steps down."
+                values = _messages(f"term {term}", [packet]), CaptionSubject(packet.sender)
             label = f"{subject.name} steps down"
         case elections.LeaderLearned(leader=leader):
             template, values = "{0} {0:accept} {1} as leader.", [CaptionSubject(leader)]
@@ -304,11 +307,8 @@ def _election_caption(
 
 def _is_election_forced_early(member: int, world: World) -> bool:
     """Whether another member's election timer would have run out first."""
-    timers = {
-        other.id: other.timer_ms
-        for other in frame_from_world(world).members
-        if other.timer_ms is not None
-    }
+    members = frame_from_world(world).members
+    timers = {other.id: other.timer_ms for other in members if other.timer_ms is not None}
     return member in timers and timers[member] > min(timers.values())
 
 

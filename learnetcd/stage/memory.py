@@ -44,12 +44,12 @@ class Memory:
     lost: tuple[Message, ...] = ()
     """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
     read: Meter | None = None
-    """The majority that has most recently confirmed a leader for a read."""
+    """The majority that has just confirmed a leader for a read."""
 
     def after(self, span: Span) -> Memory:
         """The memory at the end of a span."""
         victories = {victory.leader: victory for victory in self.victories}
-        read = self.read
+        read = None
         still_cut = (m for m in self.lost if (m.sender, m.receiver) in span.after.cuts)
         lost = {frozenset((m.sender, m.receiver)): m for m in still_cut}
         for step in span.steps:

@@ -131,6 +131,8 @@ class Member:
     """The lines of the label that the scene's author has given it."""
     was_term: int = 0
     """Its term before this beat, if the beat changed it."""
+    was_leader: bool = False
+    """It has stepped down or crashed as the leader in this beat."""
 
     @property
     def has_started(self) -> bool:
@@ -224,6 +226,13 @@ class Frame:
     """Whether members and entries are drawn with their terms."""
     lost: tuple[Message, ...] = ()
     """Lost messages that the caption is about. Each rests on its link, short of a cross."""
+    arrived: tuple[Message, ...] = ()
+    """Delivered messages that the caption is about. Each rests beside its receiver."""
+
+    @property
+    def drawn_messages(self) -> tuple[Message, ...]:
+        """The messages in flight, after those that are only evidence."""
+        return *self.lost, *self.arrived, *self.messages
 
     def columns(self, count: int) -> list[int]:
         """The log indexes to draw: the last ones, after those where the logs diverge."""

@@ -103,6 +103,8 @@ def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[tuple[str, Lo
         write = message.label if is_news and message.kind in ("entry", "request") else ""
         link = "S{}-S{}".format(*sorted((message.sender, message.receiver)))
         yield f"message-{message.id}", "entry", [write, link if message.label else ""]
+    for message in frame.arrived:
+        yield f"message-{message.id}", "plain", [f"S{message.sender}>S{message.receiver}"]
     for meter in frame.meters:
         look = "committed" if meter.reached else "entry"
         is_meant = meter.id in subjects or (

@@ -14,9 +14,8 @@ from learnetcd.core.tracing import replication as log
 from learnetcd.core.tracing.elections import BecameLeader, ElectionLost, VoteCounted
 from learnetcd.simulator.decisions import Drop, Duplicate, Hold, Release
 from learnetcd.stage.frames import MAX_ENTRIES, message_from_packet, message_id
-from learnetcd.stage.model import Beat, Frame, Member, Tile
+from learnetcd.stage.model import CLIENT, Beat, Frame, Member, Message, Tile
 from learnetcd.stage.nouns import colored, element_looks, link_words, names_in_frame
-from learnetcd.stage.reasons import request_kind
 from learnetcd.stage.sentence import Sentence
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import KINDS
@@ -41,25 +40,21 @@ def evidence(span: Span) -> Iterator[str]:
     """The elements that show the cause of a span."""
     before, after = set(span.before.cuts), set(span.after.cuts)
     links = after - before or before - after
-    for step in span.causes or span.steps:
+    for step in span.causes:
         kind, member = (step.cause.kind, step.cause.member) if step.cause else ("", 0)
-        if step.packet and (kind or isinstance(step.decision, Drop)):
+        if step.packet:
             yield f"message-{message_id(*step.packet.key)}"
             if isinstance(step.decision, Drop) and span.after.alive(step.packet.receiver):
                 links.add(step.packet.link)
         if isinstance(step.decision, Hold | Release | Duplicate):
             yield f"message-{message_id(*step.decision.key)}"
-        for _, event in step.events if kind else ():
+        for _, event in step.events:
             if type(event) in METERS and kind in ("violation", KINDS[type(event)]):
                 yield f"meter-{METERS[type(event)]}-{member}"
                 if isinstance(event, BecameLeader):
                     yield from (f"member-{voter}" for voter in event.voters)
             elif kind == "request" and isinstance(event, log.LeaderAppended):
                 yield from entry_ids([member], event.first, event.last)
-            elif isinstance(event, clients.RequestAnswered):
-                record = span.after.clients.get(event.request_id)
-                if record and request_kind(record.request) == "read":
-                    yield from (f"meter-read-{leader}" for leader in span.after.member_ids)
     yield from (f"link-{min(link)}-{max(link)}" for link in sorted(links))
     senders = {s.cause.member for s in span.causes if s.cause and s.cause.kind in SENDING_KINDS}
     for packet in (packet for step in span.steps for packet in step.sent):
@@ -83,12 +78,14 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
 
     `listed` has the names in the author's `*` line, and `jargon` is that of all captions so far.
     """
-    members = (_with_changes(member, beat.before) for member in beat.after.members)
-    after = replace(beat.after, members=tuple(members))
+    members = tuple(_with_changes(member, beat.before) for member in beat.after.members)
+    after = replace(beat.after, members=members, arrived=_arrivals(beat, members))
     names, looks = names_in_frame(after, beat.subjects), element_looks(after)
     caption = Sentence(beat.caption)
     caption = caption if caption.elements else link_words(caption, names)
     subjects = [element for name in listed if name in names for element in names[name].elements]
+    named = subjects or caption.elements
+    arrived = tuple(message for message in after.arrived if f"message-{message.id}" in named)
     if subjects:
         looks = {element: looks[element] for element in subjects}
     elif beat.first <= beat.last:  # the opening shows the whole setting
@@ -106,8 +103,20 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
         subjects=tuple(subject for subject in dict.fromkeys(subjects) if subject in drawn),
         before=_earned(beat.before, subjects, jargon),
         ready=_earned(beat.ready, subjects, jargon),
-        after=replace(_earned(after, subjects, jargon), lost=lost),
+        after=replace(_earned(after, subjects, jargon), lost=lost, arrived=arrived),
     )
+
+
+def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
+    """The last message that each member has received from each other one, if it has a label."""
+    deposed = {one.id: f"term {one.term}" for one in members if one.was_leader and one.up}
+    last = {}
+    for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
+        link = message.sender, message.receiver
+        label = deposed.get(link[1]) or message.label or "heartbeat" * (message.kind == "heartbeat")
+        if label and CLIENT not in link:
+            last[link] = replace(message, label=label, position=0.75, held=False)
+    return tuple(last.values())
 
 
 def _conflict(frame: Frame) -> Iterator[str]:
@@ -118,16 +127,18 @@ def _conflict(frame: Frame) -> Iterator[str]:
 
 
 def _with_changes(member: Member, before: Frame) -> Member:
-    """The member with the term and the entries that it had before the beat, where they differ."""
+    """The member with the role, term and entries that it had before the beat, where they differ."""
     old = next((other for other in before.members if other.id == member.id), member)
     terms = {tile.index: tile.term for tile in member.log}
     replaced = {tile.index: tile.text for tile in old.log if terms.get(tile.index) != tile.term}
     tiles = (replace(tile, was=replaced.get(tile.index, "")) for tile in member.log)
-    return replace(member, log=tuple(tiles), was_term=old.term if old.term != member.term else 0)
+    was_term = old.term if old.term != member.term else 0
+    was_leader = old.role == "leader" != member.role
+    return replace(member, log=tuple(tiles), was_term=was_term, was_leader=was_leader)
 
 
 def _earned(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
-    """The frame without the terms, no-ops and finished meters that nothing refers to."""
+    """The frame without the terms, no-ops and finished commits that nothing refers to."""
 
     def shown(tile: Tile, member: int) -> Tile:
         is_named = tile.text != "no-op" or "no-op" in jargon
@@ -135,7 +146,7 @@ def _earned(frame: Frame, subjects: Collection[str], jargon: Collection[str]) ->
         return tile if is_named or is_subject else replace(tile, text=UNNAMED_ENTRY)
 
     members = [replace(one, log=tuple(shown(t, one.id) for t in one.log)) for one in frame.members]
-    meters = [m for m in frame.meters if not m.reached or m.kind == "votes" or m.id in subjects]
+    meters = [m for m in frame.meters if not m.reached or m.kind != "commit" or m.id in subjects]
     if len(meters) > 2:  # a view may have room for only two
         meters = [meter for meter in meters if meter.id in subjects] or meters
     has_rivals = sum(member.role == "leader" for member in members) > 1

@@ -37,6 +37,19 @@ def test_a_lost_write_rests_on_its_link():
     assert {f"message-{message.id}", "link-1-2"} <= {*beat.subjects}
 
 
+def test_a_deposed_leader_leaves_a_trace_beside_the_term_that_reached_it():
+    beat = own_run("elect S1", "time out S3", "deliver S3>S1 RequestVote")["step-down"]
+    assert [member.was_leader for member in beat.after.members] == [True, False, False]
+    assert [(one.label, one.sender) for one in beat.after.arrived] == [("term 2", 3)]
+
+
+def test_a_heartbeat_beat_shows_its_heartbeats_and_not_the_cut_links():
+    beat = own_run("elect S1", "partition 12|3", "run 300 ms")["heartbeat"]
+    (message,) = beat.after.arrived
+    assert (message.label, message.receiver) == ("heartbeat", 2)
+    assert {*beat.subjects} == {f"message-{message.id}", "member-1", "member-2"}
+
+
 def test_a_beat_keeps_the_term_and_the_entry_that_it_replaced():
     beats = Stage.open("fig8-on", api="scene").beats()
     assert [tile.was for tile in beats[-1].after.members[1].log] == ["b"]

@@ -78,8 +78,8 @@ def test_all_views_use_the_same_words_for_a_request(request_text: str):
 
     own = [beat for beat in beats if beat["kind"] in ("request", "response")]
     assert {beat["why"] for beat in own} == {REASONS[reason][0] for reason in reasons}
-    kinds = [meter["kind"] for meter in own[-1]["after"]["meters"]]
-    assert kinds == (["read"] if reasons == ("read",) else [])
+    kinds = {meter["kind"] for beat in beats for meter in beat["after"]["meters"]}
+    assert ("read" in kinds) == (reasons == ("read",))
 
 
 @pytest.mark.parametrize("width", [60, 80, 120])

@@ -97,9 +97,7 @@ class Layout:
         """Where each message rests on its link. One for which there is no room is left out."""
         taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
         found: dict[str, Box] = {}
-        for message in sorted(
-            (*frame.lost, *frame.messages), key=lambda message: not message.label
-        ):
+        for message in sorted(frame.drawn_messages, key=lambda message: not message.label):
             if not {message.sender, message.receiver} <= self.positions.keys():
                 continue
             start, goal = self.position_on_link(message, 0), self.positions[message.receiver]

@@ -55,8 +55,7 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
         markup = in_focus(draw_member(member, frame, layout), f"member-{member.id}", subjects)
         yield Sprite(Layer.MEMBER, markup, layout.positions[member.id], member.id)
     for owner, (box, rows) in layout.notes(frame).items():
-        markup = in_focus(draw_notes(rows, box), f"member-{owner}", subjects)
-        yield Sprite(Layer.NOTE, markup, box, owner)
+        yield Sprite(Layer.NOTE, draw_notes(rows, box), box, owner)
     if CLIENT in layout.positions:
         latest = frame.clients[-1] if frame.clients else None
         markup = in_focus(client(latest, layout), f"client-{latest and latest.id}", subjects)
@@ -119,9 +118,10 @@ def draw_member(member: Member, frame: Frame, layout: Layout) -> Markup:
         text(0, top - 3 - radius * 0.38, name, ink, font_size=radius / 4 + 11, font_weight=700)
     )
     parts += [text(0, top + radius * 0.4 * n, row, ink) for n, row in enumerate(rows)]
-    if role == "leader":
+    if role == "leader" or member.was_leader:
         above = f"translate(0 {3 - radius}) scale({min(1, radius / 40):g})"
-        parts.append(element("path", d=CROWN, transform=above, fill=fill, stroke=INK))
+        trace = {"fill": GROUND, "stroke_dasharray": "3 3"} if member.was_leader else {"fill": fill}
+        parts.append(element("path", d=CROWN, transform=above, stroke=INK, **trace))
     if is_crashed:
         parts.append(cross(Box(radius * 0.8, -radius * 0.8), 7))
     return Markup("".join(parts))

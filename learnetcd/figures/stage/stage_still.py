@@ -117,7 +117,7 @@ def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
     resting = layout.resting_positions(frame)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
     cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
-    for message in (one for one in (*frame.messages, *frame.lost) if one.id in resting):
+    for message in (one for one in frame.drawn_messages if one.id in resting):
         markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
         shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
         if message in frame.lost and (message.sender, message.receiver) not in cuts:

@@ -28,20 +28,20 @@ function disc(moment, member) {
   const change = progress(time, schedule.changes(member.id), 2 * CHANGE_MS);
   const isNew = before !== undefined && roleOf(before) !== role;
   const voted = member.up && member.voted_for !== 0 && member.voted_for !== member.id;
-  const isElecting = frameOf(moment, member.voted_for).meters.some(
-    (meter) => meter.kind === "votes" && meter.owner === member.voted_for,
-  );
+  const { meters } = frameOf(moment, member.voted_for);
+  const isElecting = meters.some(({ kind, owner }) => kind === "votes" && owner === member.voted_for);
   const isTiny = radius < 30; // it has no room for the name of the role
   const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
   const hasStarted = member.membership !== "not started";
   const status = hasStarted ? [role, member.membership].filter(Boolean).join(", ") : member.membership;
   const milliseconds = member.timer_ms != null && `${member.timer_ms.toLocaleString("en-US")} ms`;
-  const showsVote = voted && isElecting;
+  const showsVote = voted && isElecting && !member.was_leader;
+  const trace = member.was_leader ? " deposed" : "";
   const facts = [!showsVote && milliseconds && `${milliseconds} until its timeout`, voted && vote];
   const label = [member.name, status, `term ${member.term}`, ...facts].filter(Boolean).join(", ");
   const attributes = {
     key: member.id,
-    class: `member ${role}${member.membership ? " absent" : ""}${radius < 44 ? " small" : ""}`,
+    class: `member ${role}${trace}${member.membership ? " absent" : ""}${radius < 44 ? " small" : ""}`,
     transform: place(layout.at(member.id), isNew ? 1 + 0.12 * Math.sin(Math.PI * change) : 1),
     "data-element": `member-${member.id}`,
     ...moment.button(`member ${member.id}`, label),
@@ -56,14 +56,14 @@ function disc(moment, member) {
     text(0, isTiny ? -8 : showsTerm ? -spacing : -9, fitted(member.name, radius * 1.1), "name"),
     (!isTiny || !showsTerm) && text(0, showsTerm ? 3 : isTiny ? 9 : 14, member.status, "role"),
     showsTerm && group({ x: 0, y: isTiny ? 9 : spacing + 3 }, "term", term(member, isTiny)),
-    member.up &&
-      member.role === "leader" &&
-      shape("path", { class: "crown", d: CROWN, transform: place(top, isNew ? change : 1) }),
+    (member.was_leader || (member.up && member.role === "leader")) &&
+      shape("path", { class: "crown", d: CROWN, transform: place(top, isNew && !trace ? change : 1) }),
     role === "crashed" &&
       group({ x: radius * 0.72, y: -radius * 0.72 }, "badge", [
         shape("circle", { r: 13 }),
         cross({ x: 0, y: 0 }, 5),
       ]),
+    trace !== "" && tag("was leader", radius + 8, "former"),
     showsVote
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : milliseconds !== false && tag(milliseconds, radius + 8, "milliseconds"),

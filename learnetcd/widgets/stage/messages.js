@@ -38,13 +38,14 @@ export function messages(moment) {
     const fades = fate === "lost" && !after.has(message.id);
     const opacity = fades ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
     const box = { ...size, ...between(source, goal, part) };
-    return [token(moment, message, box, opacity, fades && time >= stop ? "lost" : "flying")];
+    const shown = (part >= 0.5 && beat.after.arrived?.find(({ id }) => id === message.id)) || message;
+    return [token(moment, shown, box, opacity, fades && time >= stop ? "lost" : "flying")];
   });
   return [...resting, ...flying];
 }
 
-/** The messages in flight, and the lost ones that the beat is about. @param {Frame} frame */
-const visible = ({ lost = [], messages }) => [...lost, ...messages];
+/** The messages in flight, and the others that the beat is about. @param {Frame} frame */
+const visible = ({ lost = [], arrived = [], messages }) => [...lost, ...arrived, ...messages];
 
 /** @type {(message: Message, layout: Layout) => string} */
 function labelOf({ kind, label, held }, { isLarge }) {
@@ -64,7 +65,8 @@ function token({ beat, layout, button }, message, box, opacity, state) {
   const { heading, edge } = bearing(message, box, layout);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
-  const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT && state !== "stopped";
+  const isGone = state === "stopped" || beat.after.arrived?.includes(message);
+  const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT && !isGone;
   const attributes = {
     key: message.id,
     class: `message ${message.kind} ${state}${box.height === DOT ? " dot" : ""}`,

@@ -12,7 +12,7 @@ export const notes = (moment) =>
     const { layout } = moment;
     const box = noteBoxes(frameOf(moment, id), layout).get(id);
     if (!box) return [];
-    return shape("g", { key: id, class: "trouble", "data-element": `member-${id}` }, [
+    return shape("g", { key: id, class: "trouble" }, [
       line(toward(layout.at(id), box, layout.radius), box),
       group(box, "words", [
         rectangle(box.width, box.height, 5),

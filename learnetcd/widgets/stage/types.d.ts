@@ -33,6 +33,7 @@ interface Member {
   notes: string[];
   term: number;
   was_term?: number;
+  was_leader?: boolean;
   up: boolean;
   paused: boolean;
   voted_for: number;
@@ -85,6 +86,7 @@ interface Frame {
   diverges_at: number;
   shows_terms?: boolean;
   lost?: Message[];
+  arrived?: Message[];
 }
 
 interface Flight {

@@ -38,6 +38,7 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
     look = "absent" if member.membership and member.role in ("down", "follower") else member.role
     border, symbol, edge, fill = ROLE_STYLES.get(look, (ROUND, "", "follower", ""))
     symbol = "" if member.membership else "‖ " if member.paused else symbol
+    symbol = "★→" if member.was_leader and member.up else symbol
     word = member.status.upper() if member.status == "leader" else member.status
     role = symbol + word if len(symbol + word) <= box.width - 2 else word
     target = Target("member", member=member.id) if member.has_started else None
@@ -65,9 +66,9 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
     grid.put(box.x + 1, middle, center_text(term, inner), fill, target)
     timer_y = middle + 1 + (box.height > 5)
     _draw_timer(grid, Box(box.x + 2, timer_y, inner - 2, 1), member, frame, target)
-    if member.voted_for not in (0, member.id):
-        vote = center_text(f" voted {frame.name(member.voted_for)} ", inner, border[4])
-        grid.put(box.x + 1, bottom, vote, edge, target)
+    if member.was_leader or member.voted_for not in (0, member.id):
+        tag = "was leader" if member.was_leader else f"voted {frame.name(member.voted_for)}"
+        grid.put(box.x + 1, bottom, center_text(f" {tag} ", inner, border[4]), edge, target)
 
 
 def draw_client(grid: Grid, box: Box, client: Client | None) -> None:

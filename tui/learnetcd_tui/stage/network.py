@@ -91,7 +91,8 @@ def _draw_message(
     grid: Grid, state: StageState, boxes: Boxes, point: Point, message: Message, *, is_lost: bool
 ) -> None:
     text, style = _message_label(message, boxes)
-    target = None if is_lost else Target("flight", name=message.id)
+    is_gone = is_lost or message in state.view.beat.after.arrived
+    target = None if is_gone else Target("flight", name=message.id)
     style = "focus" if target and target == state.selected else style
     grid, x = grid.of(f"message-{message.id}"), round(point[0] - width_of(text) / 2)
     grid.put(x, int(point[1]), text, style, target)
@@ -142,9 +143,9 @@ def _message_positions(
     beat, time = state.view.beat, state.message_travel_fraction
     flights = [flight for flight in beat.flights if _is_drawable(flight.message, boxes)]
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
-    ends = _find_free_positions([*beat.after.messages, *lost, *beat.after.lost], boxes, grid)
+    ends = _find_free_positions([*beat.after.drawn_messages, *lost], boxes, grid)
     if time is None:
-        resting = (one for one in (*beat.after.messages, *beat.after.lost) if one.id in ends)
+        resting = (one for one in beat.after.drawn_messages if one.id in ends)
         yield from ((ends[one.id], one, one in beat.after.lost) for one in resting)
         return
     starts = _find_free_positions(list(beat.before.messages), boxes, grid)
