@@ -16,6 +16,8 @@ All text may come from a user, so renderers must escape it.
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from dataclasses import replace
 from typing import Literal
 
 from learnetcd.fast_dataclass import fast_dataclass
@@ -31,8 +33,8 @@ class Text:
 
     text: str
     tone: Tone = "plain"
-    style: Literal["prose", "code", "struck"] = "prose"
-    """`code` is for keys, values and commands. `struck` is code that was not executed."""
+    style: Literal["prose", "code", "struck", "refusal"] = "prose"
+    """`code` is for keys and commands, `struck` was not executed, and `refusal` is on solid ink."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -177,6 +179,13 @@ class Board:
     def parts(self) -> tuple[Part, ...]:
         """Everything that has an ID. That of a row stands for its head and its notes."""
         return (*self.rows, *self.tiles, *self.lines, *self.bands, *self.markers, *self.arrows)
+
+    def tiles_in_focus(self, subjects: Collection[str]) -> list[Tile]:
+        """The tiles, without green fills if those would outshine a fault or a refusal."""
+        texts = [text for row in self.rows if row.id in subjects for text in row.texts]
+        has_failure = any(text.tone == "bad" or text.style == "refusal" for text in texts)
+        loud = {t for t in self.tiles if has_failure and (t.tone, t.style) == ("good", "filled")}
+        return [replace(tile, style="outline") if tile in loud else tile for tile in self.tiles]
 
     def is_present(self, column: int) -> bool:
         """Whether a column is in a tinted band."""

@@ -65,9 +65,10 @@ def names_on_board(board: Board) -> Names:
     for tile in board.tiles:
         row = rows[tile.row]
         name = f"{row.label}=" * row.is_code + tile.text.removeprefix(f"{row.label}=")
-        name = name if "=" in name else f"{row.label.partition(',')[0]}'s {name}"
-        others = names[name].elements if name in names else ()
-        names[name] = Noun(name, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))
+        values = {name, name.removeprefix("got ")} if "=" in name else set()  # a read has a value
+        for word in {f"{row.label.partition(',')[0]}'s {name}", *values}:
+            others = names[word].elements if word in names else ()
+            names[word] = Noun(word, TONE_LOOKS.get(tile.tone, "plain"), (*others, tile.id))
     return names
 
 

@@ -23,7 +23,7 @@ TRANSCRIPTS = {
 
 GOAL_SOLUTIONS = {
     "10-2": ["get color --rev=2", "get web --rev=9", "compaction 5", "get color --rev=4"],
-    "10-3": ["etcdctl txn -i", 'mod("web") = "6"', "", "put web a+b+c", "", ""],
+    "10-3": ["etcdctl txn -i", 'mod("web") = "6"', "", "put web oak+elm+ash", "", ""],
     "11-1": ["watch color --rev=2", "watch --prefix web/", "put web/a 1"],
     "15-1": ["id=$(lease grant 5 | cut -d' ' -f2)", "put --lease=$id x 1", "sleep 6"],
     "15-3": ["Oak$ etcdctl put prices friday"],
@@ -78,12 +78,12 @@ def txn(compare: str, value: str) -> list[str]:
 LEASED = ["id=$(lease grant 3 | cut -d' ' -f2)", "put a b --lease=$id"]
 ATTEMPTS = [
     ("10-2", ["get --prefix col --rev=2", "compaction 3", "get color --rev=2"], "✓○?"),
-    ("10-3", ["put web a+b+c"], "?"),
-    ("10-3", ["put web a+c"], "?"),
-    ("10-3", txn("", "a+b+c"), "?"),
-    ("10-3", txn('version("other") = "0"', "a+b+c"), "?"),
-    ("10-3", txn('mod("web") = "4"', "a+b+c"), "?"),
-    ("10-3", txn('version("web") > "0"', "a+c+b"), "✓"),
+    ("10-3", ["put web oak+elm+ash"], "?"),
+    ("10-3", ["put web oak+ash"], "?"),
+    ("10-3", txn("", "oak+elm+ash"), "?"),
+    ("10-3", txn('version("other") = "0"', "oak+elm+ash"), "?"),
+    ("10-3", txn('mod("web") = "4"', "oak+elm+ash"), "?"),
+    ("10-3", txn('version("web") > "0"', "oak+ash+elm"), "✓"),
     ("11-1", ["watch --prefix col --rev=1"], "✓✓"),
     ("11-1", ["watch --prefix web/"], "○?"),
     ("15-1", ["lease grant 5", "sleep 6"], "?○"),

@@ -64,7 +64,8 @@ def test_read_during_a_write_is_stale_only_after_another_read_saw_the_write():
     board = boards_of(9, "two-readers")[-1]
     write, new, old = (tile for tile in board.tiles if tile.row.startswith("client"))
     assert write.first <= new.first <= new.last < old.first <= write.last
-    assert (new.tone, old.tone) == ("plain", "bad")
+    assert (new.tone, old.tone) == ("good", "bad")
+    assert [arrow.target for arrow in board.arrows] == [old.id]
     lines = "put S1 x=1", "settle", "put S2 x=2", "run until S1 applied x=2", "get S3 x"
     assert labels(stage_after(*lines).view().beat.board)[-2:] == ["takes effect", "from S3"]
 

@@ -155,8 +155,11 @@ def test_a_fenced_write_shows_both_tokens_and_the_skipped_branch(play):
     assert card(board, "Bob") == ("plain", "holds the lock", "token 4")
     board = last_board(play(f"{taken}; Ann: v3 txn S1 if create(lock)=2 then put file=ann"))
     assert card(board, "Ann") == ("plain", "lost the lock", "token 2")
+    for name, has_fill in (("Ann", False), ("Bob", True)):
+        tiles = board.tiles_in_focus([row(board, name).id])
+        assert any(tile.style == "filled" for tile in tiles) == has_fill
     assert [(note.text, note.style) for note in row(board, "Ann").notes] == [
-        ("if lock's create revision is 2 ✕ it is 4", "prose"),
+        ("if lock's create revision is 2 ✕ it is 4", "refusal"),
         ("then put file=ann", "struck"),
         ("else nothing", "code"),
     ]
@@ -231,7 +234,7 @@ def test_binary_keys_and_huge_values_become_short_printable_text():
         session.act("run 50 ms")
     stage = Stage(session)
     assert defects_of_run(stage) == []
-    assert {"50 kB", "text text…"} <= {tile.text for tile in last_board(stage).tiles}
+    assert {"50 kB", "text text …"} <= {tile.text for tile in last_board(stage).tiles}
     for beat in stage.beats():
         assert beat.board is not None
         text = beat.board.description + beat.caption

@@ -42,9 +42,8 @@ def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
 
 def line_width(line: Text) -> float:
     """The width of a line on a card or in a note."""
-    return (
-        text_width(line.text, 14, is_code=False) if line.style == "prose" else text_width(line.text)
-    )
+    is_code = line.style in ("code", "struck")
+    return text_width(line.text, 13 if is_code else 14, is_code=is_code)
 
 
 def between(left: float, top: float, right: float, bottom: float) -> Box:

@@ -22,7 +22,7 @@ from learnetcd.figures.stage.board_layout import (
 )
 from learnetcd.figures.stage.board_routes import Route, marker_x, place_labels, route_arrows
 from learnetcd.figures.stage.colors import DIM, ENTRY, GROUND, INK, RULE, WHITE, WIRE, in_focus
-from learnetcd.figures.stage.stage_layout import Box
+from learnetcd.figures.stage.stage_layout import Box, prose_width
 from learnetcd.figures.stage.stage_sprites import (
     MONO,
     Sprite,
@@ -68,7 +68,7 @@ def board_sprites(
         if place.notes:
             markup = draw_notes(row, place.notes)
             shapes[f"notes of {row.id}"] = Sprite(Level.ROW, markup, place.notes)
-    for tile in board.tiles:
+    for tile in board.tiles_in_focus(subjects):
         shapes[tile.id] = Sprite(Level.TILE, draw_tile(tile, layout.tile(tile)), layout.tile(tile))
     for marker in board.markers:
         at = Box(marker_x(marker, layout), layout.rows[marker.row].y)
@@ -135,8 +135,8 @@ def _draw_labels(board: Board, boxes: dict[str, Box]) -> Iterator[tuple[str, Mar
     for arrow in board.arrows:
         if box := boxes.get(arrow.id):
             color = TONES[arrow.tone]
-            label = text(0, 0, short_label(arrow.label), color, font_family=MONO, font_weight=700)
-            yield arrow.id, Markup(draw_rectangle(box, box.height / 2, WHITE, color) + label)
+            label = text(0, 0, short_label(arrow.label), WHITE, font_family=MONO, font_weight=700)
+            yield arrow.id, Markup(draw_rectangle(box, box.height / 2, color, color) + label)
 
 
 def draw_cluster_badge(frame: Frame) -> Markup:
@@ -166,12 +166,12 @@ def draw_band(band: ColumnBand, box: Box) -> Markup:
     if band.style == "framed":
         frame = draw_rectangle(box._replace(width=box.width - 4), 8, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
-    width, height, strokes = box.width, box.height, []
+    width, height, strokes = box.width, box.height - 28, []  # the axis stays clear
     for offset in range(12, int(width + height), 12):
         x, y = min(offset, width), min(offset, height)
         strokes.append(
-            f"M{x - width / 2:.0f},{offset - x - height / 2:.0f}"
-            f"L{offset - y - width / 2:.0f},{y - height / 2:.0f}"
+            f"M{x - width / 2:.0f},{offset - x - height / 2 + 14:.0f}"
+            f"L{offset - y - width / 2:.0f},{y - height / 2 + 14:.0f}"
         )
     return Markup(
         draw_rectangle(box, 0, colors.BAND) + element("path", d="".join(strokes), stroke=RULE)
@@ -254,7 +254,11 @@ def draw_lines(lines: Sequence[Text], left: float, top: float) -> Markup:
     parts = []
     for number, line in enumerate(lines):
         y, words, color = top + LINE_HEIGHT * number, short_label(line.text), TONES[line.tone]
-        if line.style == "prose":
+        if line.style == "refusal":
+            width = prose_width(words, 14, is_bold=True) + 10
+            parts.append(element("rect", x=left - 5, y=y - 9, width=width, height=18, fill=INK))
+            parts.append(fitted_text(left, y, words, WHITE, 14, is_bold=True))
+        elif line.style == "prose":
             parts.append(fitted_text(left, y, words, color, 14, is_bold=line.tone == "bad"))
         else:
             font = {"font_family": MONO, "text_anchor": "start", "xml:space": "preserve"}

@@ -33,6 +33,7 @@ OUTLINES = {
 AREAS = OUTLINES | {
     LIGHT[name]: PALETTE[f"{name}-receded"] for name in LIGHT if f"{name}-receded" in LIGHT
 }
+AREAS[INK] = PALETTE["follower-receded"]  # so that text on it stays readable
 DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["surface"]])
 
 

@@ -150,7 +150,7 @@ def response_label(record: ClientRecord) -> Text:
             return Text("unknown", "bad")
         case "refused":
             is_missing = client_line(record).endswith("rejected 100")
-            return Text("not found" if is_missing else "rejected")
+            return Text("not found") if is_missing else Text("✕ rejected", style="refusal")
     if not is_read(record.request):
         return Text("OK", "good")
     result = client_line(record).partition(" done")[2].strip()

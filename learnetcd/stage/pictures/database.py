@@ -9,7 +9,6 @@ command `track database size`.
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import replace
 from itertools import islice
 
 from learnetcd.core.member.member import Member
@@ -39,8 +38,7 @@ def draw(situation: BeatContext) -> Board:
     size_note = Text(f"{size:,} bytes") if size else Text("not measured", "muted")
     if 0 < quota < size:
         size_note = Text(f"{size:,} bytes: over the quota", "bad")
-    is_full = bool(member.v3.store.alarms)
-    alarm = Text("NOSPACE: no writes", "bad") if is_full else Text("none")
+    alarm = Text("NOSPACE: no writes", "bad") if member.v3.store.alarms else Text("none")
     current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
     parts: list[Part] = [
         Row("file", "file", group=group, notes=notes),
@@ -66,8 +64,8 @@ def _record_tiles(member: Member) -> list[Tile]:
     for column, record in enumerate(islice(keys.changes(0), MAX_COLUMNS)):
         is_current = not record.is_tombstone and keys.get(record.kv.key) == record.kv
         id_ = f"record {record.revision.main} {record.kv.key!r}"
-        tile = Tile(id_, "file", column, column, contents.fit(contents.record_text(record)))
-        tiles.append(replace(tile, style="filled") if is_current else tile)
+        place, text = (id_, "file", column, column), contents.fit(contents.record_text(record))
+        tiles.append(Tile(*place, text, style="filled" if is_current else "outline"))
     for column in range(len(tiles), min(MAX_COLUMNS, _record_capacity(member.v3.database_bytes))):
         tiles.append(Tile(f"free {column}", "file", column, column, "free", "muted", "dashed"))
     return tiles

@@ -21,9 +21,7 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     caption = Sentence(*(_on_board(part, after) for part in beat.sentence))
     known = {part.id: _facts(part, before) for part in before.parts}
     news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
-    countdowns = [
-        row.id for row in after.rows if row.card and row.card.ring
-    ]  # a wait changes these
+    countdowns = [row.id for row in after.rows if row.card and row.card.ring]  # changed by a wait
     subjects = with_context(after, [*after.subjects, *news, *caption.elements] or countdowns)
     return replace(
         beat, caption=caption, flights=(), board=after, board_before=before, subjects=subjects
@@ -31,12 +29,15 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
 
 
 def with_context(board: Board, ids: Iterable[str]) -> tuple[str, ...]:
-    """These parts, the ends of their arrows, the rows that they are on, and the rows' evidence."""
+    """These parts, their arrows' ends, their rows, the rows' evidence, and what joins them."""
     found, on_rows = set(ids), [p for p in board.parts if isinstance(p, Tile | Line | Marker)]
     found |= {end for a in board.arrows if a.id in found for end in (a.source, a.target)}
     found |= {part.row for part in on_rows if part.id in found}
     found |= {part for row in board.rows if row.id in found for part in row.evidence}
     found |= {line.id for line in board.lines if line.is_cursor and line.row in found}
+    found |= {arrow.id for arrow in board.arrows if {arrow.source, arrow.target} <= found}
+    spots = {(t.row, at) for t in board.tiles if t.id in found for at in range(t.first, t.last + 1)}
+    found |= {m.id for m in board.markers if m.style != "divider" and (m.row, m.column) in spots}
     found |= {part.row for part in on_rows if part.id in found}
     return tuple(part.id for part in board.parts if part.id in found)
 

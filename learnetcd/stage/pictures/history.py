@@ -14,7 +14,7 @@ from itertools import count as count_from
 from operator import attrgetter
 
 from learnetcd.simulator.world import World
-from learnetcd.stage.board import Board, Card, Line, Marker, Part, Row, Text, Tile
+from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile
 from learnetcd.stage.pictures.calls import wording
 from learnetcd.stage.pictures.calls.call import RECENT, Call, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
@@ -127,15 +127,9 @@ def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
     starts = [chart.columns.points[point] for point in changes]
     for number, (point, end) in enumerate(zip(changes, [*starts[1:], now + 1], strict=True)):
         copy = sum(other.call is point.call for other in changes[:number])
-        yield Tile(
-            f"value {point.call.id} {copy}",
-            f"key {key}",
-            starts[number],
-            end - 1,
-            wording.state_text(key[1], point.value),
-            "good" if end > now else "muted",
-            "filled" if end > now and point.value is not None else "outline",
-        )
+        place = f"value {point.call.id} {copy}", f"key {key}", starts[number], end - 1
+        text = wording.state_text(key[1], point.value)
+        yield Tile(*place, text, "good" if end > now else "muted")
 
 
 def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
@@ -163,8 +157,8 @@ def _call_bar(chart: Chart, row: str, call: Call) -> Tile:
     if call.is_pending:
         return Tile(*place, f"{text} …", "active")
     if call.has_unknown_outcome:
-        return Tile(*place, f"{text} ?", "muted" if call.is_read else "active")
-    return Tile(*place, text, "muted" if call.is_rejected else "plain" if call.is_read else "good")
+        return Tile(*place, f"{text} ?", "bad", "outline" if point else "filled")
+    return Tile(*place, text, "plain" if call.is_rejected else "good", "filled")
 
 
 def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
@@ -175,15 +169,19 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
     if call.is_indeterminate_write and (end := column if point else chart.columns.now) > last:
         yield Line(f"open end {call.id}", row, last, end, "active")
     if call.has_unknown_outcome and (not point or column > last):
-        yield Marker(f"end {call.id}", row, last, "cross", "no response", "muted")
+        yield Marker(f"end {call.id}", row, last, "cross", "no response", "bad")
     if point and not point.is_valid:
         label = f"stale, from {member}" if call.is_read else "fits nowhere"
         yield Marker(id_, row, column, "cross", label, "bad")
+        changes = chart.changes.get((call.is_v3, call.key), []) if point.is_stale else []
+        for old in [c for c in changes if call.response and c.value == call.response.found][-1:]:
+            ends = f"value {old.call.id} 0", f"call {call.id}"
+            yield Arrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
     elif call.is_rejected:
-        yield Marker(id_, row, column, "cross", "rejected", "muted")
+        yield Marker(id_, row, column, "cross", "rejected")
     elif point:
         label = f"from {member}" if call.is_read else "takes effect"
-        yield Marker(id_, row, column, "dot", label, "plain" if call.is_read else "good")
+        yield Marker(id_, row, column, "dot", label, "good")
 
 
 def describe(situation: BeatContext) -> str:

@@ -12,6 +12,7 @@ import { LINE } from "./typesetting.js";
 const MOVE_MS = 350;
 const TRAVEL_MS = 900;
 const DRAIN_MS = 1200;
+const AXIS = 22;
 
 /** When the tiles change (`stored`), and when the cards do (`effect`). @param {Beat} beat */
 export function boardSchedule({ board, board_before: before }) {
@@ -108,7 +109,7 @@ function hatching(width, height) {
     const [x, y] = [Math.min(offset, width), Math.min(offset, height)];
     return `M${x},${offset - x}L${offset - y},${y}`;
   });
-  return shape("path", { d: strokes.join(""), transform: place({ x: -width / 2, y: -height / 2 }) });
+  return shape("path", { d: strokes.join(""), transform: place({ x: -width / 2, y: (AXIS - height) / 2 }) });
 }
 
 /** Each part with its predecessor, and whether it is gone.
@@ -124,17 +125,19 @@ function pairs(before, after) {
 function blockShape(item, opacity, scale = 1) {
   const { id, element, look, spans, width, height, indent, ring } = item;
   const x = indent === undefined ? 0 : indent - width / 2;
-  const step = look.startsWith("card") ? Math.min(LINE + 3, (height - 6) / spans.length) : LINE;
-  const lines = spans.map((span, index) =>
-    text(x, (index - (spans.length - 1) / 2) * step, span.text, span.look),
-  );
+  const step = /^card|boxed/.test(look) ? Math.min(LINE + 3, (height - 6) / spans.length) : LINE;
+  const lines = spans.flatMap((span, index) => {
+    const y = (index - (spans.length - 1) / 2) * step;
+    const ink = span.look.includes("refusal") && { class: "ink", d: `M${x + 4},${y}H${-x - 4}` };
+    return [ink && shape("path", ink), text(x, y, span.text, span.look)];
+  });
   const attributes = {
     class: `part ${look}${indent === undefined ? "" : " flush"}`,
     "data-element": element,
   };
   return shape("g", { key: id, ...attributes, transform: place(item, scale), opacity }, [
     rectangle(width, height, Math.min(look.startsWith("pill") ? 10 : 7, width / 2)),
-    look.startsWith("hatched") && hatching(width, height),
+    look.startsWith("hatched") && hatching(width, height - AXIS),
     look.includes("crossed") && cross({ x: 0, y: 0 }, 4),
     ...lines,
     ring ? ringShape(ring, width / 2 - RING / 2 - 4) : undefined,

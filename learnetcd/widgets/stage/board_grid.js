@@ -58,7 +58,7 @@ export function gridOf(board, width, isNarrow) {
     .filter(({ id, card }) => !(card && isNarrow) && late.some(({ row }) => row === id))
     .flatMap(({ notes }) => wrapAll(notes, width));
   const room = right - left;
-  const noteWidth = noted.length ? widest(noted) + 16 : 0;
+  const noteWidth = noted.length ? widest(noted) + 22 : 0;
   const widths = widen(needs, Math.max(room - noteWidth, Math.min(room, 64 * needs.length)));
   const edges = [left];
   for (const column of widths) edges.push(edges[edges.length - 1] + column);

@@ -197,7 +197,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
   const labelLines = spread(labels, card && grid.isNarrow ? grid.margin + 20 : grid.left, grid.right);
   const tileHeight = Math.max(26 + air * 0.4, ...values.map(({ height }) => height + 4));
   const thickness = values.length || !card ? tileHeight : lines.length + markers.length ? 20 : 0;
-  const hang = values.length ? 6 : 1;
+  const hang = values.length ? 10 : 1;
   const isEmpty = !values.length && !lines.length && !markers.length;
   return {
     thickness,
@@ -210,7 +210,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
     ),
     end: Math.max(
       0,
-      ...[...values, ...labels].map(({ x, width }) => x + width / 2),
+      ...[...values, ...labels].map(({ x, width }) => x + width / 2 + 6),
       ...lines.map(endOf),
       ...markers.map((marker) => xOf(marker) + 8),
     ),
@@ -240,7 +240,7 @@ function trackOf({ board, grid, tiles, air, blocks, strokes }, { id: row, card }
         const { id, style, tone } = marker;
         // A point on a tile is on its lower edge, where it leaves the text readable.
         const isOnTile = values.some(({ x, width }) => Math.abs(x - xOf(marker)) < width / 2);
-        const [x, level] = [xOf(marker), isOnTile && style !== "divider" ? y + thickness / 2 : y];
+        const [x, level] = [xOf(marker), isOnTile && style !== "divider" ? y + thickness / 2 + 4 : y];
         const [across, down] =
           style === "divider" ? [1.5, thickness / 2 + 4] : style === "dot" ? [5.5, 5.5] : [7, 7];
         const look = `point ${style === "cross" ? "crossed" : style} ${tone}`;
@@ -290,7 +290,7 @@ function lanesOf({ routes, air }, row, isWanted) {
 function notesOf({ grid, routes }, { id, notes, card, group }, number, start, end) {
   if (!notes.length) return undefined;
   const isFramed = Boolean(card) && notes.length > 1;
-  const padding = isFramed ? { x: 8, y: 3 } : { x: 3, y: 0 };
+  const padding = isFramed ? { x: 9, y: 5 } : { x: 3, y: 0 };
   const natural = widest(wrapAll(notes, Infinity)) + 2 * padding.x;
   const after = grid.right - end - 8;
   const isBelow =

@@ -143,7 +143,7 @@ type Tone = "plain" | "muted" | "good" | "active" | "bad";
 interface BoardText {
   text: string;
   tone: Tone;
-  style: "prose" | "code" | "struck";
+  style: "prose" | "code" | "struck" | "refusal";
 }
 
 interface BoardRing {

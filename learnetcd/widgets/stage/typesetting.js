@@ -54,8 +54,8 @@ export function wrap(text, look, width, splitsWords = true) {
 /** @type {(lines: BoardText[], width: number) => Span[]} */
 export const wrapAll = (lines, width) =>
   lines.flatMap(({ text, tone, style }) => {
-    const look = [tone, style === "struck" ? "code struck" : style, tone === "bad" ? "bold" : ""];
-    return wrap(text, look.join(" "), width);
+    const weight = tone === "bad" || style === "refusal" ? "bold" : "";
+    return wrap(text, `${tone} ${style === "struck" ? "code struck" : style} ${weight}`, width);
   });
 
 /** @type {(spans: Span[]) => number} */

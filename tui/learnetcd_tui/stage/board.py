@@ -79,7 +79,7 @@ def draw_board(
     draw_arrows((grid.of(a.id), paths[a], TONES[a.tone], traveled.get(a, 1)) for a in started)
     for row in board.rows:
         _draw_row(grid.of(row.id), row, layout)
-    for tile in board.tiles:
+    for tile in board.tiles_in_focus(subjects):
         _draw_tile(grid.of(tile.id), tile, layout.tile(tile))
     for marker in board.markers:
         _draw_marker(grid.of(marker.id), marker, board, layout)
@@ -198,7 +198,7 @@ def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
 
 
 def _line_style(line: Text) -> str:
-    return "down" if line.style == "struck" else TONES[line.tone]
+    return {"struck": "down", "refusal": "chosen"}.get(line.style, TONES[line.tone])
 
 
 def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:

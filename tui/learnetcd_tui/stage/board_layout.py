@@ -98,7 +98,7 @@ def card_lines(row: Row, count: int) -> list[Text]:
     """Some lines of a card. If they do not all fit, a warning is kept."""
     lines = list(row.card.lines) if row.card else []
     if len(lines) > count:
-        lines.sort(key=lambda line: line.tone != "bad")
+        lines.sort(key=lambda line: line.tone != "bad" and line.style != "refusal")
     return lines[:count]
 
 

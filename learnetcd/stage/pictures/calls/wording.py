@@ -67,11 +67,12 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
         kinds = {ReadKind.LOCAL: local, ReadKind.QUORUM: "quorum"}
         request = f"{kinds.get(call.request.read, 'linearizable')} read"
     trouble = describe_fault_during_call(situation, call)
+    has_failed = not point.is_valid if point else call.has_unknown_outcome
     if trouble or (point and point.is_stale):
-        source = Text(f"{member}: {trouble or 'behind'}")
+        source = Text(f"{member}: {trouble or 'behind'}", "bad" if has_failed else "plain")
     else:
         source = Text(f"waits for {member}" if call.is_pending else f"asked {member}", "muted")
-    return Card((Text(request), source), "bad" if point and not point.is_valid else "plain")
+    return Card((Text(request), source), "bad" if has_failed else "plain")
 
 
 def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: str) -> str:
@@ -87,7 +88,9 @@ def build_call_caption(client: Actor, call: Call, point: Point | None, trouble: 
     elif call.is_rejected:
         template = "{1} rejects {2}, so nothing changes."
     elif call.is_read and call.response:
-        noun = Noun(state_text(call.key, call.response.found), "plain" if fits else "fault", bar)
+        noun = Noun(
+            state_text(call.key, call.response.found), "committed" if fits else "fault", bar
+        )
         member += f" ({trouble})" if trouble and not fits else ""
         template = "{0} {0:read} {2} from {1}" + ("." if fits else ", but that value is stale.")
     else:

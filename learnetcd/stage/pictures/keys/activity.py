@@ -77,7 +77,9 @@ class ClientActivityDrawing:
             member = exchange.record.member
             is_behind = not exchange.requested_revision and exchange.revision < run.store.revision
             label = f"read from S{member}" if is_behind else "read"
-            self._draw_arrows(exchange.seen, label, is_outgoing=False)
+            is_stale = any(beliefs.superseding_revision(run.store, v) for v in exchange.seen)
+            tone: Tone = "bad" if is_behind and is_stale else "active"
+            self._draw_arrows(exchange.seen, label, tone, is_outgoing=False)
             self._evidence += [f"member {member}"] if is_behind else []
         elif update := beliefs.find_lost_update(run.store, self._client):
             self._evidence.append(update.lost.id)
@@ -89,12 +91,12 @@ class ClientActivityDrawing:
         """Say why a request failed. That is a fault only if no member could decide it."""
         store = self._run.store
         if exchange.is_compacted and exchange.kind != "other":
-            note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone")
+            note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone", style="refusal")
             self._evidence.append(GONE)
         elif exchange.record.outcome == "unknown":
             note = Text("? outcome unknown", "bad")
         else:
-            note = Text(f"✕ {exchange.error or 'rejected'}")
+            note = Text(f"✕ {exchange.error or 'rejected'}", style="refusal")
             self._evidence += [v.id for v in store.current(exchange.keys)] if exchange.keys else []
         self._notes.append(note)
 

@@ -1,6 +1,6 @@
 """A client's card: one line for what it last learned, and one for whether that is still true.
 
-    has web=a                 thinks it has lock        wrote web=a+b
+    has color=red             thinks it has lock        wrote color=blue
     stale since revision 3    token 2                   ✓ acknowledged
 
 A card has room for one topic. Each function in `TOPICS` describes one, or returns no lines if it
@@ -26,13 +26,14 @@ LINE_WIDTH = 26
 MAX_KEYS = 4
 """How many of a client's keys are compared with the store."""
 ACKNOWLEDGED = Text("✓ acknowledged", "good")
+OUTCOMES = {"refused": "request rejected", "done": "request done"}
 
 
 def build_client_card(run: Run, client: Client) -> Card:
     """Draw a client's belief. The card is red if any line of it is."""
     if not client.exchanges:
-        return Card()
-    lines = next(filter(None, (topic(run, client) for topic in TOPICS)), [])
+        return Card((Text("no request yet", "muted"),))
+    lines = next(filter(None, (topic(run, client) for topic in TOPICS)))
     return Card(
         tuple(replace(line, text=shorten(line.text, LINE_WIDTH)) for line in lines),
         "bad" if any(line.tone == "bad" for line in lines) else "plain",
@@ -44,8 +45,7 @@ def build_client_card(run: Run, client: Client) -> Card:
 
 
 def _lock(run: Run, client: Client) -> list[Text]:
-    lock = beliefs.last_acquired_lock(run.store, client)
-    if lock is None:
+    if not (lock := beliefs.last_acquired_lock(run.store, client)):
         return []
     token = _code(f"token {lock.version.revision}")
     if not lock.is_held:
@@ -70,8 +70,7 @@ def _lease(run: Run, client: Client) -> list[Text]:
 
 
 def _lost_update(run: Run, client: Client) -> list[Text]:
-    update = beliefs.find_lost_update(run.store, client)
-    if update is None:
+    if not (update := beliefs.find_lost_update(run.store, client)):
         return []
     missed = Text(f"never saw {run.store.unit} {update.lost.revision}", "bad")
     return [_code(f"had read {update.read}"), missed]
@@ -109,8 +108,7 @@ def _read(run: Run, client: Client) -> list[Text]:
 
 def _result(run: Run, client: Client) -> list[Text]:
     """The result of a successful request that read nothing."""
-    last = client.exchanges[-1]
-    if not last.is_done:
+    if not (last := client.exchanges[-1]).is_done:
         return []
     if last.written:
         return _written_versions(run, last.written)
@@ -135,7 +133,8 @@ def _earlier_belief(run: Run, client: Client) -> list[Text]:
     known = _newest(list(beliefs.knowledge(client.exchanges).values()))
     if known and not any(known[-1] in exchange.seen for exchange in client.exchanges):
         return _written_versions(run, known)
-    return _known_versions(run, known)
+    outcome = client.exchanges[-1].record.outcome
+    return _known_versions(run, known) or [Text(OUTCOMES.get(outcome, "no response"))]
 
 
 TOPICS: tuple[Callable[[Run, Client], list[Text]], ...] = (

@@ -1,7 +1,7 @@
 """A transaction in words. The branch that was not taken is struck out.
 
 if web's revision is 2 ✕ it is 3
-then put web=a+c
+then put web=oak+ash
 else get web
 """
 
@@ -31,7 +31,8 @@ def transaction_notes(run: Run, exchange: Exchange, txn: TxnRequest) -> list[Tex
     if txn.compare:
         condition = "if " + " and ".join(map(_condition, txn.compare[:MAX_COMPARES]))
         verdict = {None: "", True: " ✓", False: f" ✕{_finding(run, exchange, txn)}"}[succeeded]
-        notes.append(Text(shorten(condition, NOTE_WIDTH - len(verdict)) + verdict))
+        text = shorten(condition, NOTE_WIDTH - len(verdict)) + verdict
+        notes.append(Text(text, style="refusal" if succeeded is False else "prose"))
     for word, branch, when in (("then", txn.success, True), ("else", txn.failure, False)):
         if branch or when or succeeded is False:
             text = f"{word} {', '.join(request_text(op.request) for op in branch[:4]) or 'nothing'}"

@@ -26,7 +26,7 @@ from learnetcd.text import bytes_to_text, count, printable, shorten, text_to_byt
 SCAN_LIMIT = 50
 """No search looks at more keys, versions or requests than this, however large the run is."""
 
-VALUE_WIDTH = 10
+VALUE_WIDTH = 11
 KEY_WIDTH = 14
 
 

@@ -63,9 +63,10 @@ def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Seque
     if is_controller and (known := _controller_card(call, keys)):
         return known
     request = _describe_request(call)
-    if call.error:
-        is_fault = call.error.startswith("5")  # a 4xx status is a correct refusal
-        return card(request, call.error, "bad" if is_fault else "plain")
+    if call.error.startswith("5"):
+        return card(request, call.error, "bad")
+    if call.error:  # a 4xx status is a correct refusal
+        return Card((Text(request), Text(f"✕ {call.error}", style="refusal")))
     if call.is_waiting or not call.accesses:
         return card(request, "waiting…", "active")
     last = call.accesses[-1]
@@ -97,10 +98,10 @@ def _direct_request_card(access: Access) -> Card:
     elif exchange.kind == "watch" and access.record.outcome != "pending":
         response = Text("watching" if access.record.watches else "watch ended")
     elif isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded:
-        response = Text("comparison failed")
+        response = Text("✕ comparison failed", style="refusal")
     request = f"watch {range_text(exchange.keys)}" if exchange.kind == "watch" else exchange.text
-    first, second = (fit(text, LINE_LENGTH) for text in (request, response.text))
-    return card(first, second, response.tone)
+    lines = Text(fit(request, LINE_LENGTH)), response
+    return Card(lines, "bad" if response.tone == "bad" else "plain")
 
 
 def _describe_request(call: Call) -> str:
@@ -172,9 +173,9 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     watch = world.clients[cache.watch_id]
     notes: tuple[Text, ...] = ()
     if error:
-        notes = (Text(f"✕ {error}" + ": too old" * error.endswith("Gone"), "bad"),)
+        notes = (Text(f"✕ {error}" + ": too old" * error.endswith("Gone"), style="refusal"),)
     elif not watch.watches:
-        notes = (Text("disconnected", "muted"),)
+        notes = (Text("✕ disconnected", "bad"),)
     elif cache.resource_version > keys.revision:
         notes = (Text(f"waits for revision {cache.resource_version + 1}", "bad"),)
     if stored == cache.kvs:
@@ -183,10 +184,8 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     actual = f"but etcd has {', '.join(map(texts.short_name, stored)) or 'none'}"
     if stored.keys() == cache.kvs.keys() or len(actual) > LINE_LENGTH:
         actual = "out of date"
-    unseen = (
-        tile_id(key, kv.mod_revision) for key, kv in stored.items() if cache.kvs.get(key) != kv
-    )
-    evidence = ("compacted", *unseen)
+    ours, theirs = ({tile_id(k, v.mod_revision) for k, v in d.items()} for d in (cache.kvs, stored))
+    evidence = ("compacted", *sorted(ours ^ theirs), *(f"lost {id_}" for id_ in sorted(ours)))
     return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence)
 
 

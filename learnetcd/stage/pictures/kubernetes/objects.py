@@ -173,11 +173,13 @@ class ObjectGrid:
                     yield self._tile(key, record, overwritten)
         if (attempt := self.attempt) and attempt.write:
             column, write = self.column(self.keys.revision + 1), attempt.write
-            text = texts.summarize(write.value).text if write.value else ""
+            id_, row = tile_id(attempt.key, self.keys.revision + 1), row_id(attempt.key)
             if attempt.error:
                 text = "timed out" if attempt.record.outcome == "unknown" else "rejected"
-            id_, row = tile_id(attempt.key, self.keys.revision + 1), row_id(attempt.key)
-            yield Tile(id_, row, column, column, text or write.verb, attempt.tone)
+                yield Tile(id_, row, column, column, text, attempt.tone, "filled")
+            else:
+                text = texts.summarize(write.value).text if write.value else ""
+                yield Tile(id_, row, column, column, text or write.verb, attempt.tone)
 
     def _tile(self, key: bytes, record: Record, overwritten: Sequence[str]) -> Tile:
         id_, column = tile_id(key, record.revision.main), self.column(record.revision.main)

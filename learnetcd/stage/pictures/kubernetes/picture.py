@@ -182,7 +182,7 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
     for kv in (call.accesses[0].found or ())[-MAX_ARROWS:]:
         tile = tile_id(kv.key, kv.mod_revision)
         if call.error and not is_list:
-            yield Arrow(f"rejected {tile}", row, tile, "rejected", "plain")
+            yield Arrow(f"rejected {tile}", row, tile, "✕ rejected", "plain")
         else:
             yield Arrow(f"read {tile}", tile, row, "list" if is_list else "read")
 
