@@ -201,16 +201,16 @@ def test_the_projector_and_the_phones_follow_a_switch_to_raft(
     for _ in range(5):
         page.keyboard.press("PageDown")
     for screen in (page, phone):  # a phone that lags would pass the checks below too early
-        expect(screen.locator("#question")).to_contain_text("Bob adds c")
-        expect(screen.locator("#stage").get_by_text("has web=a", exact=True)).to_be_visible()
+        expect(screen.locator("#question")).to_contain_text("Bob adds ash")
+        expect(screen.locator("#stage").get_by_text("has web=oak", exact=True)).to_be_visible()
     save_screenshot(page, "projector board")
     for has_board in (False, True):
         page.keyboard.press("r")
         for screen in (page, phone):
-            card = screen.locator("#stage").get_by_text("has web=a", exact=True)
+            card = screen.locator("#stage").get_by_text("has web=oak", exact=True)
             expect(card).to_be_visible(visible=has_board)
         save_screenshot(phone, f"phone board {has_board}")
-    phone.get_by_role("button", name="a and c").click()
+    phone.get_by_role("button", name="oak and ash").click()
     expect(page.locator("#answers")).to_have_text("1 answer")
     assert PAGE_ERRORS == []
 

@@ -101,13 +101,13 @@ def test_a_quiz_hides_the_run_that_has_just_demonstrated_its_answer():
 
 def test_a_red_card_is_withheld_before_a_question_and_shown_with_its_answer():
     lecture = start_presentation("lost-update")
-    question_at = question_index(lecture, "Bob adds c")
+    question_at = question_index(lecture, "Bob adds ash")
     for position in (question_at - 1, question_at):
         lecture.go_to(position)
         unfiltered = lecture.controller.stage.view().beat.board
         assert "stale" in unfiltered.description
         board = json.dumps(published_script(lecture)["beats"][-1]["board"])
-        assert "web=a" in board
+        assert "web=oak" in board
         assert "stale" not in board
         assert '"bad"' not in board
     assert "stale" not in play(Presenter(lecture, stage=True, animates=False), size=(160, 40))
