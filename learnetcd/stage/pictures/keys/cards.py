@@ -26,7 +26,7 @@ LINE_WIDTH = 26
 MAX_KEYS = 4
 """How many of a client's keys are compared with the store."""
 ACKNOWLEDGED = Text("✓ acknowledged", "good")
-OUTCOMES = {"refused": "request rejected", "done": "request done"}
+OUTCOMES = {"refused": "request rejected", "done": "got a response"}
 
 
 def build_client_card(run: Run, client: Client) -> Card:
