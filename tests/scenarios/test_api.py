@@ -14,6 +14,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import make_share_code, read_code
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.stage import Stage
+from learnetcd_lessons.terminal.pages import played
 
 
 def run(commands, *expected, api="v3"):
@@ -104,7 +105,8 @@ def test_an_old_recording_of_a_library_scene_keeps_its_captions():
     for decision in play(old).decisions:
         timeline.decide(decision)
     stage = Stage(Session.of(Recording.from_timeline(timeline, scene.name)))
-    assert any("returns the stale value 1" in beat.caption for beat in stage.beats())
+    captions = {caption.text for caption in played(scene).history.storyboard.captions}
+    assert captions - {""} <= {beat.caption for beat in stage.beats()}
 
 
 def test_a_stale_serializable_read_fails_the_linearizability_check():

@@ -97,14 +97,16 @@ def test_the_v3_store_is_queried_shown_and_explained_as_in_the_terminal():
     assert cluster.shown["opened"] == "keyspace"
     send_message(cluster, key="c")
     assert "a v3 request" in pane_text(cluster, "ask")
-    send_message(cluster, act="ask_v3", words="txn if version(x)=0 then put x=0 else get x")
+    send_message(
+        cluster, act="ask_v3", words="txn if version(color)=0 then put color=red else get color"
+    )
     cluster.run_until("answered c4")
     assert "S1: revision 4" in pane_text(cluster, "v3")
     assert "last transaction: else branch" in pane_text(cluster, "v3")
     send_message(cluster, target="client 4")
-    assert "the version of x is 3, which is not equal to 0" in pane_text(cluster, "why")
+    assert "the version of color is 3, which is not equal to 0" in pane_text(cluster, "why")
     send_message(cluster, target="revision 1 3")
-    assert "a read of x returns this value at revision 3" in pane_text(cluster, "why")
+    assert "a read of color returns this value at revision 3" in pane_text(cluster, "why")
     cluster.close()
 
 
