@@ -132,10 +132,10 @@ def _idle_caption(span: Span) -> str:
     if heartbeats:
         leader = heartbeats[-1][1]
         subject = CaptionSubject(*(member for member, sender in heartbeats if sender == leader))
-        template = "{0} from {1} reset the election {2} of {3}."
+        packets += [packet for step in span.steps for packet in step.sent]
+        template = "{0} from {1} reset the election timer{2} of {3}."
         noun = _messages("Heartbeats", (one for one in packets if one.receiver in subject.members))
-        timers = "timers" if subject.is_plural else "timer"
-        return compose(template, noun, CaptionSubject(leader), timers, subject)
+        return compose(template, noun, CaptionSubject(leader), "s" * subject.is_plural, subject)
     drops = (step for step in span.steps if isinstance(step.decision, decisions.Drop))
     if lost := [step.packet for step in drops if step.packet]:
         links = tuple(f"link-{min(one.link)}-{max(one.link)}" for one in lost)

@@ -108,13 +108,13 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
 
 
 def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
-    """The last message that each member has received from each other one, if it has a label."""
+    """The last message that each member has received from each other one, with a label."""
     deposed = {one.id: f"term {one.term}" for one in members if one.was_leader and one.up}
     last = {}
     for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
         link = message.sender, message.receiver
-        label = deposed.get(link[1]) or message.label or "heartbeat" * (message.kind == "heartbeat")
-        if label and CLIENT not in link:
+        label = deposed.get(link[1]) or message.label or message.kind.removeprefix("heartbeat-")
+        if CLIENT not in link:
             last[link] = replace(message, label=label, position=0.75, held=False)
     return tuple(last.values())
 
