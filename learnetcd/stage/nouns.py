@@ -102,8 +102,8 @@ def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[tuple[str, Lo
         # A lost write is evidence only if it explains why at most one log has that write.
         is_news = message not in frame.lost or texts.count(message.label) < 2
         write = message.label if is_news and message.kind in ("entry", "request") else ""
-        link = "S{}-S{}".format(*sorted((message.sender, message.receiver)))
-        yield f"message-{message.id}", "entry", [write, link if message.label else ""]
+        link = "S{}-S{}".format(*sorted((message.sender, message.receiver))) * bool(message.label)
+        yield f"message-{message.id}", "entry" if message.label else "plain", [write, link]
     for message in frame.arrived:
         yield f"message-{message.id}", "plain", [f"S{message.sender}>S{message.receiver}"]
     for meter in frame.meters:
