@@ -15,6 +15,7 @@ from learnetcd.stage.nouns import names_in_frame, names_on_board
 from learnetcd.widgets.stage_page import render_beats_page
 from learnetcd_tui.stage.board import draw_board
 from tests.board_checks import defects_of_run
+from tests.lessons.test_chapter_scenes import SHOWN, problems
 from tests.sample_boards import texts_on
 from tests.shipped import COVERING, RUNS, drawn_names, drawn_scenes, elements
 
@@ -53,6 +54,8 @@ def test_a_run_has_consistent_pictures(name: str):
             assert_no_commit_is_undone(beat)
             if name in library.scene_names():
                 assert_no_text_is_clipped_in_a_terminal(beat)
+        if name in SHOWN:
+            assert list(problems(SHOWN[name], stage)) == []
         if name in drawn_names():
             assert_can_be_exported(stage)
         if name in drawn_scenes():

@@ -52,7 +52,6 @@ SLOW = (
     "book/test_book.py",
     "book/test_listing_runs.py",
     "book/test_site.py",
-    "lessons/test_chapter_scenes.py",
     "lessons/test_chapters.py",
     "lessons/test_chapters_with_servers.py",
     "lessons/test_command.py",

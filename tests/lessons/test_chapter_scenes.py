@@ -1,10 +1,11 @@
-"""Each scene in a chapter opens with a question, is short, and ends on a written caption."""
+"""Each scene in a chapter opens with a question, is short, and ends on a written caption.
+
+`test_shipped_runs.py` applies this lint to the runs that it builds.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-
-import pytest
 
 from learnetcd.simulator.language.library import INCIDENTS
 from learnetcd.simulator.language.scene_file import Scene, parse
@@ -13,6 +14,7 @@ from learnetcd.stage.model import MAX_CAPTION_WORDS
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.terminal.pages import played
+from tests.shipped import RUNS
 
 MAX_BEATS = 13
 """Not counting the opening."""
@@ -20,17 +22,22 @@ MAX_BEATS = 13
 LONGER = {"one-write": 24}
 """This starter scene follows its first writes message by message."""
 
+
+def run_name(chapter: Chapter, scene: str) -> str:
+    return f"chapter {chapter.number}: {scene}" if scene in chapter.scene_names() else scene
+
+
 SHOWN = {
-    part.scene: chapter
+    run_name(chapter, part.scene): chapter.scene(part.scene)
     for chapter in chapters()
     for part in lesson.parse(chapter.full_text())
     if isinstance(part, lesson.ScenePart) and part.scene not in INCIDENTS  # these have no beats
 }
+"""By their names in `tests.shipped.RUNS`."""
 
 
-def problems(scene: Scene) -> Iterator[str]:
-    session = played(scene)
-    storyboard, beats = session.history.storyboard, Stage(session).beats()
+def problems(scene: Scene, stage: Stage) -> Iterator[str]:
+    storyboard, beats = stage.session.history.storyboard, stage.beats()
     shown = [beat.caption for beat in beats]
     written = [caption.text for caption in storyboard.captions]
     yield from storyboard.warnings
@@ -49,14 +56,14 @@ def problems(scene: Scene) -> Iterator[str]:
     yield from (f"Too long: {text}" for text in shown if len(text.split()) > MAX_CAPTION_WORDS)
 
 
-@pytest.mark.parametrize(("name", "chapter"), SHOWN.items(), ids=list(SHOWN))
-def test_a_chapters_scene_is_prepared_for_the_stage(name: str, chapter: Chapter):
-    assert list(problems(chapter.scene(name))) == []
+def test_every_scene_in_a_chapter_is_a_shipped_run():
+    assert SHOWN.keys() - RUNS.keys() == set()
 
 
 def test_the_lint_finds_each_kind_of_problem():
     text = f'claim: A claim.\n\nelect S1\n" {"word " * 17}\nrun until S1 leads\n" Lost.\n'
-    found = problems(parse("mine", text + "crash S2\nrestart S2\n" * 7))
+    scene = parse("mine", text + "crash S2\nrestart S2\n" * 7)
+    found = problems(scene, Stage(played(scene)))
     assert [" ".join(problem.split()[:3]) for problem in found] == [
         "The caption in",
         "It has no",
