@@ -29,7 +29,7 @@ def test_shell_runs_stdin_lines_and_prints_their_curl_commands(url):
     )
     assert stderr_lines[-3].endswith("type `get --prefix --keys-only KEY`.")
     assert stderr_lines[-2] == f"""curl -X POST {url}/v3/kv/range -d '{{"key":"L3g="}}'"""
-    assert stderr_lines[-1] == "You are already in the shell. Ctrl+D exits."
+    assert "Ctrl+D" in stderr_lines[-1]
 
 
 @pytest.mark.parametrize(

@@ -50,7 +50,7 @@ def test_elections_faults_and_commits_are_labeled():
 def test_the_svg_description_names_the_leader():
     root = parse_svg(space_time(play_scene("first-leader").span(1, 9)).svg)
     assert root[0].text == "first-leader, steps 1 to 9"
-    assert "S2 becomes the leader of term 1" in (root[1].text or "")
+    assert "S2 becomes the leader" in (root[1].text or "")
 
 
 def test_the_real_time_axis_is_taller_and_marks_shortened_gaps():

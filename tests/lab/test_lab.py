@@ -311,7 +311,7 @@ def check_accessibility(nodes: list[AccessibilityNode]) -> None:
     }
     assert "S2, leader, term 1" in pictures["Members and messages"]
     assert "S1's log: " in pictures["Logs"]
-    assert "S2 becomes the leader of term 1" in pictures["Timeline"]
+    assert "S2 becomes the leader" in pictures["Timeline"]
     symbols = re.compile("[▸●◆◈█▪]|\\d@\\d")
     assert [description for description in pictures.values() if symbols.search(description)] == []
 

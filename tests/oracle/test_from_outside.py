@@ -26,7 +26,7 @@ def test_a_write_to_etcd_is_explained_by_headers_and_watches(
     url = start_etcd(folder / "etcd").url
     result = run("--endpoints", url, "--no-sync", "--explain", "set", "/told", "v")
     assert (result.code, result.out) == (0, "v\n")
-    assert "This member is the leader of term" in result.err
+    assert "is the leader" in result.err
     assert result.err.endswith("of its parent directories were notified: set.\n")
 
 

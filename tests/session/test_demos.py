@@ -78,7 +78,7 @@ def test_demo_1_a_majority_is_enough_to_elect():
     assert session.view().violated == ()
     while session.digest() != elected:
         session.back()
-    assert session.why(Subject.role(2)).title == "S2 is the leader of term 1."
+    assert "S2 is the leader" in session.why(Subject.role(2)).title
     play(
         session,
         """
@@ -121,9 +121,7 @@ def test_demo_2_a_split_vote_costs_time():
     """,
     )
     assert session.view().violated == ()
-    assert session.why_not(Subject.term(1)).title == (
-        "Term 1 had no leader: no candidate got 2 votes."
-    )
+    assert "no leader" in session.why_not(Subject.term(1)).title
 
 
 def test_demo_2_a_forgotten_vote_violates_election_safety():

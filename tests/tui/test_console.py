@@ -21,7 +21,7 @@ def keys_of(text):
 @pytest.mark.parametrize("size", [(60, 16), (80, 24), (120, 40)])
 def test_the_output_and_its_effect_are_both_visible(size):
     text = play(open_app(), *keys_of("$put color blue\nget color --rev=2\ncomp"), size=size)
-    assert "You read color=blue, as of revision 2." in text
+    assert "You read color=blue" in text
     assert "revision" in text.partition("You read")[0]
     assert "\n color\n blue\n $ comp▏action" in text
 

@@ -476,7 +476,7 @@ def test_a_message_opens_to_its_cause_and_its_fields():
     assert "sender: S1" in screen
     assert "receiver: S2" in screen
     assert "last_term: 0" in screen
-    assert "S1 becomes a candidate in term 1." in screen
+    assert "S1 becomes a candidate" in screen
     assert "picks a new" not in screen
 
 

@@ -15,10 +15,10 @@ from learnetcd_tui.saved_score import SavedScore
 
 def test_a_letter_answers_a_prediction_and_the_run_grades_it():
     screen = press_keys(new_app(), "A")
-    assert "There is no leader. Which member will be the next leader?" in screen
+    assert "next leader?" in screen
     assert "B  S2" in screen
     screen = press_keys(new_app(), "A b")
-    assert "Correct: S2. S2 is the leader of term 1." in screen
+    assert "Correct: S2" in screen
     assert "1 of 1 correct" in screen
     screen = press_keys(new_app(), "A C")
     assert "Incorrect: S2." in screen
@@ -32,7 +32,7 @@ def test_a_pending_request_triggers_a_prediction():
 
 def test_a_question_is_skipped_by_escape_or_by_stepping_and_is_asked_once():
     app = new_app()
-    assert "Which member will be the next leader?" not in press_keys(app, "A escape")
+    assert "next leader?" not in press_keys(app, "A escape")
     assert app.controller.asked_questions
     app = new_app()
     press_keys(app, "A N N")

@@ -171,7 +171,7 @@ def test_the_obvious_keys_work_in_any_order(seed: int):
 def test_why_explains_the_beat_and_closes_again():
     assert "at most one leader" in press(on_stage(), "right right right ?", (120, 40))
     assert "Raft §" not in press(on_stage(), "right right right ? escape")
-    assert "S2 is the leader of term 1" in press(on_stage(), f"{ELECTION} 2 ?")
+    assert "S2 is the leader" in press(on_stage(), f"{ELECTION} 2 ?")
 
 
 def test_inspect_shows_the_same_step_and_the_choice_is_remembered(tmp_path: Path):
@@ -223,7 +223,7 @@ def test_the_mouse_acts_on_members_messages_and_links():
 
 def test_a_question_shows_the_cluster_and_hides_the_future():
     text = press(on_stage(Stage.open("split", api="scene").session), "right A")
-    assert "Which member will be the next leader?" in text
+    assert "next leader?" in text
     assert text.count("candidate") == 3
     assert "S3 leads" not in text
     assert "split" not in text

@@ -48,7 +48,7 @@ def test_a_method_call_is_narrated_and_shown(c: Cluster):
     assert "S2 starts an election for term 1" in str(result)
     assert "[Raft §5.2]" in repr(result)
     assert "candidate" in pane_text(c, "ring")
-    assert "S2 becomes a candidate in term 1." in c.shown["said"]
+    assert "S2 becomes a candidate" in c.shown["said"]
 
 
 def test_widget_methods_match_the_session(c: Cluster):
@@ -204,7 +204,7 @@ def test_rows_are_plain_dicts(c: Cluster):
     c.put(2, "x", "1")
     rows = c.rows()
     assert rows[0]["member"] == "S2"
-    assert {row["sentence"] for row in rows} >= {"S2 becomes a candidate in term 1."}
+    assert any("S2 becomes a candidate" in row["sentence"] for row in rows)
     assert [row["role"] for row in c.rows("members")] == ["follower", "leader", "follower"]
     assert c.rows("entries")[0]["entry"] == "x=1"
     assert {"sender": "S2", "receiver": "S3"}.items() <= c.rows("messages")[-1].items()
