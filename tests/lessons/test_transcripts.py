@@ -173,7 +173,7 @@ def test_a_page_opens_a_transcript_from_its_json(monkeypatch: pytest.MonkeyPatch
     in_page.reply(json.dumps({"cluster": 1, "transcript": asdict(transcript)}))
     message = {"stage": {"do": "run", "words": "get web"}}
     reply = json.loads(in_page.reply(json.dumps({"cluster": 1, "hears": message})))
-    assert reply["shown"]["stage"]["prompt"]["lines"][-1] == {"kind": "output", "text": "a"}
+    assert reply["shown"]["stage"]["prompt"]["lines"][-1] == {"kind": "output", "text": "oak"}
 
 
 def test_a_notebook_opens_a_transcript_with_its_prompt():
