@@ -239,6 +239,8 @@ def test_random_file_commands_leave_the_files_that_bash_leaves(names, tmp_path):
 
 TEXT = r"printf 'b a\n10 x,y\nab\nab\n9\naab+\nA|1\n\n-1 d\n1\n2\n3\n'"
 AGED = f"{FILES}; seq 999 > big; sleep 0.02; touch b; sleep 0.02; touch z; sleep 0.02"
+AGED_TREE = "; sleep 0.02; ".join(["mkdir d", "mkdir d/e", "touch d/.h", "touch d/.h"])
+"""No two times are equal, because whether they are depends on the ticks of the kernel's clock."""
 USES = {
     "awk": [f"{TEXT} | awk @ '{{print $2}}'"],
     "base64": ["echo YQo= | base64 @"],
@@ -253,7 +255,7 @@ USES = {
     "grep": [f"{TEXT} | grep @ {pattern}" for pattern in ("a", "'b+'", "'^9'")],
     "head": [f"{TEXT} | head @"],
     "jq": ["""echo '{"a":["b"]}' | jq @ '.a[]'""", """echo '{"a":["b"]}' | jq @ ."""],
-    "ls": [f"{AGED}; ls @ b z big", "mkdir -p d/e; touch d/.h; ls @ d", f"{AGED}; ls -l @ big"],
+    "ls": [f"{AGED}; ls @ b z big", f"{AGED_TREE}; ls @ d", f"{AGED}; ls -l @ big"],
     "mkdir": ["mkdir @ a; mkdir @ b/c; ls -R"],
     "mv": ["touch a b; mv @ a b; ls"],
     "read": [r"echo 'a\b' | { read @ x; echo $x; }"],
