@@ -45,6 +45,19 @@ def assert_quits_normally(application: PtyApplication) -> None:
     assert b"Traceback" not in application.output
 
 
+def test_a_job_that_is_continued_after_the_tui_has_quit_leaves_the_terminal_alone(tmp_path: Path):
+    program = (
+        "import signal; from learnetcd_tui.terminal_app import TerminalApp\n"
+        "class Quitter(TerminalApp):\n"
+        "    def on_mount(self): self.exit()\n"
+        "Quitter().run(); signal.raise_signal(signal.SIGCONT)"
+    )
+    application = PtyApplication(tmp_path, [sys.executable, "-c", program])
+    assert application.wait_for_exit() == 0, application.output[-3000:]
+    os.close(application.master_fd)
+    os.close(application.slave_fd)
+
+
 def test_an_invalid_byte_is_replaced_and_the_tui_goes_on(start: Callable):
     tui = start("tui")
     tui.wait_for(b"Tour")

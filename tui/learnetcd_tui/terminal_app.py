@@ -68,6 +68,19 @@ class SinglePaneApp(TerminalApp[int]):
 class TolerantDriver(LinuxDriver):
     """Replaces invalid bytes with U+FFFD, and drops malformed escape sequences."""
 
+    _is_suspended = False
+
+    def suspend_application_mode(self) -> None:
+        """Give the terminal back to the shell, as after Ctrl+Z."""
+        self._is_suspended = True
+        super().suspend_application_mode()
+
+    def resume_application_mode(self) -> None:
+        """Ignore a SIGCONT that ends no suspension: a second input thread would block the exit."""
+        if self._is_suspended:
+            self._is_suspended = False
+            super().resume_application_mode()
+
     def run_input_thread(self) -> None:
         """Turn the terminal's input into events, until the application ends."""
         decoder, parser = getincrementaldecoder("utf-8")(errors="replace"), XTermParser()
