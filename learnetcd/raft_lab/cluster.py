@@ -63,7 +63,7 @@ class Step:
 
 
 class Setup(NamedTuple):
-    """Everything that determines a run, apart from its events."""
+    """The parameters of a run, apart from its events."""
 
     size: int
     seed: int
@@ -87,7 +87,7 @@ class Cluster:
         }
         self.properties = Properties(self.members, setup.checks_completeness)
         self.messages: dict[Packet, Message] = {}
-        """All that were ever sent."""
+        """All messages sent so far."""
         self.in_flight: list[Packet] = []
         self.steps: list[Step] = []
         self.next_id = 0

@@ -126,7 +126,7 @@ class Member:
     """The whole length of its election timer, which is random; 0 if it has none."""
     membership: str = ""
     """Shown instead of the role: "removed", "not added" or "outside" for a member that is not
-    in the configuration, and `NOT_STARTED` for one that is in it but has never run."""
+    in the configuration, and `NOT_STARTED` for a listed member that has never run."""
     notes: tuple[str, ...] = ()
     """The lines of the label that the scene's author has given it."""
     was_term: int = 0
@@ -227,7 +227,7 @@ class Frame:
     lost: tuple[Message, ...] = ()
     """Lost messages that the caption is about. Each rests on its link, short of a cross."""
     arrived: tuple[Message, ...] = ()
-    """Delivered messages that the caption is about. Each rests beside its receiver."""
+    """Delivered messages that the caption is about. Each is drawn next to its receiver."""
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:
@@ -296,7 +296,7 @@ class Beat:
     board_before: Board | None = None
     """The picture after the previous beat."""
     code: CodeView | None = None
-    """The code that ran, if it was recorded in advance. Views then show it beside the picture."""
+    """The code that ran, if it was recorded in advance. Views then show it next to the picture."""
     subjects: tuple[str, ...] = ()
     """The elements that the caption is about (see `sentence`). If any, all others recede."""
 
@@ -326,7 +326,7 @@ class PictureSwitch:
 
 @dataclass(frozen=True, slots=True)
 class StageView:
-    """Everything that a view draws: the beat that led to the current step, and its context."""
+    """The content of a view: the beat that led to the current step, and its context."""
 
     title: str
     layers: tuple[Layer, ...]
@@ -341,7 +341,7 @@ class StageView:
     picture: str = "raft"
     switch: PictureSwitch | None = None
     has_left_scene: bool = False
-    """The run has departed from the scene's script, so the rest of its story will not be told."""
+    """The run has departed from the scene's script, so the remaining captions are not shown."""
 
 
 def to_json(value: object) -> Any:  # noqa: ANN401 - JSON of any shape

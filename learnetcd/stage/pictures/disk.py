@@ -250,7 +250,7 @@ class DiskDrawing:
         self.parts.append(Row("peer", label, card, notes=notes))
 
     def _snapshot_in_transit(self, peer: int) -> InstallSnapshot | None:
-        """A snapshot between the two members that is on its way, or has arrived in this beat."""
+        """A snapshot between the two members that is in flight, or has arrived in this beat."""
         arrived = [step.packet for step in self.situation.steps if step.packet]
         for packet in (*self.world.packets(), *arrived):
             if isinstance(packet.message, InstallSnapshot) and {*packet.link} == {self.id, peer}:
@@ -297,7 +297,7 @@ class DiskDrawing:
         return Tile(*place, entry_label(entry), self._entry_color(entry), "filled", was)
 
     def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
-        """A tile that stands for all entries up to an index, with as many words as fit."""
+        """A tile that represents all entries up to an index, with as many words as fit."""
         text = format_contents(words, max(contents.TILE_LENGTH, 7 * (index - self.first + 1)))
         return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
 
