@@ -123,6 +123,13 @@ def _election_timeout_ms(proxy: MemberProxy) -> int:
     return config.election_ticks * config.tick_ms
 
 
+def _database_bytes(proxy: MemberProxy) -> int:
+    if proxy.world.alive(proxy.id):
+        return proxy.world.member(proxy.id).v3.database_bytes
+    machine = proxy.world.machine(proxy.id)
+    return machine.database.size if machine.has_data else 0
+
+
 def _used_bytes(proxy: MemberProxy) -> int:
     return estimate_bytes_in_use(proxy.world.member(proxy.id)) if proxy.world.alive(proxy.id) else 0
 
@@ -160,7 +167,7 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
     "snapshot_index": _number_at("raft.log.snapshot_index"),
     "revision": _number_at("v3.store.revision"),
     "compact_revision": _number_at("v3.store.keys.compact_revision"),
-    "database_bytes": _number_at("v3.database_bytes"),
+    "database_bytes": _database_bytes,
     "used_bytes": _used_bytes,
     "alarms": lambda proxy: (
         len(proxy.world.member(proxy.id).v3.store.alarms) if proxy.world.alive(proxy.id) else 0
