@@ -3,6 +3,7 @@
 The folders of `released/` were made by the commits whose names they have. Never make them anew.
 """
 
+import gzip
 import json
 from importlib import import_module
 from pathlib import Path
@@ -11,6 +12,7 @@ from shutil import copytree
 import pytest
 
 from learnetcd import cli
+from learnetcd.prompt import Prompt
 from learnetcd.session.real.remote_events import RemoteEvents
 from learnetcd.session.session import Session
 from learnetcd_lessons.content.chapter import label_of
@@ -34,6 +36,17 @@ def test_a_released_recording_opens_completely(name: str, steps: int, values: li
     member = view.members[0]
     entries = [entry.text for entry in member.entries(member.first_index, member.last_index)]
     assert entries[-len(values) :] == values
+
+
+def test_a_recorded_command_keeps_its_output_although_it_would_now_wait(tmp_path):
+    packed = RELEASED.with_name("d2bd46f2") / "early-defrag.recording.gz"
+    recording = tmp_path / "early-defrag.recording"
+    recording.write_bytes(gzip.decompress(packed.read_bytes()))
+    session = Session.load(recording)
+    output = "\n".join(line.text for line in Prompt(session).lines())
+    assert not session.missing
+    assert output.count("Finished defragmenting") == 3
+    assert "alarm:NOSPACE" in output
 
 
 def test_a_recording_of_format_3_and_the_record_of_a_class_open(

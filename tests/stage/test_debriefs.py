@@ -83,6 +83,12 @@ def check_insertion(name, seed, position, inserted):
     return session
 
 
+def check_as_one_line(name, seed):
+    line = "; ".join(load_scene(name, seed).incident.repair).replace("&;", "&")
+    view = incident_view(play(name, [line, "sleep 2"], seed))
+    assert view.is_solved, view.goals
+
+
 def check_stays_healthy(name, session, seconds):
     prompt = Prompt(session)
     prompt.run(f"sleep {seconds}")
@@ -101,6 +107,16 @@ def test_only_the_lines_of_the_repair_get_credit_and_its_result_lasts(name):
     insertions = [one for one in list_insertions(name) if one[2] not in HARMFUL + HARMFUL_ON_NODE]
     session = check_insertion(name, *Random(name).choice(insertions))
     check_stays_healthy(name, session, seconds=5)
+
+
+@pytest.mark.parametrize("name", ["on-call-no-space", "on-call-lost-member"])
+def test_a_command_does_not_overtake_the_replication_of_the_one_before(name):
+    check_as_one_line(name, seed=2)
+
+
+def test_a_goal_that_is_lost_again_says_why():
+    session = play("on-call-rolling-restart", ["etcdctl snapshot save a.db", "rm a.db"])
+    assert incident_view(session).goals[0].why == "There is no snapshot file."
 
 
 def test_a_late_effect_goes_to_its_cause_and_not_to_the_next_command():
@@ -158,6 +174,8 @@ PATIENT = "restart S1 S2 S3 --heartbeat-interval=500 --election-timeout=5000"
     [
         ("no-space", ["etcdctl del report", *NO_SPACE, "etcdctl put report x"], "is lost", False),
         ("no-space", [*NO_SPACE, "crash S1; crash S2"], "room to grow", True),
+        ("no-space", ["stop S3", *NO_SPACE], "room to grow", False),
+        ("no-space", ["stop S3", "rm -r S3.etcd", *NO_SPACE], "room to grow", True),
         ("missing-keys", ["etcdctl put config/database db-7", LEASED], "are back", False),
         ("missing-keys", ["stop S1 S2 S3"], "are back", False),
         ("missing-keys", ["stop S1 S2 S3"], "No order is lost", True),
@@ -185,6 +203,7 @@ def main(names):
         for seed in (1, 2, 3):
             session = play(name, load_scene(name, seed).incident.repair, seed)
             check_stays_healthy(name, session, seconds=60)
+            check_as_one_line(name, seed)
         print(f"{name}: {len(insertions)} debriefs checked", flush=True)
     return 1 if failures else 0
 

@@ -152,8 +152,7 @@ class Connection:
                 return replace(hash_kv(keys, message.revision), header=header(server))
             case DefragmentRequest():
                 if server.v3.database_bytes:  # otherwise, this run does not track sizes
-                    for decision in maintenance_commands.plan_defragmentation(self.world, member):
-                        yield from self.decide(member, decision)
+                    yield from self._defragment(member)
                 return DefragmentResponse()
             case LeaseKeepAliveRequest() | LeaseTimeToLiveRequest():
                 member = yield from self.find_leader(member, deadline)
@@ -179,6 +178,13 @@ class Connection:
             for decision in maintenance_commands.plan_size_updates(self.world, []):
                 yield from self.decide(getattr(decision, "member", member), decision)
         return response
+
+    def _defragment(self, member: int) -> Steps[None]:
+        note, _ = maintenance_commands.plan_defragmentation(self.world, member)
+        yield from self.decide(member, note, is_wanted=self.scheduler.after_replication())
+        # The new size depends on what the member has applied meanwhile.
+        _, measurement = maintenance_commands.plan_defragmentation(self.world, member)
+        yield from self.decide(member, measurement)
 
     def _wait_for_first_heartbeat(self, member: int) -> Steps[None]:
         """A new cluster's first command starts at the election, before the followers know of it."""
@@ -250,9 +256,13 @@ class Connection:
         if not condition():
             raise DeadlineExceededError
 
-    def decide(self, member: int, decision: Decision) -> Steps[Decision]:
+    def decide(
+        self, member: int, decision: Decision, *, is_wanted: Callable[[], bool] = lambda: True
+    ) -> Steps[Decision]:
         """Have a decision executed that needs a running member."""
-        executed = yield Wait(lambda: not calls.is_up(self.world, member), decision=decision)
+        executed = yield Wait(
+            lambda: not calls.is_up(self.world, member), decision=decision, is_wanted=is_wanted
+        )
         if executed is None:
             raise ConnectionFailedError("connection refused")
         return executed

@@ -265,7 +265,7 @@ class Launch:
         if self._error:
             raise UserError(self._error)
         if self._given or member not in scheduler.world.member_ids:
-            yield from scheduler.decide(self._configuration())
+            yield from self._configure()
         if any(name.startswith("auto-compaction-") for name in self._given):
             from learnetcd.prompt.cluster import auto_compaction
 
@@ -276,6 +276,15 @@ class Launch:
             yield from scheduler.decide(ForceNewCluster(member))
         elif any(name.startswith("initial-cluster") for name in self._given):
             self._context.hint_once("A member that has data ignores the --initial-cluster flags.")
+
+    def _configure(self) -> Steps[None]:
+        scheduler = self._scheduler
+        if self._flags.get("initial-cluster-state") == "existing":
+            # The peer that it asks must know of a `member add` that has only just returned.
+            is_known = scheduler.after_replication()
+            yield from scheduler.decide(self._configuration(), is_wanted=is_known)
+        else:
+            yield from scheduler.decide(self._configuration())
 
     def _configuration(self) -> Configure:
         from learnetcd.server.options.raft_config import build_raft_config

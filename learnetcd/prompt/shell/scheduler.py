@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 MAX_COMMANDS_AT_ONCE = 1_000
 """How many commands may run without any simulated time passing."""
+PROCESS_START_MS = 20
+"""About how long a real program takes to start and connect."""
 
 Result = TypeVar("Result")
 
@@ -39,6 +41,8 @@ class Wait:
     """The task receives it once it is executed. A `Submit` gets its request ID then."""
     is_idle: bool = False
     """Whether the wait may last forever, as in a watch."""
+    is_wanted: Callable[[], bool] = lambda: True
+    """Whether to ask for the decision yet. A recording may contain it at an earlier step."""
 
 
 Steps: TypeAlias = Generator[Wait, Decision | None, Result]
@@ -153,7 +157,9 @@ class Scheduler:
         yield Wait(is_moot, decision=calls.cancel(self.world, request.request_id))
         return 0
 
-    def decide(self, decision: Decision) -> Steps[None]:
+    def decide(
+        self, decision: Decision, *, is_wanted: Callable[[], bool] = lambda: True
+    ) -> Steps[None]:
         """Have a decision executed. If it is impossible, or another job makes it so, raise why."""
         errors: list[UserError] = []
 
@@ -164,9 +170,27 @@ class Scheduler:
                 errors.append(error)
             return bool(errors)
 
-        executed = yield Wait(is_impossible, decision=decision)
+        executed = yield Wait(is_impossible, decision=decision, is_wanted=is_wanted)
         if executed is None:
             raise ShellError(str(errors[0]))
+
+    def after_replication(self) -> Callable[[], bool]:
+        """A condition: the members have had the time to apply what one of them has applied by now.
+
+        Simulated programs start instantly. Without a wait, the second command of `compaction 9;
+        defrag --cluster` would reach the followers before the first does, and free no space there.
+        """
+        deadline = self.world.now + PROCESS_START_MS
+        running = world_queries.running_members(self.world)
+        index = max((member.applied_index for member in running), default=0)
+
+        def is_over() -> bool:
+            if self.world.now >= deadline or is_settled(self.world):
+                return True
+            members = world_queries.running_members(self.world)
+            return all(member.applied_index >= index for member in members)
+
+        return is_over
 
     def sleep(self, seconds: float, *, is_idle: bool = False) -> Steps[None]:
         """Let simulated time pass."""
@@ -203,7 +227,7 @@ class Scheduler:
     def wanted_decision(self) -> Decision | None:
         """The decision that a task wants next, if any does."""
         for task in self.tasks:
-            if task.is_stopped:
+            if task.is_stopped or not task.wait.is_wanted():
                 continue
             decision = task.wait.decision
             if isinstance(decision, Submit):
