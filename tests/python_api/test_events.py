@@ -4,7 +4,7 @@ import json
 import random
 from collections import defaultdict
 from contextlib import suppress
-from dataclasses import FrozenInstanceError
+from dataclasses import FrozenInstanceError, fields
 from functools import cache
 
 import pytest
@@ -151,6 +151,17 @@ def test_every_type_of_event_occurs_and_describes_itself():
         assert cluster.why(event).title == event.sentence
         with pytest.raises(FrozenInstanceError):
             event.time_ms = 0
+        for field in fields(event):
+            if field.type == "Member":
+                value = getattr(event, field.name)
+                assert not isinstance(value, int), f"{event.name}.{field.name} is still an ID"
+
+
+def test_every_event_is_an_exported_dataclass():
+    for name, value in vars(events).items():
+        if isinstance(value, type) and issubclass(value, events.Event):
+            assert name in events.__all__
+            assert "__dataclass_fields__" in vars(value), f"{name} lacks @dataclass"
 
 
 def test_an_event_names_where_it_happened_and_not_the_peer():
