@@ -30,7 +30,8 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
     for symbol in filter(None, [DECIDED_IN.get(type(event)), event.source]):
-        for call, effect in _replay(timeline, step, member, type(event), symbol):
+        if calls := _replay(timeline, step, member, type(event), symbol):
+            call, effect = calls[0]
             return view_of(call, name, effect=effect)
     return listing(name, event.source, "")
 
@@ -41,18 +42,23 @@ def _replay(
     """The calls of `symbol`, each with its last statement. Those that led to the event come first,
     with the statement that was running at that moment.
     """
-    found: list[tuple[Call, ast.AST]] = []
+    candidates: list[tuple[Call, ast.AST]] = []
 
     def on_event(emitter: int, event: TraceEvent) -> None:
-        if emitter == member and type(event) is kind:
-            found.extend((call, [*call.ran][-1]) for call in calls[-1:])
+        if calls and emitter == member and type(event) is kind:
+            candidates.append((calls[-1], _latest_statement(calls[-1])))
 
     world = timeline.world_at(step - 1).fork(tracer=on_event)
     module, _, function = symbol.partition(":")
     with record([compiled.SOURCE / "core"], only=function) as calls:
         world.decide(timeline.decision(step))
-    found += [(call, [*call.ran][-1]) for call in calls]
-    return [pair for pair in found if pair[0].path.endswith(module.replace(".", "/") + ".py")]
+    candidates += [(call, _latest_statement(call)) for call in calls]
+    file = module.replace(".", "/") + ".py"
+    return [(call, statement) for call, statement in candidates if call.path.endswith(file)]
+
+
+def _latest_statement(call: Call) -> ast.AST:
+    return list(call.ran)[-1]
 
 
 def listing(member: str, symbol: str, reason: str) -> CodeView:

@@ -90,7 +90,8 @@ def record(files: Iterable[str | Path] | Mapping[str, str], only: str = "") -> I
     a guard against endless loops is, it also keeps running.
     """
     outer = sys.gettrace()
-    recorder = _Recorder(files, only, outer if isfunction(outer) or ismethod(outer) else None)
+    chained = outer if isfunction(outer) or ismethod(outer) else None
+    recorder = _Recorder(files, only, chained)
     sys.settrace(recorder.on_call)
     try:
         yield recorder.calls
@@ -104,27 +105,32 @@ def comparison(clause: Clause[Any], facts: object) -> tuple[str, str]:
     holds = clause.holds
     if not isfunction(holds) or not holds.__module__.startswith("learnetcd.core."):
         return clause.name, ""
-    path, line = holds.__code__.co_filename, holds.__code__.co_firstlineno
+    path = holds.__code__.co_filename
+    line = holds.__code__.co_firstlineno
     with record([path], only=holds.__name__) as calls:
         outcome = holds(facts)
-    for statement, note in reversed(calls[0].ran.items() if calls else ()):
-        if note and isinstance(statement, ast.If | ast.Return):
-            return ast.unparse(statement).split("\n")[0], note.text
-    for node in ast.walk(parse_source(Path(path).read_text("utf-8")).statements[line]):
-        if (
-            isinstance(node, ast.Lambda) and node.lineno == line
-        ):  # which has no statements to record
+    if calls:
+        for statement, note in reversed(calls[0].ran.items()):
+            if note and isinstance(statement, ast.If | ast.Return):
+                return ast.unparse(statement).split("\n")[0], note.text
+    # A lambda has no statements to record, so read its expression directly.
+    source = parse_source(Path(path).read_text("utf-8"))
+    for node in ast.walk(source.statements[line]):
+        if isinstance(node, ast.Lambda) and node.lineno == line:
             frame: Any = SimpleNamespace(f_locals={"facts": facts}, f_globals=holds.__globals__)
             return ast.unparse(node.body), Reader(frame, {}).condition(node.body, outcome).text
     return clause.name, ""
 
 
 class _Recorder:
+    """The global trace function's state. It decides which frames to follow."""
+
     def __init__(self, files: Iterable[str | Path], only: str, outer: TraceFunction | None) -> None:
         self.texts = dict(files) if isinstance(files, Mapping) else {}
         self.names = {str(file) for file in files}
         self.folders = tuple(f"{name}/" for name in self.names)
-        self.only, self.outer = only, outer
+        self.only = only
+        self.outer = outer
         self.calls: list[Call] = []
         self.is_open = True
 
@@ -136,7 +142,8 @@ class _Recorder:
         parent = frame.f_back
         if parent and parent.f_code.co_name == "<genexpr>":  # part of its caller's statement
             parent = parent.f_back
-        call, caller = self._start_call(frame), self._tracer_of(parent)
+        call = self._start_call(frame)
+        caller = self._tracer_of(parent)
         if call or (caller and caller.call):
             return _FrameTracer(self, call, caller, outer)
         return outer
@@ -152,7 +159,8 @@ class _Recorder:
         return code.co_filename in self.names or code.co_filename.startswith(self.folders)
 
     def _start_call(self, frame: FrameType) -> Call | None:
-        code, path = frame.f_code, frame.f_code.co_filename
+        code = frame.f_code
+        path = frame.f_code.co_filename
         if self.only not in ("", code.co_name, code.co_qualname) or not self._is_recorded(frame):
             return None
         if path not in self.texts:
@@ -161,19 +169,25 @@ class _Recorder:
         definition = source.functions.get(code.co_firstlineno)
         if definition is None:  # the file has changed since it was imported
             return None
-        callers: list[str] = []
-        parent = frame
-        while parent.f_back:
-            parent = parent.f_back
-            if self._is_recorded(parent):
-                file = parent.f_code.co_filename.rpartition("/")[2]
-                callers.insert(0, f"{file}: {parent.f_code.co_name}")
-        names, variables = code.co_varnames[: code.co_argcount], frame.f_locals
-        shown = (name for name in names if name in variables and name != "self")
-        texts = {name: short(variables[name]) for name in shown}
-        call = Call(code.co_name, path, tuple(callers), source, definition, texts)
+        callers = self._callers_of(frame)
+        call = Call(code.co_name, path, callers, source, definition, _argument_texts(frame))
         self.calls.append(call)
         return call
+
+    def _callers_of(self, frame: FrameType) -> tuple[str, ...]:
+        callers: list[str] = []
+        while frame.f_back:
+            frame = frame.f_back
+            if self._is_recorded(frame):
+                file = frame.f_code.co_filename.rpartition("/")[2]
+                callers.insert(0, f"{file}: {frame.f_code.co_name}")
+        return tuple(callers)
+
+
+def _argument_texts(frame: FrameType) -> dict[str, str]:
+    names = frame.f_code.co_varnames[: frame.f_code.co_argcount]
+    variables = frame.f_locals
+    return {name: short(variables[name]) for name in names if name in variables and name != "self"}
 
 
 @dataclass(eq=False)
@@ -211,10 +225,12 @@ class _FrameTracer:
             call.ran.pop(following, None)
             call.verdicts.pop(following, None)
             call.ran[following] = None
-            self.statement, self.results = following, {}
+            self.statement = following
+            self.results = {}
         elif current and event == "exception" and argument[0] is not StopIteration:
             call.ran[current] = Note(f"raises {argument[0].__name__}")
-            call.raised_at, self.statement = current, None
+            call.raised_at = current
+            self.statement = None
         elif current and event == "return" and not _can_suspend(current):
             outcome = argument if isinstance(current, ast.Return) else False
             call.ran[current] = Reader(frame, self.results).note(current, outcome)

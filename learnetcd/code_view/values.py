@@ -113,7 +113,8 @@ class Reader:
         assert isinstance(test, ast.Compare)
         words = [short(self._plain(test.left))]
         for op, operand in zip(test.ops, test.comparators, strict=True):
-            words += [OPERATORS[type(op)][0], short(self._plain(operand))]
+            symbol, _ = OPERATORS[type(op)]
+            words += [symbol, short(self._plain(operand))]
         return " ".join(words)
 
     def read(self, node: ast.expr) -> Any:  # noqa: ANN401 (any value of the traced program)
@@ -127,16 +128,17 @@ class Reader:
             case ast.Tuple(elts=items) | ast.List(elts=items):
                 return tuple(map(self.read, items))
             case ast.Attribute(value=owner, attr=name):
-                found = getattr_static(self.read(owner), name)
-                if isinstance(found, MemberDescriptorType):  # a slot
-                    return found.__get__(self.read(owner))
-                return self._result(name) if isinstance(found, property) else found
+                attribute = getattr_static(self.read(owner), name)
+                if isinstance(attribute, MemberDescriptorType):  # a slot
+                    return attribute.__get__(self.read(owner))
+                return self._result(name) if isinstance(attribute, property) else attribute
             case ast.Subscript(value=owner, slice=key):
                 items = self.read(owner)
                 if type(items) in CONTAINERS:
                     return items[self._plain(key)]
             case ast.Call(func=ast.Name(id="len"), args=[argument]):
-                if type(items := self.read(argument)) in (*CONTAINERS, str, bytes):
+                items = self.read(argument)
+                if type(items) in (*CONTAINERS, str, bytes):
                     return len(items)
             case ast.Call(func=ast.Name(id=name), args=arguments, keywords=[]) if name in BUILTINS:
                 return BUILTINS[name](*map(self._plain, arguments))
@@ -146,15 +148,17 @@ class Reader:
                 value = self._plain(operand)
                 return not value if isinstance(op, ast.Not) else -value
             case ast.BinOp(left=left, op=op, right=right):
-                return OPERATORS[type(op)][1](self._plain(left), self._plain(right))
+                return self._apply(op, left, right)
             case ast.BoolOp(op=op, values=parts):
-                return (any if isinstance(op, ast.Or) else all)(map(self._plain, parts))
+                values = map(self._plain, parts)
+                return any(values) if isinstance(op, ast.Or) else all(values)
             case ast.Compare(left=left, ops=ops, comparators=others):
-                steps = zip(ops, [left, *others], others, strict=False)
-                return all(
-                    OPERATORS[type(op)][1](self._plain(a), self._plain(b)) for op, a, b in steps
-                )
+                return all(map(self._apply, ops, [left, *others], others))
         raise LookupError(node)
+
+    def _apply(self, op: ast.AST, left: ast.expr, right: ast.expr) -> object:
+        _, function = OPERATORS[type(op)]
+        return function(self._plain(left), self._plain(right))
 
     def _result(self, name: str) -> object:
         first, *others = self.results[name]
@@ -163,7 +167,8 @@ class Reader:
         return first
 
     def _plain(self, node: ast.expr) -> Any:  # noqa: ANN401
-        if not _is_plain(value := self.read(node)):
+        value = self.read(node)
+        if not _is_plain(value):
             raise TypeError(node)
         return value
 
@@ -183,16 +188,20 @@ def short(value: object) -> str:
         counts = Counter(type(item).__name__ for item in value)
         return ", ".join(f"{count} × {name}" for name, count in counts.items())
     for depth in (3, 2, 1):
-        if len(text := _format(value, depth)) <= MAX_WIDTH:
+        text = _format(value, depth)
+        if len(text) <= MAX_WIDTH:
             return "" if text == "…" else text
     items, comma, _ = text[: MAX_WIDTH - 2].rpartition(", ")
-    return f"{items}, …{text[-1]}" if comma and text[-1] in ")]}" else text[: MAX_WIDTH - 1] + "…"
+    if comma and text[-1] in ")]}":
+        return f"{items}, …{text[-1]}"
+    return text[: MAX_WIDTH - 1] + "…"
 
 
 def _format(value: Any, depth: int) -> str:  # noqa: ANN401
     kind = type(value)
-    if kind in (str, bytes) and len(value) > 12 * (depth + 1):
-        return repr(value[: 12 * (depth + 1)]) + "…"
+    max_length = 12 * (depth + 1)
+    if kind in (str, bytes) and len(value) > max_length:
+        return repr(value[:max_length]) + "…"
     if kind in SCALARS:
         return repr(value)
     if isinstance(value, Enum):
@@ -202,15 +211,22 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
         parts = [f"{name}={_format(getattr(value, name, ...), depth - 1)}" for name in names]
         shown = [part for part in parts if not part.endswith("=…")]
         return f"{kind.__name__}({', '.join(shown)})" if shown else kind.__name__
-    if kind not in CONTAINERS or not depth:
-        return "…"
+    if kind in CONTAINERS and depth:
+        return _format_container(value, depth)
+    return "…"
+
+
+def _format_container(value: Any, depth: int) -> str:  # noqa: ANN401
+    kind = type(value)
     if not value:
         return repr(value)  # an empty set is not `{}`
     items = sorted(value, key=short) if kind in (set, frozenset) else value
-    parts = [
-        _format(item, depth - 1) + (f": {_format(value[item], depth - 1)}" if kind is dict else "")
-        for item in islice(items, MAX_ITEMS)
-    ]
+    parts = []
+    for item in islice(items, MAX_ITEMS):
+        part = _format(item, depth - 1)
+        if kind is dict:
+            part += f": {_format(value[item], depth - 1)}"
+        parts.append(part)
     if "…" in parts:
         return "…"
     opening, closing = tuple(CONTAINERS[kind])

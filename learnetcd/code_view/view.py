@@ -50,7 +50,9 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
         work = [node for node in call.ran if not isinstance(node, ast.Match | ast.match_case)]
         changes = [node for node in work if isinstance(node, ast.Assign | ast.AugAssign)]
         only_dispatches = len(work) < len(call.ran) or call.has_run("isinstance(")
-        weight = (len(work) + len(changes)) / (4 if only_dispatches else 1)
+        weight: float = len(work) + len(changes)
+        if only_dispatches:
+            weight /= 4
         return call.has_run(about), call.function != "__init__", weight
 
     return max(calls, key=rank, default=None)
@@ -64,34 +66,58 @@ def view_of(
     A caller that knows more can pass text from the `decisive` line, or the statement whose `effect`
     is to be explained by the condition that led to it.
     """
-    definition, texts = call.definition, call.source.lines
-    deciding = _statements_with(call, decisive)[-1:] or _deciding_statements(call, effect)
+    if statements := _statements_with(call, decisive):
+        deciding = [statements[-1]]
+    else:
+        deciding = _deciding_statements(call, effect)
+    docstring = ast.get_docstring(call.definition) or ""
+    first_paragraph, _, _ = docstring.partition("\n\n")
+    return CodeView(
+        member=member,
+        path=_short_path(call.path),
+        callers=call.callers[-MAX_CALLERS:],
+        function=call.function,
+        lines=_code_lines(call, deciding),
+        summary=" ".join(first_paragraph.split()),
+    )
+
+
+def _short_path(path: str) -> str:
+    """The path within this package, or the name of any other file."""
+    _, package, inside = path.rpartition("learnetcd/")
+    return package + inside if package else path.rpartition("/")[2]
+
+
+def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
+    """The function without its docstring, and with each comment joined into one line."""
+    definition = call.definition
     values = _chosen_values(call, deciding)
-    ran = {number for node in call.ran if _was_taken(node, call) for number in own_lines(node)}
-    ran.update(own_lines(definition))
+    ran = _lines_taken(call)
     clauses = {
         own_lines(node)[-1]: _clause_lines(call, node, node in deciding[-1:])
         for node in call.verdicts
     }
     marked = own_lines(deciding[-1]) if deciding else ()
     emphasized = () if marked and clauses.get(marked[-1]) else marked
-    docstring = ast.get_docstring(definition) or ""
-    omitted = own_lines(definition.body[0]) if docstring else range(0)
+    omitted = own_lines(definition.body[0]) if ast.get_docstring(definition) else range(0)
+    indent = call.source.lines[definition.lineno - 1][: definition.col_offset]
     lines: list[CodeLine] = []
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
-        text = texts[number - 1].removeprefix(texts[definition.lineno - 1][: definition.col_offset])
-        if lines and text.lstrip().startswith("# ") and lines[-1].text.lstrip().startswith("# "):
+        text = call.source.lines[number - 1].removeprefix(indent)
+        if lines and _is_comment(text) and _is_comment(lines[-1].text):
             comment = lines[-1].text + text.strip()[1:]  # a pane wraps it
             lines[-1] = replace(lines[-1], text=comment)
         elif number not in omitted:
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
-            value, is_decisive = values.get(number, ""), number in emphasized
+            value = values.get(number, "")
+            is_decisive = number in emphasized
             lines.append(CodeLine(number, text.rstrip(), has_run, value, is_decisive))
             lines += clauses.get(number, ())
-    _, package, inside = call.path.rpartition("learnetcd/")
-    path = package + inside if package else call.path.rpartition("/")[2]
-    summary = " ".join(docstring.partition("\n\n")[0].split())
-    return CodeView(member, path, call.callers[-MAX_CALLERS:], call.function, tuple(lines), summary)
+    return tuple(lines)
+
+
+def _is_comment(text: str) -> bool:
+    return text.lstrip().startswith("# ")
 
 
 def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[CodeLine]:
@@ -102,52 +128,77 @@ def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[Cod
         for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True):
             text, value = comparison(clause, verdict.facts)
             decides = is_decisive and holds == verdict.allowed
-            reasons = ((holds, f"{clause.name}: {reason}" if holds else reason),)
-            lines.append(CodeLine(0, indent + text, True, value, decides, reasons))
+            explanation = f"{clause.name}: {reason}" if holds else reason
+            line = CodeLine(
+                number=0,
+                text=indent + text,
+                ran=True,
+                value=value,
+                is_decisive=decides,
+                clauses=((holds, explanation),),
+            )
+            lines.append(line)
     return lines
 
 
-def _was_taken(statement: ast.AST, call: Call) -> bool:
-    """A `case` that did not match was only passed."""
-    return not isinstance(statement, ast.match_case) or statement.body[0] in call.ran
+def _lines_taken(call: Call) -> set[int]:
+    """The signature and the lines that ran, except for any `case` that did not match."""
+    numbers = set(own_lines(call.definition))
+    for statement in call.ran:
+        if not isinstance(statement, ast.match_case) or statement.body[0] in call.ran:
+            numbers.update(own_lines(statement))
+    return numbers
 
 
 def _statements_with(call: Call, text: str) -> list[ast.AST]:
+    if not text:
+        return []
     lines = call.source.lines
-    return [
-        node for node in call.ran if text and any(text in lines[n - 1] for n in own_lines(node))
-    ]
+    return [node for node in call.ran if any(text in lines[n - 1] for n in own_lines(node))]
 
 
 def _notes(call: Call) -> dict[ast.AST, Note]:
     """The statements' values. A condition that has gone both ways in a loop has none."""
-    return {
-        node: note
-        for node, note in call.ran.items()
-        if note and note.text
-        if not (
-            isinstance(node, ast.If) and note.text.endswith("False") and node.body[0] in call.ran
-        )
-    }
+    notes = {}
+    for node, note in call.ran.items():
+        if note is None or not note.text:
+            continue
+        was_entered = isinstance(node, ast.If) and node.body[0] in call.ran
+        if not (was_entered and note.text.endswith("False")):
+            notes[node] = note
+    return notes
 
 
 def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
     """The condition that settled the call, then the assignments that its outcome came from."""
-    ran, notes = list(call.ran), _notes(call)
+    ran = list(call.ran)
+    notes = _notes(call)
     if effect:
         ran = ran[: ran.index(effect) + 1]
-    if rules := [call.raised_at] if call.raised_at else [n for n in ran if n in call.verdicts]:
-        return rules[-1:]
-    if effect:
-        guards = [node for node in ran if node in notes and effect in ast.walk(node)]
-        return [
-            node for node in guards if notes[node].is_comparison or isinstance(node, ast.Match)
-        ][-1:]
-    conditions = [n for n in ran if n in notes and notes[n].text.endswith(("True", "False"))]
+    if call.raised_at:
+        return [call.raised_at]
+    if rules := [node for node in ran if node in call.verdicts]:
+        return [rules[-1]]
+    if effect is None:
+        return _last_condition_and_inputs(ran, notes)
+    for node in reversed(ran):
+        is_guard = node in notes and effect in ast.walk(node)
+        if is_guard and (notes[node].is_comparison or isinstance(node, ast.Match)):
+            return [node]
+    return []
+
+
+def _last_condition_and_inputs(ran: list[ast.AST], notes: dict[ast.AST, Note]) -> list[ast.AST]:
+    """Prefer an `if` whose note says why it went the way that it did."""
+    annotated = [node for node in ran if node in notes]
+    conditions = [node for node in annotated if notes[node].text.endswith(("True", "False"))]
+    if not conditions:
+        return []
     branches: list[ast.AST] = [node for node in conditions if isinstance(node, ast.If)]
-    telling = [node for node in branches if notes[node].is_comparison or notes[node].depends_on]
-    chain = (telling or conditions)[-1:]
-    for node in reversed(ran[: ran.index(chain[0])] if chain else []):
+    explained = [node for node in branches if notes[node].is_comparison or notes[node].depends_on]
+    last = explained[-1] if explained else conditions[-1]
+    chain = [last]
+    for node in reversed(ran[: ran.index(last)]):
         targets = [getattr(target, "id", None) for target in getattr(node, "targets", ())]
         if node in conditions and notes[chain[-1]].depends_on in targets:
             chain.append(node)
@@ -157,30 +208,38 @@ def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
 def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
     """By line: the arguments, and the values that have the most to do with the decision."""
     used = {name for node in deciding for name in _names(getattr(node, "test", node))}
-    notes, order = _notes(call), list(call.ran)
-    for node in order[order.index(deciding[-1]) :] if deciding else ():
-        if own_lines(node)[0] < own_lines(deciding[-1])[0]:
-            notes.pop(node, None)  # its value is from a later pass through a loop
+    notes = _notes(call)
+    decisive = deciding[-1] if deciding else None
+    if decisive:
+        order = list(call.ran)
+        for node in order[order.index(decisive) :]:
+            if own_lines(node).start < own_lines(decisive).start:
+                notes.pop(node, None)  # its value is from a later pass through a loop
 
     def rank(node: ast.AST) -> tuple[bool, bool, bool]:
         is_used = any(used & _names(target) for target in getattr(node, "targets", []))
-        return node in deciding[-1:], is_used, notes[node].is_comparison
+        return node is decisive, is_used, notes[node].is_comparison
 
     texts = {node: note.text for node, note in notes.items()}
     for node, note in notes.items():
         text = note.text
         is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
         is_clutter = is_evident or text == "()" or text.endswith(", …)")
-        if (is_clutter and node not in deciding[-1:]) or node in call.verdicts:
+        if (is_clutter and node is not decisive) or node in call.verdicts:
             del texts[node]  # the marked lines or the clauses say more
-        elif isinstance(node, ast.Assign) and node not in deciding[-1:] and note.is_comparison:
+        elif isinstance(node, ast.Assign) and node is not decisive and note.is_comparison:
             texts[node] = text.rpartition(" ")[2]
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]
     values = {own_lines(node)[-1]: texts[node] for node in chosen}
+    return {own_lines(call.definition)[-1]: _format_arguments(call), **values}
+
+
+def _format_arguments(call: Call) -> str:
+    """The call's arguments. If they do not fit, the longest are left out."""
     arguments = [f"{name} = {text}" for name, text in call.argument_texts.items() if text]
     while len(", ".join(arguments)) > MAX_ARGUMENTS_WIDTH:
         arguments.remove(max(arguments, key=len))
-    return {own_lines(call.definition)[-1]: ", ".join(arguments), **values}
+    return ", ".join(arguments)
 
 
 def _names(node: ast.AST) -> set[str]:

@@ -16,8 +16,13 @@ V2_READS = ("local", "quorum", "index", "stream")
 """These words read the v2 store if only it has the key, whichever API the cluster uses."""
 CONSISTENCIES = {"--consistency=l": "linearizable", "--consistency=s": "serializable"}
 
-PROCESS, GATES, CLOCKS, MEMBERS = "process", "gates", "clocks", "members"
-MESSAGES, DISKS, OTHERS = "messages", "disks", "leadership"
+PROCESS = "process"
+GATES = "gates"
+CLOCKS = "clocks"
+MEMBERS = "members"
+MESSAGES = "messages"
+DISKS = "disks"
+OTHERS = "leadership"
 EXTRA_ACTION_EXAMPLES = (
     ("pause", "suspend its process: it sends and receives nothing, but time passes", PROCESS),
     ("resume", "resume its process", PROCESS),
@@ -75,11 +80,11 @@ UNLISTED_ACTIONS = ("delete", "ctl")
 
 def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     """Parse the key, value and options in `x=1 ttl:5`; the value defaults to empty."""
-    found = re.fullmatch(
-        rf"([^=]*?)(?:=(.*?))?((?: +(?:{OPTION}))*)", without_comment(text).strip(), re.DOTALL
-    )
-    assert found is not None, "the pattern matches any text"
-    key, value, options = found[1].strip(), found[2], found[3].split()
+    pattern = rf"(?P<key>[^=]*?)(?:=(?P<value>.*?))?(?P<options>(?: +(?:{OPTION}))*)"
+    match = re.fullmatch(pattern, without_comment(text).strip(), re.DOTALL)
+    assert match is not None, "the pattern matches any text"
+    key = match["key"].strip()
+    value = match["value"]
     if not key:
         raise UserError("Type a key and a value, as in x=1.")
     if prefix := re.match(r"(?:put )?[Ss]\d+ |put ", key):
@@ -88,38 +93,44 @@ def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     if value is None and " " in key:
         corrected = text.strip().replace(" ", "=", 1)
         raise UserError(f"Expected '=' after the key. Did you mean {corrected!r}?")
-    return key, parse_value(value or ""), options
+    return key, parse_value(value or ""), match["options"].split()
 
 
 def as_transaction(key: str, value: str, options: list[str]) -> str:
     """A put with v2's conditions as a v3 transaction; empty if it has no such form."""
+    if " " in value:
+        return ""
     comparisons = []
-    for name, _, wanted in (option.partition(":") for option in options):
+    for option in options:
+        name, _, wanted = option.partition(":")
         match name:
             case "prev_value":
                 comparisons.append(f"value({key})={wanted}")
             case "prev_index":
                 comparisons.append(f"mod({key})={wanted}")
+            case "prev_exist" if wanted == "on":
+                comparisons.append(f"version({key})>0")
             case "prev_exist":
-                comparisons.append(f"version({key}){'>' if wanted == 'on' else '='}0")
+                comparisons.append(f"version({key})=0")
             case _:
                 return ""
-    return f"if {' and '.join(comparisons)} then put {key}={value}" if " " not in value else ""
+    return f"if {' and '.join(comparisons)} then put {key}={value}"
 
 
 def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
     """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`."""
-    parts = without_comment(text).split() or [last_key]
-    if len(parts) == 1:
-        return parts[0], ""
-    if re.fullmatch(r"etcdctl|get|--\w.*", parts[0]) and parts[1] not in (*READS, *V2_READS):
+    key, *options = without_comment(text).split() or [last_key]
+    if not options:
+        return key, ""
+    mode, *extra = options
+    if re.fullmatch(r"etcdctl|get|--\w.*", key) and mode not in (*READS, *V2_READS):
         raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
-    read = CONSISTENCIES.get(parts[1], parts[1])
+    read = CONSISTENCIES.get(mode, mode)
     if read not in (*READS, *V2_READS):
         raise unknown_name_error("read mode", read, (*CONSISTENCIES, *READS, *V2_READS))
-    if parts[2:]:
-        raise UserError(f"Unexpected {' '.join(parts[2:])!r} after {parts[1]!r}.")
-    return parts[0], read
+    if extra:
+        raise UserError(f"Unexpected {' '.join(extra)!r} after {mode!r}.")
+    return key, read
 
 
 def parse_extra_action(text: str) -> tuple[str, str]:
@@ -141,8 +152,9 @@ def is_scene_command(text: str) -> bool:
         return bool(rest)
     if action == "transfer":
         return len(without_comment(rest).split()) > 1
-    names_member = re.match(r"S\d+\b|s\d+[ >]", rest) and action not in MEMBER_ARGUMENT_ACTIONS
-    return bool(names_member) or (action in SCENE_VERBS and action not in SELECTED_MEMBER_ACTIONS)
+    if re.match(r"S\d+\b|s\d+[ >]", rest) and action not in MEMBER_ARGUMENT_ACTIONS:
+        return True
+    return action in SCENE_VERBS and action not in SELECTED_MEMBER_ACTIONS
 
 
 def member_name_replacer(members: Iterable[MemberView]) -> Callable[[str], str]:
@@ -154,7 +166,7 @@ def member_name_replacer(members: Iterable[MemberView]) -> Callable[[str], str]:
     if all(short == name for short, name in names.items()):
         return lambda text: text
     pattern = re.compile(rf"\b({'|'.join(map(re.escape, names))})\b")
-    return lambda text: pattern.sub(lambda found: names[found[0]], text)
+    return lambda text: pattern.sub(lambda match: names[match[0]], text)
 
 
 def parse_number(text: str, label: str) -> int:

@@ -169,12 +169,18 @@ class Controller:
     def set_session(self, session: ReadableSession) -> None:
         """Switch to another session."""
         if self.session.is_live:
-            self.live_session, self.was_warned = self.session, False
+            self.live_session = self.session
+            self.was_warned = False
         self.session = session
-        self.member, self.selected, self.cursor = session.view().members[0].id, None, 0
+        self.member = session.view().members[0].id
+        self.selected = None
+        self.cursor = 0
         self.follows_leader = True
-        self.explanation, self.explained_target = None, None
-        self.running, self.goal, self.since = False, "", session.view().step
+        self.explanation = None
+        self.explained_target = None
+        self.running = False
+        self.goal = ""
+        self.since = session.view().step
         if isinstance(session, Session) and session.watch_expression:
             self.expression = session.watch_expression
         scene = session.view().scene
@@ -194,18 +200,23 @@ class Controller:
 
     def do(self, action: str, text: str = "") -> None:
         """Perform an action, or explain in `notice` why it can't be performed."""
-        self.notice, self.pending_seek, self.was_rejected = "", None, False
+        self.notice = ""
+        self.pending_seek = None
+        self.was_rejected = False
         if self.warn_if_simulated_past(action):
             return
-        session, before = self.session, self.session.view()
+        session = self.session
+        before = self.session.view()
         branches = len(session.branches())
+        as_user = session.acting_as(YOU) if isinstance(session, Session) else nullcontext()
         try:
-            with session.acting_as(YOU) if isinstance(session, Session) else nullcontext():
+            with as_user:
                 ACTIONS[action](self, text)
         except UserError as error:
             first, *others = str(error).splitlines()
             more = f" ({count(len(others), 'more line')} not shown.)" if others else ""
-            self.notice, self.was_rejected = first + more, True
+            self.notice = first + more
+            self.was_rejected = True
             return
         except OSError as error:
             self.notice = f"Cannot open {error.filename or text}: {error.strerror}."
@@ -240,7 +251,8 @@ class Controller:
 
     def pause(self) -> None:
         """Pause the run and move the cursor back to the first choice."""
-        self.running, self.goal = False, ""
+        self.running = False
+        self.goal = ""
         self.cursor = 0
 
     def highlight_new_sentences(self, before: ClusterView) -> None:
@@ -257,7 +269,8 @@ class Controller:
 
     def view_state(self) -> ViewState:
         """Return the cluster and the user's selections, ready for any user interface to draw."""
-        session, view = self.session, self.session.view()
+        session = self.session
+        view = self.session.view()
         first = view.step
         if self.selected is not None and self.selected.kind == "event":
             first = min(first, self.selected.index)
@@ -300,14 +313,15 @@ class Controller:
 
     def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
         """Return the story for a range of steps, using the members' configured names."""
-        renamed = member_name_replacer(self.session.view().members)
-        sentences = self.session.narration(first_step, last_step)
-        return tuple(
-            replace(sentence, text=text)
-            if (text := renamed(sentence.text)) != sentence.text
-            else sentence
-            for sentence in sentences
-        )
+        rename = member_name_replacer(self.session.view().members)
+        sentences = []
+        for sentence in self.session.narration(first_step, last_step):
+            text = rename(sentence.text)
+            if text == sentence.text:
+                sentences.append(sentence)
+            else:
+                sentences.append(replace(sentence, text=text))
+        return tuple(sentences)
 
     @property
     def cluster_mode(self) -> ClusterMode:
@@ -334,12 +348,12 @@ class Controller:
     def _source_of(self, narration: Sequence[Narration]) -> Source | None:
         """The code of the selected sentence, or else of the latest one that has any."""
         sentences = [sentence for sentence in narration if sentence.source]
-        selected = [
-            one for one in sentences if self.selected and one.event_id == self.selected.event
-        ]
         if not sentences:
             return None
-        sentence = (selected or sentences)[-1]
+        sentence = sentences[-1]
+        for candidate in sentences:
+            if self.selected and candidate.event_id == self.selected.event:
+                sentence = candidate
         code = cache(partial(code_of_sentence, self.session, sentence))
         return Source(sentence.source, code, sentence.step, sentence.citation)
 
@@ -351,9 +365,8 @@ class Controller:
         if step == 0 or not isinstance(self.session, Session):
             return ()
         first = max(1, step - SPACE_TIME_STEPS)
-        _, *rows = export(
-            self.session, ExportRequest("text", "space-time", first, step)
-        ).splitlines()
+        diagram = export(self.session, ExportRequest("text", "space-time", first, step))
+        _title, *rows = diagram.splitlines()
         return tuple(row for row in rows if row.strip())
 
     def pass_time(self, seconds: float) -> None:
@@ -362,11 +375,10 @@ class Controller:
             self.run_toward_goal()
             return
         before = self.session.view()
-        due = (
-            MAX_SPEED_FRAME_MS
-            if self.pace.is_unlimited
-            else self.pace.cluster_ms_for(seconds, self.idle_ms(before))
-        )
+        if self.pace.is_unlimited:
+            due = MAX_SPEED_FRAME_MS
+        else:
+            due = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
         if due > 0:
             try:
                 self.session.advance(due)
@@ -400,11 +412,12 @@ class Controller:
         session.continue_replay()
         if session.is_replayed:
             self.notice = session.missing
-        if self.pending_seek is not None and (
-            session.is_replayed or session.replayed_to > self.pending_seek
-        ):
+        if self.pending_seek is None:
+            return
+        if session.is_replayed or session.replayed_to > self.pending_seek:
             session.seek(min(self.pending_seek, session.view().length))
-            self.pending_seek, self.since = None, session.view().step
+            self.pending_seek = None
+            self.since = session.view().step
             self.notice = session.missing
 
     def idle_ms(self, view: ClusterView) -> int:
@@ -455,13 +468,13 @@ class Controller:
 
     def _find_packet(self) -> PacketView:
         packets = self.session.view().packets
+        if not packets:
+            raise UserError("No message is in flight.")
         for packet in packets:
             if self.selected == Target("message", link=packet.link, index=packet.number):
                 return packet
-        decision = self.session.choices()[self.cursor].decision if packets else None
+        decision = self.session.choices()[self.cursor].decision
         for packet in packets:
             if is_delivery_of(decision, packet):
                 return packet
-        if not packets:
-            raise UserError("No message is in flight.")
         return packets[0]

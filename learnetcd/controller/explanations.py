@@ -121,6 +121,7 @@ def is_why_not_question(view: ClusterView, target: Target) -> bool:
 
 def find_selected_packet(view: ClusterView, target: Target) -> PacketView | None:
     """Return the selected message if it is still in flight."""
-    return next(
-        (p for p in view.packets if (p.link, p.number) == (target.link, target.index)), None
-    )
+    for packet in view.packets:
+        if packet.link == target.link and packet.number == target.index:
+            return packet
+    return None

@@ -158,7 +158,8 @@ LABEL_ALIASES = {
 
 def panes_of(argument: str, api: str) -> list[str]:
     """The panes that a key cycles through. The store of the API in use comes first."""
-    return sorted(argument.split(), key=lambda name: name != ("v3" if api == "v3" else "keys"))
+    store = "v3" if api == "v3" else "keys"
+    return sorted(argument.split(), key=lambda name: name != store)
 
 
 def key_of_label(label: str) -> Key | None:
@@ -167,4 +168,4 @@ def key_of_label(label: str) -> Key | None:
     for key in KEYS:
         if label == key.label or (len(label) > 1 and label.lower() == key.label.lower()):
             return key
-    return next((key for key in KEYS if label == ":" and "colon" in key.keys), None)
+    return KEYS_BY_NAME["colon"] if label == ":" else None

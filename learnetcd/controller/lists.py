@@ -82,16 +82,12 @@ def profile_rows(controller: Controller) -> list[Row]:
         "etcd-3.3": "as in etcd 3.3 and 3.4",
         "etcd-3.5": "the same with PreVote, as in etcd 3.5 and later",
     }
-    return [
-        *(
-            Row(name, current_marker(name == current), text, "profiles")
-            for name, text in profiles.items()
-        ),
-        *(
-            Row(name, "", difference.sentence, "differences")
-            for name, difference in DIFFERENCES.items()
-        ),
-    ]
+    rows = []
+    for name, text in profiles.items():
+        rows.append(Row(name, current_marker(name == current), text, "profiles"))
+    for name, difference in DIFFERENCES.items():
+        rows.append(Row(name, "", difference.sentence, "differences"))
+    return rows
 
 
 def size_rows(controller: Controller) -> list[Row]:
@@ -105,14 +101,12 @@ def size_rows(controller: Controller) -> list[Row]:
 
 def rule_rows(controller: Controller) -> list[Row]:
     """The safety rules, on or off, and what breaks without each."""
-    return [
-        Row(
-            rule.name,
-            "on" if rule.on else "OFF",
-            f"when off: {rule.sentence} Violates: {rule.breaks_title}",
-        )
-        for rule in controller.session.rules()
-    ]
+    rows = []
+    for rule in controller.session.rules():
+        status = "on" if rule.on else "OFF"
+        text = f"when off: {rule.sentence} Violates: {rule.breaks_title}"
+        rows.append(Row(rule.name, status, text))
+    return rows
 
 
 def condition_rows(controller: Controller) -> list[Row]:
@@ -132,9 +126,9 @@ def branch_rows(controller: Controller) -> list[Row]:
     """The branches, with the current one last because the user compares it with the others."""
     rows = []
     for branch in sorted(controller.session.branches(), key=lambda branch: branch.current):
-        origin = f", forked from {branch.parent} after step {branch.parts_at}"
         text = "1 step" if branch.length == 1 else f"{branch.length} steps"
-        text += origin if branch.parent else ""
+        if branch.parent:
+            text += f", forked from {branch.parent} after step {branch.parts_at}"
         rows.append(Row(branch.name, current_marker(branch.current), text))
     return rows
 

@@ -78,13 +78,15 @@ class OnCall:
     """One reader's attempt at the incident of a session."""
 
     def __init__(self, session: Session) -> None:
-        self.session, self.history = session, session.history
+        self.session = session
+        self.history = session.history
         self.is_revealed = False
         self._hint_count = 0
         self._named_obstacle = ""
         self._hints_before_obstacle = 0
         self._judge = Judge(self.history)
-        self._film: tuple[tuple[object, ...], list[Beat]] = ((), [])
+        self._film: list[Beat] = []
+        self._film_key: tuple[object, ...] = ()
         self._debriefs: dict[tuple[object, ...], Debrief] = {}
 
     def do(self, action: str) -> None:
@@ -106,41 +108,42 @@ class OnCall:
 
     def view(self) -> OnCallView:
         """The incident at the session's current step."""
-        incident, world = self._incident(), self.history.timeline.world
-        number = INCIDENTS.index(incident.name) + 1 if incident.name in INCIDENTS else 0
+        incident = self._incident()
+        world = self.history.timeline.world
         minutes, seconds = divmod((world.now - self._alert_ms(incident)) // 1000, 60)
-        is_solved = incident.is_solved
         span_ms = next((span for span in SPANS_MS if span >= world.now), SPANS_MS[-1])
         debrief = self._known_debrief(incident)
-        marks = [Mark(one.command.at_ms, _label(one)) for one in debrief.findings]
-        has_harmed = any(finding.kind == "harmed" for finding in debrief.findings)
-        state = "Resolved, at a price" if has_harmed or debrief.prices else "Resolved"
+        marks = [Mark(finding.command.at_ms, _label(finding)) for finding in debrief.findings]
+        text = "" if incident.is_solved else incident.alert_text
+        welcome = NODE_WELCOME if world.node else WELCOME
+        first_command = NODE_FIRST_COMMAND if world.node else FIRST_COMMAND
         return OnCallView(
-            heading=f"Incident {number} of {len(INCIDENTS)}" if number else "On call",
+            heading=_heading(incident.name),
             clock=f"{minutes:02}:{seconds:02}",
-            title=f"{state}: {incident.alert_title}" if is_solved else incident.alert_title,
-            text="" if is_solved else incident.alert_text,
+            title=_title(incident, debrief),
+            text=text,
             graph=client_graph(world, span_ms, marks),
             goals=incident.goals,
             notes=tuple(self._notes(incident)),
             hint_label=self._hint_label(incident),
-            is_solved=is_solved,
+            is_solved=incident.is_solved,
             is_revealed=self.is_revealed,
             can_undo=world.step > incident.opening_step,
-            following=INCIDENTS[number] if 0 < number < len(INCIDENTS) else "",
-            welcome=NODE_WELCOME if world.node else WELCOME,
-            first_command=NODE_FIRST_COMMAND if world.node else FIRST_COMMAND,
+            following=_next_incident(incident.name),
+            welcome=welcome,
+            first_command=first_command,
         )
 
     def film(self) -> list[Beat]:
         """The cluster at the alert, after each command that has a finding, and now."""
-        incident, timeline = self._incident(), self.history.timeline
+        incident = self._incident()
+        timeline = self.history.timeline
         shots = [Shot(incident.opening_step, incident.cause, "alert")]
         findings, prices, afterward = self._debrief(incident)
         for finding in findings:
-            command, _, sentence = finding
+            command = finding.command
             step = max(command.last_step, shots[-1].step)  # an earlier effect may have come late
-            shots.append(Shot(step, sentence, _label(finding), f"$ {command.line}"))
+            shots.append(Shot(step, finding.sentence, _label(finding), f"$ {command.line}"))
         if incident.is_solved:
             shots += [Shot(timeline.step, text, "price") for text in prices]
             shots += [Shot(timeline.step, text, "to do") for text in afterward]
@@ -148,9 +151,11 @@ class OnCall:
         elif shots[-1].step < timeline.step:
             missing = next(goal.text for goal in incident.goals if not goal.is_reached)
             shots.append(Shot(timeline.step, f"The cluster now. Open goal: {missing}.", "now"))
-        if (key := (timeline.branch, *shots)) != self._film[0]:
-            self._film = key, build_film(self.history, shots)
-        return self._film[1]
+        key = (timeline.branch, *shots)
+        if key != self._film_key:
+            self._film = build_film(self.history, shots)
+            self._film_key = key
+        return self._film
 
     def _incident(self) -> IncidentView:
         incident = incident_view(self.session)
@@ -186,7 +191,7 @@ class OnCall:
         return notes
 
     def _debrief(self, incident: IncidentView) -> Debrief:
-        notable = [one for one in incident.review if one.is_change or one.findings]
+        notable = [command for command in incident.review if command.is_change or command.findings]
         key = (self.history.timeline.branch, incident.is_solved, *notable)
         if key not in self._debriefs:
             self._debriefs[key] = self._judge.debrief(incident.review, is_solved=incident.is_solved)
@@ -212,6 +217,26 @@ class OnCall:
             yield Note(kind, label, f"`{command.line}`\n{sentence}")
         if incident.is_solved and incident.prevention:
             yield Note("", "Next time.", incident.prevention)
+
+
+def _heading(name: str) -> str:
+    if name not in INCIDENTS:
+        return "On call"
+    return f"Incident {INCIDENTS.index(name) + 1} of {len(INCIDENTS)}"
+
+
+def _next_incident(name: str) -> str:
+    if name not in INCIDENTS[:-1]:
+        return ""
+    return INCIDENTS[INCIDENTS.index(name) + 1]
+
+
+def _title(incident: IncidentView, debrief: Debrief) -> str:
+    if not incident.is_solved:
+        return incident.alert_title
+    if debrief.prices or any(finding.kind == "harmed" for finding in debrief.findings):
+        return f"Resolved, at a price: {incident.alert_title}"
+    return f"Resolved: {incident.alert_title}"
 
 
 def _label(finding: Finding) -> str:

@@ -2,7 +2,7 @@
 
     score = Score()
     score.record(is_right=True)
-    str(score)                          1 of 1 right
+    str(score)                          1 of 1 correct
 
 Left out: saving the score between runs. The TUI stores it in a file.
 """
@@ -21,9 +21,10 @@ class Score:
 
     def record(self, is_right: bool) -> None:
         """Record an answer."""
-        self.right += is_right
+        if is_right:
+            self.right += 1
         self.answered += 1
 
     def __str__(self) -> str:
-        """Format the score: `2 of 3 right`."""
+        """Format the score: `2 of 3 correct`."""
         return f"{self.right} of {self.answered} correct"

@@ -34,7 +34,8 @@ class PlaybackSpeed:
         """Format the speed for display."""
         if self.is_unlimited:
             return "as fast as possible"
-        return f"1 s = {format_ms(SPEEDS[self.level])}" + ("" if self.is_user_set else " or more")
+        text = f"1 s = {format_ms(SPEEDS[self.level])}"
+        return text if self.is_user_set else f"{text} or more"
 
     @property
     def is_unlimited(self) -> bool:
@@ -44,7 +45,8 @@ class PlaybackSpeed:
     def change(self, by: int) -> None:
         """Change the speed by `by` levels, staying within the available range."""
         self.level = max(0, min(len(SPEEDS) - 1, self.level + by))
-        self.remainder_ms, self.is_user_set = 0.0, True
+        self.remainder_ms = 0.0
+        self.is_user_set = True
 
     def cluster_ms_for(self, seconds: float, idle_ms: int = 0) -> int:
         """Return the milliseconds of cluster time that correspond to `seconds` of real time.
@@ -55,4 +57,6 @@ class PlaybackSpeed:
         self.remainder_ms += seconds * SPEEDS[self.level]
         due = int(self.remainder_ms)
         self.remainder_ms -= due
-        return due if self.is_user_set else max(due, min(idle_ms, int(seconds * REAL_TIME)))
+        if self.is_user_set:
+            return due
+        return max(due, min(idle_ms, int(seconds * REAL_TIME)))

@@ -21,7 +21,14 @@ class Outcome:
     @property
     def slow_disks(self) -> set[int]:
         """The running members whose disks are slow."""
-        return {one.id for one in self.settings.members if one.is_up and one.disk_ms >= SLOW_MS}
+        members = self.settings.members
+        return {member.id for member in members if member.is_up and member.disk_ms >= SLOW_MS}
+
+    @property
+    def has_distant_member(self) -> bool:
+        """Whether a running member is far away."""
+        members = self.settings.members
+        return any(member.is_up and member.distance_ms >= SLOW_MS for member in members)
 
     @property
     def delaying_disks(self) -> set[int]:
@@ -61,10 +68,7 @@ GOALS = (
         "Drag a member far away at no cost",
         "Like a slow disk, distance costs nothing while the nearby members are a majority, "
         "except to the distant member's own clients. What if a nearby one crashes?",
-        lambda outcome: (
-            outcome.is_fast
-            and any(one.is_up and one.distance_ms >= SLOW_MS for one in outcome.settings.members)
-        ),
+        lambda outcome: outcome.is_fast and outcome.has_distant_member,
     ),
     Goal(
         "Make writes wait for a follower's disk",

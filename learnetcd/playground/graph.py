@@ -54,4 +54,6 @@ def _write(record: ClientRecord, now_ms: int) -> Write:
     if record.answer is None:
         return Write(record.asked_at, now_ms - record.asked_at, "pending")
     latency_ms = record.answered_at - record.asked_at
-    return Write(record.asked_at, latency_ms, "done" if record.outcome == "done" else "failed")
+    if record.outcome == "done":
+        return Write(record.asked_at, latency_ms, "done")
+    return Write(record.asked_at, latency_ms, "failed")

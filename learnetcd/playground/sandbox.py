@@ -37,12 +37,15 @@ STEADY_MS = 500
 """How long the reader sees the effect of a change before a goal explains it."""
 MAX_STEPS = 20_000
 """The limit for one call of `advance`, because a shell loop can act without letting time pass."""
+MAX_MARKS = 20
 
 KINDS: dict[type[messages.Message], str] = {
     messages.Heartbeat: "heartbeat",
     messages.InstallSnapshot: "entry",
-    **dict.fromkeys((messages.RequestVote, messages.RequestPreVote), "vote"),
-    **dict.fromkeys((messages.RequestVoteReply, messages.RequestPreVoteReply), "ballot"),
+    messages.RequestVote: "vote",
+    messages.RequestPreVote: "vote",
+    messages.RequestVoteReply: "ballot",
+    messages.RequestPreVoteReply: "ballot",
 }
 
 
@@ -94,18 +97,7 @@ class Sandbox:
         if value not in VALUES[name]:
             allowed = ", ".join(map(str, VALUES[name]))
             raise UserError(f"The setting {name} must be one of {allowed}, not {value}.")
-        settings, members = self.settings, self.settings.members
-        if name == "loss":
-            settings = replace(settings, loss_percent=value)
-        elif name == "election":
-            settings = replace(settings, election_ms=value)
-        elif name == "members":
-            known = {one.id: one for one in members}
-            members = tuple(known.get(id_, MemberSettings(id_)) for id_ in range(1, value + 1))
-        else:
-            change = {f"{name}_ms": value}
-            members = tuple(replace(one, **change) if one.id == member else one for one in members)  # type: ignore[arg-type]
-        settings = replace(settings, members=members)
+        settings = _with_setting(self.settings, name, value, member)
         if name in ("election", "members"):
             self._remember()
             timeline = settings.start()
@@ -119,9 +111,11 @@ class Sandbox:
 
     def toggle_link(self, a: int, b: int) -> None:
         """Cut the link between two members, or heal it if it is cut."""
-        link, cuts = {(a, b), (b, a)}, self.world.cuts
+        link = {(a, b), (b, a)}
+        cuts = self.world.cuts
         cuts = cuts - link if cuts & link else cuts | link
-        self._perform([Cut(tuple(sorted(cuts))) if cuts else Heal()])
+        decision = Cut(tuple(sorted(cuts))) if cuts else Heal()
+        self._perform([decision])
 
     def type(self, line: str) -> None:
         """Type a line at the prompt. It runs after the earlier ones, while time passes."""
@@ -139,7 +133,8 @@ class Sandbox:
         """Let the cluster run."""
         end = self.world.now + ms
         for _ in range(MAX_STEPS):
-            shell, world = self.shell, self.world
+            shell = self.shell
+            world = self.world
             if self._typed and (not shell.is_running_line or self._typed[0] in ("^C", "^Z")):
                 self._run_line(self._typed.popleft())
             elif decision := shell.scheduler.wanted_decision():
@@ -151,8 +146,8 @@ class Sandbox:
                 break
         self._update()
         self.timings.forget(self.world)
-        if self.world.now >= self._forgotten[0] + MEMORY_MS:
-            self._forget()
+        if self.world.now >= self._compacted_at + MEMORY_MS:
+            self._compact()
 
     def _start(self, setup: Setup, decisions: list[Decision]) -> None:
         self._enter(World(setup), ())
@@ -164,17 +159,23 @@ class Sandbox:
         self._changed_at = self.world.now
 
     def _enter(self, world: World, marks: tuple[Mark, ...]) -> None:
-        transcript, self.shell = self.shell.transcript, Shell()
-        self.shell.transcript, self.shell.scheduler.monitor = transcript, Monitor(_refuse_replay)
-        self.world, self.marks = world, marks
+        transcript = self.shell.transcript
+        self.shell = Shell()
+        self.shell.transcript = transcript
+        self.shell.scheduler.monitor = Monitor(_refuse_replay)
+        self.world = world
+        self.marks = marks
         self.timings = world.observer = Timings()
         self.flights: deque[Flight] = deque(maxlen=200)
         self.explanation = ""
         """The explanation of a goal that the present settings reach."""
         self.settings = Settings.of(world)
-        self._changed_at, self._deposed, self._last_leader = world.now, 0, self.settings.leader
-        self._forgotten = (world.now, 0)
-        """When the past was last forgotten, and the revision at that time."""
+        self._changed_at = world.now
+        self._deposed = 0
+        self._last_leader = self.settings.leader
+        self._compacted_at = world.now
+        self._revision_to_compact = 0
+        """The store's revision at the time of the last compaction."""
 
     def _remember(self) -> None:
         self.undo_stack.append((self.world.fork(), self.marks))
@@ -201,7 +202,8 @@ class Sandbox:
             self.shell.transcript.add("error", str(error))
 
     def _decide(self, decision: Decision) -> None:
-        world, shell = self.world, self.shell
+        world = self.world
+        shell = self.shell
         world.decide(decision)
         if shell.scheduler.tasks or shell.is_running_line or isinstance(decision, TypeLine):
             shell.observe(decision, world)
@@ -219,36 +221,71 @@ class Sandbox:
 
     def _update(self) -> None:
         """Mark what has changed, and test the goals."""
-        old, new, now = self.settings, Settings.of(self.world), self.world.now
-        if new != old:
-            marks = [Mark(now, text) for text in new.changes_since(old)]
-            self.settings, self.marks, self._changed_at = new, (*self.marks, *marks)[-20:], now
-            self.explanation = ""
-            if new.leader not in (0, self._last_leader):
-                is_disk = any(
-                    one.id == self._last_leader and one.is_up and one.disk_ms >= new.election_ms
-                    for one in new.members
-                )
-                self._deposed = self._last_leader if is_disk and not new.cuts else 0
-                self._last_leader = new.leader
+        settings = Settings.of(self.world)
+        if settings != self.settings:
+            self._record_change(settings)
         write = self.timings.latest
-        if write and write.sent_ms > self._changed_at and now >= self._changed_at + STEADY_MS:
-            outcome = Outcome(new, write, self._deposed)
-            for goal in GOALS:
-                is_new = goal not in self.reached
-                if (is_new or not self.explanation) and goal.is_reached(outcome):
-                    self.explanation = goal.explanation
-                    if is_new:
-                        self.reached.append(goal)
+        is_steady = self.world.now >= self._changed_at + STEADY_MS
+        if write and write.sent_ms > self._changed_at and is_steady:
+            self._check_goals(Outcome(settings, write, self._deposed))
 
-    def _forget(self) -> None:
+    def _record_change(self, settings: Settings) -> None:
+        marks = [Mark(self.world.now, text) for text in settings.changes_since(self.settings)]
+        self.marks = (*self.marks, *marks)[-MAX_MARKS:]
+        self.settings = settings
+        self._changed_at = self.world.now
+        self.explanation = ""
+        if settings.leader not in (0, self._last_leader):
+            is_due_to_disk = _has_stalled_disk(settings, self._last_leader) and not settings.cuts
+            self._deposed = self._last_leader if is_due_to_disk else 0
+            self._last_leader = settings.leader
+
+    def _check_goals(self, outcome: Outcome) -> None:
+        """Explain a goal that the outcome reaches, preferably a new one."""
+        for goal in GOALS:
+            if not goal.is_reached(outcome):
+                continue
+            if goal not in self.reached:
+                self.reached.append(goal)
+                self.explanation = goal.explanation
+            elif not self.explanation:
+                self.explanation = goal.explanation
+
+    def _compact(self) -> None:
         """Discard the requests and the revisions that are older than `MEMORY_MS`."""
-        world, (_, revision), leader = self.world, self._forgotten, self.settings.leader
+        world = self.world
+        leader = self.settings.leader
+        revision = self._revision_to_compact
         if not self.shell.scheduler.tasks:  # a command may still need its response
             world.clients.forget(world.now - MEMORY_MS)
         if leader and revision and calls.is_up(world, leader):
             self._decide(calls.submit(world, leader, V3Request(CompactionRequest(revision))))
-        self._forgotten = (world.now, world_queries.revision(world, leader) if leader else 0)
+        self._compacted_at = world.now
+        self._revision_to_compact = world_queries.revision(world, leader) if leader else 0
+
+
+def _with_setting(settings: Settings, name: str, value: int, member: int) -> Settings:
+    members = {machine.id: machine for machine in settings.members}
+    match name:
+        case "loss":
+            return replace(settings, loss_percent=value)
+        case "election":
+            return replace(settings, election_ms=value)
+        case "members":
+            members = {id_: members.get(id_, MemberSettings(id_)) for id_ in range(1, value + 1)}
+        case "disk" if member in members:
+            members[member] = replace(members[member], disk_ms=value)
+        case "distance" if member in members:
+            members[member] = replace(members[member], distance_ms=value)
+    return replace(settings, members=tuple(members.values()))
+
+
+def _has_stalled_disk(settings: Settings, member: int) -> bool:
+    """Whether a member is running, but its fsync outlasts the election timeout."""
+    return any(
+        machine.id == member and machine.is_up and machine.disk_ms >= settings.election_ms
+        for machine in settings.members
+    )
 
 
 def _refuse_replay(start: int, end: int) -> list[Decision]:

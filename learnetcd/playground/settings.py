@@ -29,7 +29,7 @@ from learnetcd.text import count
 LATENCY_MS = 5
 """The one-way latency between two nearby members."""
 SLOW_MS = 100
-"""A disk, a distance or a write counts as slow from this duration on."""
+"""A disk, a distance or a write counts as slow if it takes at least this long."""
 LOAD = SetLoad(4, "counter")
 
 VALUES = {
@@ -70,34 +70,43 @@ class Settings:
     def of(world: World) -> Settings:
         """Read the settings that are in effect."""
         config = world.config(world.member_ids[0])
-        members = tuple(
-            MemberSettings(
-                id_, world.machine(id_).disk_ms[1], _distance_ms(world, id_), world.alive(id_)
-            )
-            for id_ in world.member_ids
-        )
+        members = []
+        for id_ in world.member_ids:
+            _, disk_ms = world.machine(id_).disk_ms
+            members.append(MemberSettings(id_, disk_ms, _distance_ms(world, id_), world.alive(id_)))
+        lost_per_thousand, *_ = world.network.fault_rates
         return Settings(
-            members,
-            world_queries.leader_of_latest_term(world),
-            tuple(sorted(world.cuts)),
-            world.network.fault_rates[0] // 10,
-            config.election_ticks * config.tick_ms,
+            members=tuple(members),
+            leader=world_queries.leader_of_latest_term(world),
+            cuts=tuple(sorted(world.cuts)),
+            loss_percent=lost_per_thousand // 10,
+            election_ms=config.election_ticks * config.tick_ms,
         )
 
     def start(self) -> Timeline:
         """A short run that elects the leader, and then gets the other settings and the load."""
         ids = tuple(member.id for member in self.members)
-        knobs = {"election_ticks": max(5, self.election_ms // 100), "step_down_on_removal": True}
-        knobs |= {"wait_for_disk": True, "snapshot_entries": 200, "keep_entries": 100}
+        knobs = {
+            "election_ticks": max(5, self.election_ms // 100),
+            "step_down_on_removal": True,
+            "wait_for_disk": True,
+            "snapshot_entries": 200,
+            "keep_entries": 100,
+        }
         setup = Setup(ids, profile="etcd-3.5", knobs=tuple(knobs.items()), network_ms=(5, 5))
         timeline = Timeline(setup.interactive())
-        for line in (f"elect S{self.leader if self.leader in ids else ids[0]}", "settle"):
+        leader = self.leader if self.leader in ids else ids[0]
+        for line in (f"elect S{leader}", "settle"):
             for decision in scene_commands.parse(line).plan(timeline.world):
                 timeline.decide(decision)
-        crashes = [Crash(member.id) for member in self.members if not member.is_up]
-        cuts = tuple(link for link in self.cuts if {*link} <= {*ids})
-        for decision in (*self.decisions(), *crashes, *([Cut(cuts)] if cuts else []), LOAD):
+        for decision in self.decisions():
             timeline.decide(decision)
+        for member in self.members:
+            if not member.is_up:
+                timeline.decide(Crash(member.id))
+        if cuts := tuple(link for link in self.cuts if set(link) <= set(ids)):
+            timeline.decide(Cut(cuts))
+        timeline.decide(LOAD)
         return timeline
 
     def decisions(self) -> Iterator[Decision]:
@@ -120,7 +129,8 @@ class Settings:
             if member.distance_ms != was.distance_ms:
                 yield f"S{member.id} moves"
             if member.is_up != was.is_up:
-                yield f"S{member.id} {'restarts' if member.is_up else 'crashes'}"
+                verb = "restarts" if member.is_up else "crashes"
+                yield f"S{member.id} {verb}"
         if self.cuts != old.cuts:
             yield "cut" if len(self.cuts) > len(old.cuts) else "healed"
         if self.loss_percent != old.loss_percent:
@@ -142,8 +152,11 @@ def title(world: World) -> str:
 
 def _distance_ms(world: World, member: int) -> int:
     """Half of the detour that a message between two other members would make through this one."""
+
+    def delay_ms(sender: int, receiver: int) -> int:
+        _, longest = world.network.delay((sender, receiver))
+        return longest
+
     a, b, *_ = (other for other in (1, 2, 3) if other != member)
-    to_a, to_b, direct = (
-        world.network.delay(link)[1] for link in ((member, a), (member, b), (a, b))
-    )
-    return max(0, (to_a + to_b - direct - LATENCY_MS) // 2)
+    detour_ms = delay_ms(member, a) + delay_ms(member, b) - delay_ms(a, b)
+    return max(0, (detour_ms - LATENCY_MS) // 2)

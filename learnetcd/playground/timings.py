@@ -83,37 +83,48 @@ class Timings:
     def forget(self, world: World, count: int = 50) -> None:
         """Keep only the latest writes, whose acknowledgments may still be on their way."""
         oldest = min(world.clients.pending, default=world.clients.last_id) - count
-        self._pending = {id_: one for id_, one in self._pending.items() if id_ > oldest}
+        self._pending = {id_: write for id_, write in self._pending.items() if id_ > oldest}
 
     def _note(self, world: World, message: Message, entry_stage: int, ack_stage: int) -> None:
         if isinstance(message, AppendEntries):
-            for entry in message.entries:
-                payload = entry.payload
-                command = payload and isinstance(payload, bytes) and decode_command(payload)
-                if isinstance(command, V3Command):
-                    known = self._pending.get(command.request_id)
-                    if known is None or known.leader != message.sender:
-                        known = Replication(message.sender, entry.index)
-                    self._pending[command.request_id] = known
-                    trip = known.trips.setdefault(message.receiver, [])
-                    if len(trip) == entry_stage:
-                        trip.append(world.now)
+            self._note_entries(message, entry_stage, world.now)
         elif isinstance(message, AppendEntriesReply) and not message.rejected:
-            for known in self._pending.values():
-                trip = known.trips.get(message.sender, [])
-                if len(trip) == ack_stage and known.index <= message.index:
-                    trip.append(world.now)
-                    self.acks.append(message)
+            self._note_ack(message, ack_stage, world.now)
+
+    def _note_entries(self, message: AppendEntries, stage: int, now: int) -> None:
+        for entry in message.entries:
+            if not entry.payload or not isinstance(entry.payload, bytes):
+                continue
+            command = decode_command(entry.payload)
+            if not isinstance(command, V3Command):
+                continue
+            replication = self._pending.get(command.request_id)
+            if replication is None or replication.leader != message.sender:
+                replication = Replication(message.sender, entry.index)
+                self._pending[command.request_id] = replication
+            trip = replication.trips.setdefault(message.receiver, [])
+            if len(trip) == stage:
+                trip.append(now)
+
+    def _note_ack(self, message: AppendEntriesReply, stage: int, now: int) -> None:
+        for replication in self._pending.values():
+            trip = replication.trips.get(message.sender, [])
+            if len(trip) == stage and replication.index <= message.index:
+                trip.append(now)
+                self.acks.append(message)
 
 
 def _timing(world: World, record: ClientRecord, replication: Replication) -> Timing:
-    leader, start, end = replication.leader, record.asked_at, record.answered_at
+    leader = replication.leader
+    start = record.asked_at
+    end = record.answered_at
     needed = majority(len(world.member(record.member).raft.configuration.voters)) - 1
     complete = {id_: trip for id_, trip in replication.trips.items() if len(trip) > RETURNED}
     followers = sorted(complete, key=lambda id_: complete[id_][RETURNED])[:needed]
     last = followers[-1] if followers else leader
     sent, received, acknowledged, returned = complete.get(last, [start] * 4)
-    fsync_ms, apply_ms = world.machine(leader).disk_ms[1], world.machine(leader).apply_ms[1]
+    _, fsync_ms = world.machine(leader).disk_ms
+    _, apply_ms = world.machine(leader).apply_ms
 
     def at_leader(text: str, ms: int) -> Part:
         """The leader's disk can explain a wait of a few fsyncs, but not a longer one."""
@@ -126,4 +137,5 @@ def _timing(world: World, record: ClientRecord, replication: Replication) -> Tim
         Part(f"S{last}'s disk", acknowledged - received, last),
         at_leader(f"S{leader}'s disk", end - returned),
     )
-    return Timing(start, end - start, leader, tuple(followers), tuple(p for p in parts if p.ms))
+    nonzero_parts = tuple(part for part in parts if part.ms)
+    return Timing(start, end - start, leader, tuple(followers), nonzero_parts)

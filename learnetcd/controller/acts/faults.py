@@ -105,7 +105,8 @@ def adjust_clock_rate(controller: Controller, by: int) -> None:
     position = max(0, min(len(CLOCK_RATES) - 1, CLOCK_RATES.index(now) + by))
     rate = CLOCK_RATES[position]
     session.skew(member.id, rate)
-    symbols = ["┼" if rate == 1000 else "─" for rate in CLOCK_RATES]
+    symbols = ["─"] * len(CLOCK_RATES)
+    symbols[CLOCK_RATES.index(1000)] = "┼"
     symbols[position] = "●"
     controller.notice = f"{member.name}'s clock: slow {''.join(symbols)} fast, ×{rate / 1000:g}"
 
@@ -117,7 +118,8 @@ def more(controller: Controller, text: str) -> None:
         controller.notice = settle_remark(text, controller.session.full().history.timeline.world)
         return
     action, rest = parse_extra_action(text)
-    session, member = controller.session, controller.member
+    session = controller.session
+    member = controller.member
     match action:
         case "pause":
             session.full().pause(member)

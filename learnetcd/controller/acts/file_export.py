@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 RECENT_STEPS = 60
 """How many recent steps a figure includes."""
 
-SCREENCAST, SHARE_CODE = "run.cast", "share.code"
+SCREENCAST = "run.cast"
+SHARE_CODE = "share.code"
 
 DESCRIPTIONS = {
     "space-time.svg": f"a space-time diagram of the last {RECENT_STEPS} steps",
@@ -42,7 +43,8 @@ DESCRIPTIONS = {
 
 def export(controller: Controller, text: str) -> None:
     """Write an export to a file and report its name."""
-    name, view = text.strip(), controller.session.view()
+    name = text.strip()
+    view = controller.session.view()
     if name not in available_exports(controller):
         raise unknown_name_error("export", name, available_exports(controller))
     content = render_export(controller, name, view.step)
@@ -82,16 +84,20 @@ def render_export(controller: Controller, name: str, step: int) -> str:
     subject, _, suffix = name.partition(".")
     form = "text" if suffix == "txt" else suffix
     picture = "" if subject == "run" else subject
-    first, of = max(1, step - RECENT_STEPS + 1) if picture else 1, ""
+    first = max(1, step - RECENT_STEPS + 1) if picture else 1
+    of = ""
     selected = controller.selected
     if picture == "causes" and selected is not None and selected.kind == "event":
-        first, step, of = selected.index, selected.index, str(selected.index)
+        first = selected.index
+        step = selected.index
+        of = str(selected.index)
     return exports.export(session, exports.ExportRequest(form, picture, first, step, of))
 
 
 def unused_path(controller: Controller, path: str) -> str:
     """Return `path`, or a numbered variant if that would overwrite a file that isn't ours."""
-    number, free = 1, path
+    number = 1
+    free = path
     while free not in controller.overwritable_files and Path(free).exists():
         number += 1
         free = f"{number}-{path}"

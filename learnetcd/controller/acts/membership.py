@@ -16,7 +16,8 @@ if TYPE_CHECKING:
     from learnetcd.controller.controller import Controller
 
 TWO_AT_ONCE = "two at once"
-SCENE, RULE_OFF = "two-membership-changes", "rule one-change off"
+SCENE = "two-membership-changes"
+RULE_OFF = "rule one-change off"
 
 
 def change_members(controller: Controller, text: str) -> None:
@@ -26,14 +27,15 @@ def change_members(controller: Controller, text: str) -> None:
         return
     controller.switch_run(build_unsafe_and_safe_branches())
     unsafe, safe = branch_names(controller)
-    verdicts = controller.session.full().compare(unsafe, safe).verdicts
-    controller.notice = f"{unsafe}: {verdicts[0]}. {safe}: {verdicts[1]}."
+    unsafe_verdict, safe_verdict = controller.session.full().compare(unsafe, safe).verdicts
+    controller.notice = f"{unsafe}: {unsafe_verdict}. {safe}: {safe_verdict}."
 
 
 def build_unsafe_and_safe_branches() -> Session:
     """Prepare the scene's run, plus a branch with the same commands but the rule left enabled."""
     session = Session.open(SCENE, api=SCENE_API)
-    beginning, script = session.view(), session.script()
+    beginning = session.view()
+    script = session.script()
     index = script.index(RULE_OFF)
     for line in script[:index]:
         session.act(line)
@@ -52,10 +54,9 @@ def build_unsafe_and_safe_branches() -> Session:
 
 def branch_names(controller: Controller) -> tuple[str, str]:
     """Return the names of the unsafe branch (the current one) and the safe one."""
-    here = controller.session.view().branch
-    return here, next(
-        branch.name for branch in controller.session.branches() if branch.parent == here
-    )
+    current = controller.session.view().branch
+    child = next(branch for branch in controller.session.branches() if branch.parent == current)
+    return current, child.name
 
 
 ACTIONS = {change_members.__name__: change_members}

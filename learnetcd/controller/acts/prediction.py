@@ -41,7 +41,8 @@ def predict(controller: Controller, text: str) -> None:
 
 def submit_answer(controller: Controller, letter: str) -> None:
     """Run until the outcome is known, and compare it with the user's answer."""
-    card, question = controller.card, controller.question
+    card = controller.card
+    question = controller.question
     if card is None or question is None or card.verdict:
         raise UserError("There is no open question. Press A to turn questions on.")
     index = ascii_uppercase.find(letter) if len(letter) == 1 else -1
@@ -54,22 +55,26 @@ def submit_answer(controller: Controller, letter: str) -> None:
     controller.card = PredictionCard(
         card.question, card.options, index, result.sentence, f"{controller.score}"
     )
-    controller.explanation, controller.explained_target = result.explanation, None
+    controller.explanation = result.explanation
+    controller.explained_target = None
 
 
 def show_next_question(controller: Controller) -> None:
     """Ask a question about the current state, if there is one that hasn't been asked yet."""
-    session, asked = controller.session, controller.asked_questions
-    show_question(controller, session.prediction(asked) if isinstance(session, Session) else None)
+    question = None
+    if isinstance(controller.session, Session):
+        question = controller.session.prediction(controller.asked_questions)
+    show_question(controller, question)
 
 
 def show_question(controller: Controller, question: Prediction | None) -> None:
     """Show a question, and pause until it is answered or skipped."""
-    controller.question, controller.card = question, None
+    controller.question = question
+    controller.card = None
     if question is not None:
         controller.asked_questions.add(question.key)
         controller.card = PredictionCard(
-            question.question, question.options, -1, "", f"{controller.score}"
+            question.question, question.options, answer=-1, verdict="", score=str(controller.score)
         )
         controller.pause()
 

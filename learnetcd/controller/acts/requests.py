@@ -33,20 +33,21 @@ def choose_member(controller: Controller, text: str) -> None:
     Real members have long IDs, so for them a digit selects by display position.
     """
     members = controller.session.view().members
-    found = [member.id for member in members if text in (str(member.id), member.name)]
-    if not found and members[0].name != member_name(members[0].id):
-        found = [member.id for position, member in enumerate(members, 1) if str(position) == text]
-    if not found:
+    ids = [member.id for member in members if text in (str(member.id), member.name)]
+    if not ids and members[0].name != member_name(members[0].id):
+        ids = [member.id for position, member in enumerate(members, 1) if str(position) == text]
+    if not ids:
         names = ", ".join(member.name for member in members)
         raise UserError(f"There is no member {text}. The members are {names}.")
-    controller.select(Target("member", member=found[0]))
+    controller.select(Target("member", member=ids[0]))
 
 
 def put(controller: Controller, text: str) -> None:
     """Send a put request to the selected member."""
     session = controller.session.full()
     key, value, options = parse_key_value(text)
-    controller.last_key, member = key, member_name(controller.member)
+    controller.last_key = key
+    member = member_name(controller.member)
     if not options:
         request_id = session.put(controller.member, key, value, api=session.user_api)
     else:
@@ -84,14 +85,16 @@ def etcdctl(controller: Controller, text: str) -> None:
 
 def get(controller: Controller, text: str) -> None:
     """Get or watch a key on the selected member."""
-    session, member = controller.session.full(), controller.member
+    session = controller.session.full()
+    member = controller.member
     key, read = parse_key_and_read_mode(text, controller.last_key)
     controller.last_key = key
     api = session.api_for(key, session.user_api) if read in V2_READS else session.user_api
     if read in ("watch", "stream"):
         request_id = session.watch(member, key, stream=read == "stream", api=api)
     else:
-        read = read or ("linearizable" if api == V3 else "local")
+        if not read:
+            read = "linearizable" if api == V3 else "local"
         is_linearizable = api == V3 and READ_MODES[read] is not ReadKind.LOCAL
         can_read = any(other.id == member and other.alive for other in session.view().members)
         if is_linearizable and can_read and session.append_first_entry():
@@ -125,10 +128,10 @@ def watch(controller: Controller, text: str) -> None:
 
 def glossary(controller: Controller, text: str) -> None:
     """Look up a term in the glossary."""
-    found = search(text, ENTRIES, lambda entry: entry.meaning)
-    if not found:
+    entries = search(text, ENTRIES, lambda entry: entry.meaning)
+    if not entries:
         raise unknown_name_error("glossary term", text, GLOSSARY)
-    controller.notice = f"{found[0].name}: {found[0].meaning}"
+    controller.notice = f"{entries[0].name}: {entries[0].meaning}"
 
 
 ACTIONS = {

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from learnetcd.controller.differences import DIFFERENCES
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session.opening import SCENE_API
+from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.text import user_path
 
@@ -46,7 +47,8 @@ def rule(controller: Controller, text: str) -> None:
     if text not in rules:
         raise unknown_name_error("rule", text, rules)
     controller.session.full().set_rule(text, not rules[text].on)
-    controller.notice = f"{text} is {'disabled' if rules[text].on else 'enabled'}."
+    state = "disabled" if rules[text].on else "enabled"
+    controller.notice = f"{text} is {state}."
 
 
 def profile(controller: Controller, text: str) -> None:
@@ -99,23 +101,32 @@ def past(controller: Controller, text: str) -> None:
     Branches created in the past are preserved for the next visit.
     """
     if controller.session.is_live or controller.live_session is None:
-        past, previous = controller.session.past(), controller.past_session
-        if isinstance(past, Session) and previous is not None:
-            previous.switch_to_session(past)
-            past = previous
-        controller.set_session(past)
-        if not controller.notice:
-            controller.notice = (
-                "This is a simulation of the past: rewind, experiment, ask why. v returns to the "
-                "real members."
-            )
+        _enter_past(controller)
     else:
-        if isinstance(controller.session, Session):
-            controller.past_session = controller.session
-        controller.set_session(controller.live_session)
-        controller.notice = "You are back at the real members."
-        if controller.past_session is not None and controller.past_session.unsaved:
-            controller.notice += " Your branches are kept; press v to return to them."
+        _leave_past(controller, controller.live_session)
+
+
+def _enter_past(controller: Controller) -> None:
+    session = controller.session.past()
+    previous = controller.past_session
+    if isinstance(session, Session) and previous is not None:
+        previous.switch_to_session(session)
+        session = previous
+    controller.set_session(session)
+    if not controller.notice:
+        controller.notice = (
+            "This is a simulation of the past: rewind, experiment, ask why. v returns to the "
+            "real members."
+        )
+
+
+def _leave_past(controller: Controller, live_session: ReadableSession) -> None:
+    if isinstance(controller.session, Session):
+        controller.past_session = controller.session
+    controller.set_session(live_session)
+    controller.notice = "You are back at the real members."
+    if controller.past_session is not None and controller.past_session.unsaved:
+        controller.notice += " Your branches are kept; press v to return to them."
 
 
 ACTIONS = {

@@ -73,7 +73,8 @@ def take(controller: Controller, text: str) -> None:
 
 def run(controller: Controller, text: str) -> None:
     """Run or pause."""
-    controller.running, controller.goal = not controller.running, ""
+    controller.running = not controller.running
+    controller.goal = ""
 
 
 def faster(controller: Controller, text: str) -> None:
@@ -97,7 +98,9 @@ def until(controller: Controller, text: str) -> None:
     if reached.came_true:
         controller.notice = reached.sentence
         return
-    controller.running, controller.goal, controller.goal_left_ms = True, text, MAX_WAIT_MS
+    controller.running = True
+    controller.goal = text
+    controller.goal_left_ms = MAX_WAIT_MS
     controller.notice = f"Running until {text}. Press space to stop."
 
 
@@ -116,7 +119,8 @@ def redo(controller: Controller, text: str) -> None:
 def seek(controller: Controller, text: str) -> None:
     """Go to a step on the current branch."""
     controller.pause()
-    session, target_step = controller.session, parse_number(text, "The step")
+    session = controller.session
+    target_step = parse_number(text, "The step")
     if controller.is_loading and session.full().replayed_to < target_step <= session.view().length:
         seek_when_loaded(controller, target_step)
     else:

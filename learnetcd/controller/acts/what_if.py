@@ -40,7 +40,8 @@ def show_loss(controller: Controller, text: str) -> None:
     member, index = _entry_to_lose(session, controller.selected)
     timeline = session.history.timeline
     decisions = plan_loss(timeline.world, member, index)
-    winner = [one.member for one in decisions if isinstance(one, Campaign)][-1]
+    campaigns = [decision for decision in decisions if isinstance(decision, Campaign)]
+    winner = campaigns[-1].member
     step = timeline.step
     controller.pause()
     session.execute_each(decisions)
@@ -49,7 +50,7 @@ def show_loss(controller: Controller, text: str) -> None:
 
 
 def offers_loss(controller: Controller, explained: Target | None = None) -> bool:
-    """Whether "Why?" has a loss to show: for an entry that it explains, or else at a table."""
+    """Whether the explained entry can be lost or, without one, any entry in a table of logs."""
     session = controller.session
     if not isinstance(session, Session):
         return False
@@ -63,24 +64,23 @@ def offers_loss(controller: Controller, explained: Target | None = None) -> bool
             return False
     except UserError:
         return False
-    return any(one.fate == "can be lost" for one in ranges)
+    return any(entries.fate == "can be lost" for entries in ranges)
 
 
 def _entry_to_lose(session: Session, selected: Target | None) -> tuple[int, int]:
-    """The selected entry or member's, or else the one with the most copies, as (member, index)."""
+    """Choose a (member, index) from the selection, or else the unsafe entry with most copies."""
     ranges = outlook_of(session.history.timeline.world).ranges
     if selected and selected.kind == "entry":
         return selected.member, selected.index
-    at_risk = [one for one in ranges if one.fate == "can be lost"]
-    for one in at_risk:
-        if selected and selected.kind == "member" and selected.member in one.holders:
-            return selected.member, one.first
+    if all(entries.fate == "safe" for entries in ranges):
+        raise UserError("No entry can be lost.")
+    at_risk = [entries for entries in ranges if entries.fate == "can be lost"]
     if not at_risk:
-        is_certain = all(one.fate == "safe" for one in ranges)
-        raise UserError(
-            "No entry can be lost." if is_certain else "No run was found that loses one."
-        )
-    most_copied = max(at_risk, key=lambda one: len(one.holders))
+        raise UserError("No run was found that loses one.")
+    for entries in at_risk:
+        if selected and selected.kind == "member" and selected.member in entries.holders:
+            return selected.member, entries.first
+    most_copied = max(at_risk, key=lambda entries: len(entries.holders))
     return most_copied.holders[0], most_copied.first
 
 
