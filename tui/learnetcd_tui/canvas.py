@@ -85,7 +85,9 @@ class Line:
         """Pad or truncate the line to exactly `width` columns."""
         if self.width <= width:
             return self.pad_to(width)
-        spans, self.spans, self.width = self.spans, [], 0
+        spans = self.spans
+        self.spans = []
+        self.width = 0
         for span in spans:
             room = min(width - self.width, width_of(span.text))
             self.add(fit(span.text, room), span.style, span.target)
@@ -150,9 +152,15 @@ def last_lines(
     while index > 0 and len(lines) < height:
         index -= 1
         lines = draw(index) + lines
-    is_cut = len(lines) > height
-    if selected is None or selected >= count or selected >= index + is_cut:
+    first_whole_item = index + 1 if len(lines) > height else index
+    if selected is None or selected >= count or selected >= first_whole_item:
         return lines[-height:]
+    return _lines_around(selected, count, draw, height)
+
+
+def _lines_around(
+    selected: int, count: int, draw: Callable[[int], list[Line]], height: int
+) -> list[Line]:
     below: list[Line] = []
     index = selected
     while index < count and len(below) <= height // 2:  # reserve half for what follows
@@ -170,7 +178,8 @@ def last_lines(
 def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:
     """Return the visible lines after scrolling; the last one says how many more follow."""
     skip = min(skip, max(0, len(lines) - height))
-    visible, below = lines[skip : skip + height], len(lines) - skip - height
+    visible = lines[skip : skip + height]
+    below = len(lines) - skip - height
     if below > 0 and visible:
         visible[-1] = Line(f" ↓ {below + 1} more lines", "key")
     return visible
@@ -178,4 +187,4 @@ def visible_lines(lines: list[Line], skip: int, height: int) -> list[Line]:
 
 def fill(lines: list[Line], height: int) -> list[Line]:
     """Pad or truncate to exactly `height` lines."""
-    return [*lines[:height], *([Line()] * (height - len(lines)))]
+    return lines[:height] + [Line()] * (height - len(lines))

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import os
 import signal
 import sys
 from collections.abc import Iterable
@@ -48,7 +49,9 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
         narrate_data_files(screen, sys.stdin)
         return 0
     application = DataFilesApplication(screen, light=args.light, ascii_only=is_ascii_only())
-    return application.run() or (70 if application.return_code else 0)
+    if code := application.run():
+        return code
+    return os.EX_SOFTWARE if application.return_code else 0
 
 
 class DataFilesApplication(SinglePaneApp):
@@ -81,8 +84,10 @@ class DataFilesApplication(SinglePaneApp):
             await super().on_event(event)
         elif event.key in ("ctrl+c", "ctrl+q"):
             self.exit(0)
+        elif event.is_printable and event.character:
+            self.press(event.character)
         else:
-            self.press(event.character if event.is_printable and event.character else event.key)
+            self.press(event.key)
 
     def on_paste(self, event: events.Paste) -> None:
         """Type pasted text if a prompt is open."""
@@ -96,7 +101,8 @@ class DataFilesApplication(SinglePaneApp):
 
     def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
         """Step or scroll with the mouse wheel."""
-        self.press("right" if event.lines > 0 else "left")
+        key = "right" if event.lines > 0 else "left"
+        self.press(key)
 
 
 def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:
@@ -107,7 +113,9 @@ def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:
         if not screen.browser.pictures:
             return
         screen.page = []
-        screen.press(key.lower() if len(key) > 1 else key or "right")
+        if len(key) > 1:
+            key = key.lower()
+        screen.press(key or "right")
         if screen.prompt:
             screen.typed = argument
             screen.press("enter")
@@ -117,7 +125,8 @@ def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:
 
 
 def _print_state(screen: DataFilesScreen) -> None:
-    browser, lines = screen.browser, screen.page or [screen.notice]
+    browser = screen.browser
+    lines = screen.page or [screen.notice]
     if not any(lines):
         lines = [f"{browser.picture.caption(browser.item)} {browser.picture.note(browser.item)}"]
     print("\n".join(printable(line.rstrip()) for line in lines), flush=True)

@@ -32,15 +32,16 @@ def hex_dump(pieces: Sequence[PieceView], width: int, target: Target | None = No
     lines = []
     for data, name, text, is_default in hex_dump_rows(pieces):
         visible = b"" if text == REDACTED else data
-        rows = [
-            visible[at : at + bytes_per_row] for at in range(0, len(visible), bytes_per_row)
-        ] or [b""]
+        offsets = range(0, len(visible), bytes_per_row)
+        rows = [visible[offset : offset + bytes_per_row] for offset in offsets] or [b""]
+        name_style = "dim" if is_default else "strong"
+        text_style = "dim" if is_default else ""
         more = f" … {len(data)} bytes" if len(rows) > MAX_ROWS else ""
         for number, row in enumerate(rows[:MAX_ROWS]):
             line = Line("   ", "", target).cell(row.hex(" "), 3 * bytes_per_row, "durable", target)
             if number == 0:
-                line.cell(name + " ", 18, "dim" if is_default else "strong", target)
-                line.add(fit(text, width - line.width), "dim" if is_default else "", target)
+                line.cell(name + " ", 18, name_style, target)
+                line.add(fit(text, width - line.width), text_style, target)
             elif number == MAX_ROWS - 1:
                 line.add(more, "dim", target)
             lines.append(line)
@@ -51,24 +52,21 @@ def hex_dump_rows(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str
     """Yield each row's bytes, name and text, merging long runs of default-valued fields."""
 
     def kind(piece: PieceView) -> tuple[bool, str]:
-        return piece.says_nothing, piece.name.rpartition(".")[0] if piece.says_nothing else ""
+        if not piece.says_nothing:
+            return False, ""
+        parent, _, _ = piece.name.rpartition(".")
+        return True, parent
 
-    for (is_default, _), found in groupby(pieces, kind):
-        group = list(found)
+    for (is_default, _), run in groupby(pieces, kind):
+        group = list(run)
         if not is_default or len(group) <= MAX_UNMERGED_FIELDS:
-            yield from (
-                (piece.data, indent_field_name(piece.name), piece.text, is_default)
-                for piece in group
-            )
+            for piece in group:
+                yield piece.data, indent_field_name(piece.name), piece.text, is_default
             continue
         names = ", ".join(piece.name.rpartition(".")[2] for piece in group)
         data = b"".join(piece.data for piece in group)
-        yield (
-            data,
-            f"{indent_field_name(group[0].name)} ...",
-            f"zero, false or empty: {names}",
-            True,
-        )
+        label = f"{indent_field_name(group[0].name)} ..."
+        yield data, label, f"zero, false or empty: {names}", True
 
 
 def indent_field_name(name: str) -> str:

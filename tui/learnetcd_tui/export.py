@@ -18,7 +18,9 @@ from learnetcd.figures.stage.stage_animation import animation
 from learnetcd.session.session import Session
 from learnetcd.widgets.stage_page import render_stage_page
 
-CAST, HTML, ANIMATION = "cast", "html", "animation"
+CAST = "cast"
+HTML = "html"
+ANIMATION = "animation"
 STAGES = {HTML: render_stage_page, ANIMATION: animation}
 
 

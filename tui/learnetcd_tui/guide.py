@@ -98,7 +98,8 @@ class Guide:
         position = max(0, min(self.position + by, len(self.pages) - 1))
         if position == self.position:
             return None
-        self.position, self.verdict = position, ""
+        self.position = position
+        self.verdict = ""
         return self.page.open_session() if self.page.open_session else None
 
     def check_run(self, session: Session) -> None:

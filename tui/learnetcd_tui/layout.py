@@ -19,6 +19,10 @@ Heights = tuple[int, int, int]
 """The members pane's ideal height, its height without gaps, and its minimum height."""
 
 MIN_SIZE = (60, 16)
+TWO_COLUMN_WIDTH = 110
+THREE_COLUMN_WIDTH = 170
+MAX_GUIDE_WIDTH = 64
+
 NARROW_TABS = (
     (
         "next",
@@ -81,8 +85,9 @@ def lay_out(
     """Lay out all panes; in each group of tabs, the most recently viewed pane is visible."""
     if is_too_small(width, height):
         return PaneLayout({"over": Rect(0, 0, width, height)}, ((),))
-    if guided and width >= 110:
-        return lay_out_with_guide(min(64, width * 2 // 5), width, height, members, recent)
+    if guided and width >= TWO_COLUMN_WIDTH:
+        left = min(MAX_GUIDE_WIDTH, width * 2 // 5)
+        return lay_out_with_guide(left, width, height, members, recent)
     bottom = {
         "header": Rect(0, 0, width, 1),
         "timeline": Rect(0, height - 3, width, 1),
@@ -90,12 +95,13 @@ def lay_out(
         "footer": Rect(0, height - 1, width, 1),
     }
     body = Rect(0, 1, width, height - 4)
-    if width < 110:
+    if width < TWO_COLUMN_WIDTH:
         groups = ((*NARROW_TABS[0], "guide"),) if guided else NARROW_TABS
         rects = narrow_layout(body, members, front_tab(groups[0], recent))
         return PaneLayout(bottom | rects, groups)
-    if width < 170:
-        rects = two_column_layout(body, members, 34 if width < 140 else 44)
+    if width < THREE_COLUMN_WIDTH:
+        side = 34 if width < 140 else 44
+        rects = two_column_layout(body, members, side)
         bring_tabs_to_front(rects, MEDIUM_TABS, recent)
         return PaneLayout(bottom | rects, MEDIUM_TABS)
     third = min(76, width // 3)
@@ -113,8 +119,8 @@ def lay_out_stage(width: int, height: int, side: str = "") -> PaneLayout:
         return PaneLayout({"over": Rect(0, 0, width, height)}, ((),))
     if not side:
         return PaneLayout({"stage": Rect(0, 0, width, height)}, ((),))
-    if width >= 110:
-        left = min(64, width - 76)
+    if width >= TWO_COLUMN_WIDTH:
+        left = min(MAX_GUIDE_WIDTH, width - 76)
         rects = {side: Rect(0, 0, left, height), "stage": Rect(left, 0, width - left, height)}
     else:
         top = max(12, height * 3 // 5)
@@ -136,7 +142,8 @@ def lay_out_with_guide(
 
 def is_too_small(width: int, height: int) -> bool:
     """Whether the terminal is too small for the panes."""
-    return width < MIN_SIZE[0] or height < MIN_SIZE[1]
+    min_width, min_height = MIN_SIZE
+    return width < min_width or height < min_height
 
 
 def front_tab(group: tuple[str, ...], recent: tuple[str, ...]) -> str:
@@ -155,15 +162,22 @@ def bring_tabs_to_front(
 def narrow_layout(body: Rect, members: Heights, tab: str) -> dict[str, Rect]:
     """Put the members above a single tab; the first tab holds two panes side by side."""
     above = members_height(body, members, min_below=MIN_TAB_HEIGHTS.get(tab, 6))
-    y, rest = body.y + above, body.height - above
+    y = body.y + above
+    rest = body.height - above
     rects = {"members": Rect(0, body.y, body.width, above)}
     if tab == "next":
-        side = 26 if body.width < 76 else 34 if body.width < 90 else 40
+        side = _next_pane_width(body.width)
         rects["next"] = Rect(body.width - side, y, side, rest)
         rects["story"] = Rect(0, y, body.width - side, rest)
     else:
         rects[tab] = Rect(0, y, body.width, rest)
     return rects
+
+
+def _next_pane_width(width: int) -> int:
+    if width < 76:
+        return 26
+    return 34 if width < 90 else 40
 
 
 def two_column_layout(body: Rect, members: Heights, side: int) -> dict[str, Rect]:

@@ -60,7 +60,9 @@ class LineEditor:
 
     def move_to(self, position: int) -> None:
         """Put the cursor after this many characters."""
-        self.before, self.after = self.text[:position], self.text[position:]
+        text = self.text
+        self.before = text[:position]
+        self.after = text[position:]
 
 
 def without_last_word(text: str) -> str:

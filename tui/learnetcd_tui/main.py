@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import os
 import signal
 import sys
 import time
@@ -106,7 +107,7 @@ def run_narrated(session: ReadableSession) -> int:
             lambda text: print(printable(text), flush=True),
         )
     except KeyboardInterrupt:
-        return 130
+        return recovery.EXIT_CODES[signal.SIGINT]
     return 0
 
 
@@ -129,7 +130,8 @@ def run_on_screen(
     from learnetcd_tui.app import Application
     from learnetcd_tui.app.state import BACK_TO_STAGE
 
-    controller, stage = create_controller(session), starts_on_stage(view)
+    controller = create_controller(session)
+    stage = starts_on_stage(view)
     if not stage and view is None and not (controller.notice or controller.on_call):
         controller.notice = BACK_TO_STAGE
     application = Application(
@@ -157,7 +159,7 @@ def run_application(application: Application) -> int:
         code = application.run()
     if code is None:  # the browser was closed, or Textual reported a bug
         application.recovery_file = recovery.save_recovery_file(application.controller.session)
-        code = 70 if application.return_code else 0
+        code = os.EX_SOFTWARE if application.return_code else 0
     with contextlib.suppress(OSError):  # the terminal may be gone
         if application.recovery_file is not None:
             print(f"The run was saved to {application.recovery_file}", file=sys.stderr)

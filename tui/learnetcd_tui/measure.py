@@ -136,18 +136,22 @@ async def press(pilot: Pilot[int], key: str) -> KeyLatency:
     """Press a key and wait until the application is idle."""
     terminal = pilot.app._driver
     assert isinstance(terminal, TimingDriver)
-    began, cpu_began = perf_counter(), process_time()
+    began = perf_counter()
+    cpu_began = process_time()
     terminal.send_message(key_event(key))
     await pilot.pause()
-    seconds, cpu_seconds = max(terminal.drawn_at, began) - began, process_time() - cpu_began
+    seconds = max(terminal.drawn_at, began) - began
+    cpu_seconds = process_time() - cpu_began
     return KeyLatency(key, 1000 * seconds, 1000 * cpu_seconds)
 
 
 def key_event(label: str) -> events.Key:
     """Build the event that a terminal would send; for example, `.` is `full_stop`."""
+    if len(label) > 1:
+        return events.Key(label, None)
     key = key_of_label(label)
-    if len(label) > 1 or key is None:
-        return events.Key(label, label if len(label) == 1 else None)
+    if key is None:
+        return events.Key(label, label)
     return events.Key(key.keys.split(",")[0], label)
 
 
@@ -171,7 +175,8 @@ def time_first_frame() -> float:
     """Start `learnetcd tui` twice, and return the second start's CPU time up to its first frame."""
     command = [sys.executable, "-m", "learnetcd", "tui", "--view", "stage"]
     variables = os.environ | {"TEXTUAL_DRIVER": f"{__name__}:{FirstFrameDriver.__name__}"}
-    return [float(output_of(command, variables)) for _ in range(2)][-1]
+    output_of(command, variables)  # warms the caches
+    return float(output_of(command, variables))
 
 
 if __name__ == "__main__":

@@ -66,7 +66,8 @@ def parse_keys(line: str) -> Iterator[tuple[Key, str]]:
     """Yield a line's keys with their arguments: `P x=1` is one key, and `2 K` is two."""
     while line:
         label, _, rest = line.partition(" ")
-        key, rest = key_of_label(label), rest.strip()
+        key = key_of_label(label)
+        rest = rest.strip()
         if key is None:
             raise UserError(f"Unknown key {label!r}. F1 lists all keys.")
         is_answer = key.action == "predict" and len(rest) == 1
@@ -105,19 +106,19 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
     if key.action in ("why", "compare_reads") and controller.explanation is not None:
         emit(controller.explanation.title)
         for symbol, sentence, citation in controller.explanation.lines:
-            emit(f"{symbol} {sentence}" + (f" [{citation}]" if citation else ""))
+            source = f" [{citation}]" if citation else ""
+            emit(f"{symbol} {sentence}{source}")
 
 
 def print_changes(controller: Controller, before: ClusterView, emit: Callable[[str], None]) -> None:
     """Print the sentences for the new steps, the state lines, and the controller's notice."""
     view = controller.session.view()
-    is_further = view.step > before.step and view.branch == before.branch
-    if is_further:
+    if view.step > before.step and view.branch == before.branch:
         for narration in controller.narration(before.step + 1, view.step):
             emit(with_citation(narration))
+        print_state(controller, emit)
     elif (view.step, view.branch) != (before.step, before.branch):
         emit(f"At step {view.step} of branch {view.branch}.")
-    if (view.step, view.branch) != (before.step, before.branch):
         print_state(controller, emit)
     if controller.notice:
         emit(controller.notice)
@@ -153,7 +154,8 @@ def print_keys(emit: Callable[[str], None]) -> None:
         emit(f"{title}:")
         for key in KEYS:
             if key.group == group:
-                emit(f"  {key.label}: {key.help}" + (f" ({key.prompt})" if key.prompt else ""))
+                prompt = f" ({key.prompt})" if key.prompt else ""
+                emit(f"  {key.label}: {key.help}{prompt}")
 
 
 def print_pane(controller: Controller, name: str, emit: Callable[[str], None]) -> None:
@@ -169,11 +171,11 @@ def print_pane(controller: Controller, name: str, emit: Callable[[str], None]) -
 
 def print_invariants(controller: Controller, emit: Callable[[str], None]) -> None:
     """Print whether each invariant holds, with the details of any violation."""
-    if not (invariants := controller.session.invariants()):
+    invariants = controller.session.invariants()
+    if not invariants:
         emit(unchecked_reason(controller.view_state().view))
     for invariant in invariants:
-        emit(
-            f"VIOLATED {invariant.title}: {invariant.violation}"
-            if invariant.violation
-            else f"holds: {invariant.title}"
-        )
+        if invariant.violation:
+            emit(f"VIOLATED {invariant.title}: {invariant.violation}")
+        else:
+            emit(f"holds: {invariant.title}")

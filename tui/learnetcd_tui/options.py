@@ -8,7 +8,7 @@ import os
 import re
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -28,6 +28,21 @@ from learnetcd_tui.preferences import starts_on_stage
 
 LARGE_RECORDING_BYTES = 2_000_000
 """The size at which a recording takes about a second to read."""
+
+CLUSTER_OPTIONS = (
+    "scene",
+    "recording",
+    "live",
+    "members",
+    "profile",
+    "seed",
+    "size",
+    "data",
+    "step",
+    "own",
+    "proxy",
+)
+"""The options that describe a cluster to open, and therefore conflict with `--attach`."""
 
 
 def open_session(args: argparse.Namespace) -> ReadableSession:
@@ -54,17 +69,14 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         if args.step is not None:
             session.seek(args.step)
         return session
-    given = {
-        name: value
-        for name in ("members", "profile", "seed")
-        if (value := getattr(args, name, None)) is not None
-    }
+    options = {name: getattr(args, name, None) for name in ("members", "profile", "seed")}
+    given = {name: value for name, value in options.items() if value is not None}
     is_plain_scene = args.scene and not (given or student_code or args.narrate)
     if is_plain_scene and starts_on_stage(getattr(args, "view", "inspect")):
         from learnetcd.stage import Stage
 
         return Stage.open(args.scene, api=SCENE_API).session
-    # Scripts for `--narrate` count on their steps, and a student's functions on the plain profile.
+    # Scripts for `--narrate` rely on exact step numbers, and student code needs the plain profile.
     is_script = args.narrate and not (sys.stdin and sys.stdin.isatty())
     if not (args.scene or student_code or is_script):
         size = given.pop("members", 3)
@@ -94,10 +106,14 @@ def announce_large_recording(recording: str) -> None:
 
 def parse_members(text: str | None) -> list[int]:
     """Parse a list of members such as `S1,S3`."""
-    matches = [re.fullmatch(r"[Ss]?([1-7])", word) for word in (text or "").split(",") if word]
-    if not all(matches):
-        raise UserError(f"--impl-members expects members such as S1 or S1,S3, not {text!r}.")
-    return [int(match[1]) for match in matches if match]
+    words = text.split(",") if text else []
+    members = []
+    for word in filter(None, words):
+        match = re.fullmatch(r"[Ss]?([1-7])", word)
+        if match is None:
+            raise UserError(f"--impl-members expects members such as S1 or S1,S3, not {text!r}.")
+        members.append(int(match[1]))
+    return members
 
 
 def open_live_session(args: argparse.Namespace) -> Session:
@@ -108,15 +124,18 @@ def open_live_session(args: argparse.Namespace) -> Session:
 
     wall_ms = time.time_ns() // 1_000_000
     scene = real_scene(args.scene) if args.scene else None
-    profile = args.profile or (scene.setup.profile if scene else "etcd-3.3")
+    default_profile = scene.setup.profile if scene else "etcd-3.3"
+    profile = args.profile or default_profile
     if profile not in PROFILES:
         raise unknown_name_error("profile", profile, PROFILES)
     seed = wall_ms if args.seed is None else args.seed
     size = args.size if scene is None or args.size else len(scene.setup.members)
-    stop_at = getattr(args, "stop_at", None)
-    start: Callable[..., LiveSession] = (
-        partial(FilteredSession, stop_at=stop_at) if stop_at else LiveSession
-    )
+    api = None
+    if scene is None:
+        api = V2 if args.proxy else V3  # the proxy forwards only v2
+    start: Callable[..., LiveSession] = LiveSession
+    if stop_at := getattr(args, "stop_at", None):
+        start = partial(FilteredSession, stop_at=stop_at)
     session = start(
         size,
         args.data,
@@ -124,7 +143,7 @@ def open_live_session(args: argparse.Namespace) -> Session:
         profile=profile,
         scene=scene,
         proxy=args.proxy,
-        api=None if scene else V2 if args.proxy else V3,  # the proxy forwards only v2
+        api=api,
         wall_ms=wall_ms,
     )
     try:
@@ -164,31 +183,44 @@ def has_no_session_options(args: argparse.Namespace) -> bool:
 
 def reject_conflicting_options(args: argparse.Namespace) -> None:
     """Reject conflicting options with a message that says what to do."""
-    others = ["scene", "recording", "live", "members", "profile", "seed", "size", "data", "step"]
-    others += ["own", "proxy"]
     if getattr(args, "stop_at", None) and not args.live:
         raise UserError("--stop-at is for real members: add --live.")
-    if args.attach and (wrong := [name for name in others if getattr(args, name)]):
+    if args.attach and (wrong := _options_given(args, CLUSTER_OPTIONS)):
         raise UserError(
             f"{flag_for_attribute(wrong[0])} cannot be used with --attach, because those "
             "servers are already running."
         )
     if args.live:
-        names = ("recording", "members", "own")
-        wrong = [name for name in names if getattr(args, name)]
-        if wrong:
-            hint = "Use --size instead." if wrong == ["members"] else "Use one or the other."
-            if wrong == ["own"]:
-                hint = "Real members run only the reference implementation."
-            raise UserError(f"{flag_for_attribute(wrong[0])} cannot be used with --live. {hint}")
-    elif args.proxy or args.size is not None or args.data is not None:
-        name = "proxy" if args.proxy else "size" if args.size is not None else "data"
-        raise UserError(f"{flag_for_attribute(name)} requires --live.")
-    if not args.attach and (wrong := [name for name in credentials.FLAGS if getattr(args, name)]):
+        _reject_simulator_options(args)
+    elif args.proxy:
+        raise UserError("--proxy requires --live.")
+    elif args.size is not None:
+        raise UserError("--size requires --live.")
+    elif args.data is not None:
+        raise UserError("--data-dir requires --live.")
+    if not args.attach and (wrong := _options_given(args, credentials.FLAGS)):
         name = wrong[0].replace("_", "-")
         raise UserError(f"--{name} requires --attach.")
     if args.own_at and not args.own:
         raise UserError("--impl-members requires --impl FILE.")
+
+
+def _reject_simulator_options(args: argparse.Namespace) -> None:
+    wrong = _options_given(args, ("recording", "members", "own"))
+    match wrong:
+        case []:
+            return
+        case ["members"]:
+            hint = "Use --size instead."
+        case ["own"]:
+            hint = "Real members run only the reference implementation."
+        case _:
+            hint = "Use one or the other."
+    raise UserError(f"{flag_for_attribute(wrong[0])} cannot be used with --live. {hint}")
+
+
+def _options_given(args: argparse.Namespace, names: Iterable[str]) -> list[str]:
+    return [name for name in names if getattr(args, name)]
 
 
 def flag_for_attribute(destination: str) -> str:

@@ -85,7 +85,8 @@ class Pane(Widget):
         """Draw the pane, and refresh the rows that have changed."""
         lines = self.draw_lines(picture, layout)
         if light != self.light or len(lines) != len(self.lines):
-            self.light, self.lines = light, lines
+            self.light = light
+            self.lines = lines
             self.refresh()
             return
         changed = [y for y, line in enumerate(lines) if line != self.lines[y]]
@@ -112,7 +113,8 @@ class Pane(Widget):
         segments = []
         for style, spans in groupby(self.lines[y].spans, key=lambda span: span.style):
             text = "".join(span.text for span in spans)
-            text = text.translate(ASCII) if self.ascii else text
+            if self.ascii:
+                text = text.translate(ASCII)
             segments.append(Segment(text, style_of(style, self.light)))
         return Strip(segments, self.lines[y].width)
 
@@ -175,11 +177,15 @@ def tab_names(name: str, contents: dict[str, PaneSpec], layout: PaneLayout) -> t
 def add_title(line: Line, content: PaneSpec, is_visible: bool, picture: Picture) -> None:
     """Add a name, in capitals if the pane is visible; jump mode capitalizes only its letter."""
     target = Target("tab", name=content.name)
-    text = content.title.upper() if is_visible else content.title
+    has_focus = is_visible and picture.focus == content.name
     if picture.jumping:
         text = content.title.replace(content.letter, content.letter.upper(), 1)
-    has_focus = is_visible and picture.focus == content.name
-    style = "focus" if has_focus else "title" if is_visible else "dim"
-    if picture.jumping:
         style = "key"
-    line.add(f"▸{text}" if has_focus else f" {text}", style, target)
+    elif is_visible:
+        text = content.title.upper()
+        style = "focus" if has_focus else "title"
+    else:
+        text = content.title
+        style = "dim"
+    pointer = "▸" if has_focus else " "
+    line.add(pointer + text, style, target)

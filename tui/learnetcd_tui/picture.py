@@ -37,4 +37,5 @@ class Picture(ViewState):
     @staticmethod
     def of(state: ViewState) -> Picture:
         """The view state, with the TUI's own state at its defaults."""
-        return Picture(**{one.name: getattr(state, one.name) for one in fields(ViewState)})
+        names = [attribute.name for attribute in fields(ViewState)]
+        return Picture(**{name: getattr(state, name) for name in names})

@@ -39,4 +39,6 @@ def load_preferences() -> Preferences:
 
 def starts_on_stage(view: str | None) -> bool:
     """Whether to start on the stage: as requested, or else as the user last chose."""
-    return view == "stage" if view else not load_preferences().get("inspect")
+    if view:
+        return view == "stage"
+    return not load_preferences().get("inspect")

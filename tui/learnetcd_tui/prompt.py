@@ -29,7 +29,9 @@ class Prompt:
 
     def open(self, key: Key, on_submit: Callable[[str], None]) -> None:
         """Prompt for a key's argument, which `on_submit` receives."""
-        self.key, self.editor, self.on_submit = key, LineEditor(), on_submit
+        self.key = key
+        self.editor = LineEditor()
+        self.on_submit = on_submit
 
     def submit(self) -> None:
         """Close the prompt, and act on its text."""

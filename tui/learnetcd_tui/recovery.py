@@ -73,10 +73,11 @@ def wait_for_hang_up(terminal: int) -> None:
     """
     poll = select.poll()
     poll.register(terminal, 0)  # hang-ups are reported regardless of the event mask
-    while not (found := poll.poll(1_000)):
+    while not (ready := poll.poll(1_000)):
         pass
+    _, events = ready[0]
     # macOS may not be able to poll a terminal. Then it reports POLLNVAL, and no hang-up is noticed.
-    if found[0][1] & select.POLLHUP:
+    if events & select.POLLHUP:
         main = threading.main_thread().ident
         assert main is not None
         signal.pthread_kill(main, signal.SIGHUP)

@@ -1,6 +1,6 @@
 """Stores the prediction score in a file, so that it carries over between runs.
 
-    SavedScore(path)                     2 of 3 right: from the previous run
+    SavedScore(path)                     2 of 3 correct: from the previous run
 
 Because two TUIs may be open at once, the file is read again before each answer is added.
 
@@ -36,9 +36,11 @@ class SavedScore(Score):
         """Load the score, ignoring a missing or corrupt file."""
         with suppress(OSError, ValueError, TypeError, KeyError):
             data = json.loads(self.path.read_text("utf-8"))
-            right, answered = int(data["right"]), int(data["answered"])
+            right = int(data["right"])
+            answered = int(data["answered"])
             if 0 <= right <= answered:
-                self.right, self.answered = right, answered
+                self.right = right
+                self.answered = answered
 
     def write(self) -> None:
         """Write the file atomically; if it can't be written, the score isn't saved."""

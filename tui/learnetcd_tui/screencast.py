@@ -56,7 +56,8 @@ def record_screencast(session: Session, first: int, last: int, *, light: bool = 
     for rows, duration_s in frames(session, first, last):
         current = [to_ansi(row, light) for row in rows]
         lines.append(json.dumps([round(at_s, 3), "o", redraw_sequence(previous, current)]))
-        previous, at_s = current, at_s + duration_s
+        previous = current
+        at_s += duration_s
     lines.append(json.dumps([round(at_s, 3), "o", RESTORE_CURSOR]))
     return "\n".join(lines) + "\n"
 
@@ -68,12 +69,11 @@ RESTORE_CURSOR = "\x1b[0m\x1b[?25h"
 
 def redraw_sequence(previous: list[str], current: list[str]) -> str:
     """Return the terminal output that redraws the changed rows."""
-    updates = [
-        f"\x1b[{y};1H{row}"
-        for y, (old, row) in enumerate(zip(previous, current, strict=True), start=1)
-        if old != row
-    ]
-    return ("" if any(previous) else CLEAR) + "".join(updates)
+    output = "" if any(previous) else CLEAR
+    for y, (old, row) in enumerate(zip(previous, current, strict=True), start=1):
+        if old != row:
+            output += f"\x1b[{y};1H{row}"
+    return output
 
 
 def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line], float]]:
@@ -88,10 +88,8 @@ def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line]
         if session.view().step > last:
             session.seek(last)
         narrations = session.narration(step + 1, session.view().step)
-        yield (
-            render_screen(controller),
-            LANDMARK_S if any(narration.landmark for narration in narrations) else NEXT_S,
-        )
+        duration_s = LANDMARK_S if any(narration.landmark for narration in narrations) else NEXT_S
+        yield render_screen(controller), duration_s
 
 
 def render_screen(controller: Controller) -> list[Line]:
@@ -111,9 +109,8 @@ def render_screen(controller: Controller) -> list[Line]:
 
 def to_ansi(line: Line, light: bool) -> str:
     """Render a line with ANSI escape sequences."""
-    return "".join(
-        style_of(style, light).render(
-            "".join(span.text for span in spans), color_system=ColorSystem.TRUECOLOR
-        )
-        for style, spans in groupby(line.spans, key=lambda span: span.style)
-    )
+    output = ""
+    for style, spans in groupby(line.spans, key=lambda span: span.style):
+        text = "".join(span.text for span in spans)
+        output += style_of(style, light).render(text, color_system=ColorSystem.TRUECOLOR)
+    return output

@@ -38,4 +38,6 @@ def is_output_blocked(*, is_web: bool) -> bool:
 
     Textual blocks once thirty frames are queued, which would stall the cluster too.
     """
-    return not select([], [BROWSER if is_web else TERMINAL], [], 0)[1]
+    descriptor = BROWSER if is_web else TERMINAL
+    _, writable, _ = select([], [descriptor], [], 0)
+    return not writable

@@ -41,7 +41,8 @@ class SinglePaneApp(TerminalApp[int]):
     def __init__(self, *, light: bool, ascii_only: bool) -> None:
         super().__init__()
         self.pane = Pane(PaneSpec("stage", "", "", lambda *_: []), {})
-        self.pane.light, self.pane.ascii = light, ascii_only
+        self.pane.light = light
+        self.pane.ascii = ascii_only
 
     def compose(self) -> ComposeResult:
         """Mount the pane."""

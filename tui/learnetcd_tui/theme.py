@@ -51,12 +51,22 @@ COLORS = PALETTE | {
 
 STYLES = {
     "": "ink on ground",
-    **dict.fromkeys(("dim", "stored"), "dim-text"),
-    **dict.fromkeys(("key", "leader"), "bold leader-text"),
-    **dict.fromkeys(("vote", "candidate", "word"), "bold vote"),
-    **dict.fromkeys(("committed", "applied"), "bold commit"),
-    **{name: f"bold {name}" for name in ("strong", "title", "changed", "entry")},
-    **{f"{name}-fill": f"bold on-color on {name}" for name in ("vote", "entry", "commit")},
+    "dim": "dim-text",
+    "stored": "dim-text",
+    "key": "bold leader-text",
+    "leader": "bold leader-text",
+    "vote": "bold vote",
+    "candidate": "bold vote",
+    "word": "bold vote",
+    "committed": "bold commit",
+    "applied": "bold commit",
+    "strong": "bold strong",
+    "title": "bold title",
+    "changed": "bold changed",
+    "entry": "bold entry",
+    "vote-fill": "bold on-color on vote",
+    "entry-fill": "bold on-color on entry",
+    "commit-fill": "bold on-color on commit",
     "leader-fill": "bold on-leader on leader",
     "rule": "rule-text",
     "focus": "bold ground on title",
@@ -82,9 +92,15 @@ STYLES = {
 """Each style in the syntax of Rich, with the names of `COLORS`."""
 
 RECEDED = {
-    **{f"{name}-fill": f"dim on {name}-receded" for name in ("leader", "vote", "entry", "commit")},
-    **dict.fromkeys(("bad", "conflict"), "dim on fault-receded"),
-    **dict.fromkeys(("link", "cut", "rule"), "rule-text"),
+    "leader-fill": "dim on leader-receded",
+    "vote-fill": "dim on vote-receded",
+    "entry-fill": "dim on entry-receded",
+    "commit-fill": "dim on commit-receded",
+    "bad": "dim on fault-receded",
+    "conflict": "dim on fault-receded",
+    "link": "rule-text",
+    "cut": "rule-text",
+    "rule": "rule-text",
     **{name: STYLES[name] for name in ("focus", "down", "timer")},
     **{name: STYLES[name] for name in ("first-side", "second-side", "third-side")},
 }
@@ -93,7 +109,9 @@ RECEDED = {
 
 def emphasis(element: str, subjects: Collection[str]) -> str:
     """The name to append to each style of an element of the stage."""
-    return "" if not subjects else " subject" if element in subjects else " receded"
+    if not subjects:
+        return ""
+    return " subject" if element in subjects else " receded"
 
 
 @cache
@@ -103,10 +121,14 @@ def style_of(names: str, light: bool) -> Style:
         definitions = [RECEDED.get(name, STYLES["dim"]) for name in reversed(names.split())]
     else:
         definitions = [STYLES[name] for name in names.split()]
-    colors = {name: color.light if light else color.dark for name, color in COLORS.items()}
-    return Style.chain(
-        *(
-            Style.parse(" ".join(colors.get(word, word) for word in definition.split()))
-            for definition in (STYLES[""], *definitions)
-        )
-    )
+    styles = []
+    for definition in (STYLES[""], *definitions):
+        words = [_resolve_color(word, light) for word in definition.split()]
+        styles.append(Style.parse(" ".join(words)))
+    return Style.chain(*styles)
+
+
+def _resolve_color(word: str, light: bool) -> str:
+    if word not in COLORS:
+        return word
+    return COLORS[word].light if light else COLORS[word].dark

@@ -1,4 +1,4 @@
-"""A terminal driver that no input can end.
+"""A terminal driver that survives malformed input.
 
 Textual's driver raises an exception for a byte that is not UTF-8, which a Latin-1 terminal sends
 for é, and for an escape sequence with an impossible number in it.
@@ -32,10 +32,12 @@ class TolerantDriver(LinuxDriver):
 
     def run_input_thread(self) -> None:
         """Turn the terminal's input into events, until the application ends."""
-        decoder, parser = getincrementaldecoder("utf-8")(errors="replace"), XTermParser()
+        decoder = getincrementaldecoder("utf-8")(errors="replace")
+        parser = XTermParser()
         while not self.exit_event.is_set():
-            is_ready = select([self.fileno], [], [], 0.1)[0]
-            for character in decoder.decode(os.read(self.fileno, 4096)) if is_ready else "":
+            readable, _, _ = select([self.fileno], [], [], 0.1)
+            text = decoder.decode(os.read(self.fileno, 4096)) if readable else ""
+            for character in text:
                 try:
                     for event in parser.feed(character):
                         self.process_message(event)

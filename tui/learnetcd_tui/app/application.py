@@ -46,6 +46,9 @@ CONSOLE_MODULE = "learnetcd_tui.stage.console"
 FRAMES_PER_SECOND = 20
 """The frame rate while the cluster is running."""
 
+MAX_FRAME_S = 0.25
+"""The most time that one frame covers, so that the run does not jump ahead after a stall."""
+
 MAX_RUN_S = 0.03
 """The seconds per frame spent on the cluster when it runs as fast as possible."""
 
@@ -88,7 +91,8 @@ class Application(TerminalApp[int]):
         controller.is_interactive = True
         if stage and not (controller.session.missing or controller.is_loading):
             controller.notice = ""  # the stage has its own title and hint
-        player, preferences = Player(controller, animates=animates), preferences or Preferences()
+        player = Player(controller, animates=animates)
+        preferences = preferences or Preferences()
         player.is_touring = stage and is_new and not preferences.get("has_seen_tour")
         self.ui = UiState(controller, player, preferences, guide, light, prefers_stage=stage)
         if guide is not None:
@@ -135,8 +139,11 @@ class Application(TerminalApp[int]):
 
     def on_frame(self) -> None:
         """Advance the cluster if it is running."""
-        controller, screen, now = self.controller, self.pane_screen, monotonic()
-        seconds, self.last_frame = min(0.25, now - self.last_frame), now
+        controller = self.controller
+        screen = self.pane_screen
+        now = monotonic()
+        seconds = min(MAX_FRAME_S, now - self.last_frame)
+        self.last_frame = now
         while controller.is_loading and monotonic() < now + MAX_RUN_S:
             controller.continue_loading()
             screen.needs_redraw = True  # the progress hasn't been drawn yet
@@ -183,6 +190,12 @@ class Application(TerminalApp[int]):
                 return
             ui.overlay = None
             ui.prompt.close()
+        self._route_key(pressed, character, is_typing=is_typing)
+        ui.check_goal()
+        self.draw()
+
+    def _route_key(self, pressed: str, character: str | None, *, is_typing: bool) -> None:
+        ui = self.ui
         if pressed in ON_CALL_KEYS and self.controller.on_call and ui.overlay is None:
             self.stage_input.handle_key(pressed)
         elif is_typing:
@@ -211,8 +224,6 @@ class Application(TerminalApp[int]):
                 self.commands.move(pressed)
         elif character and character.isprintable():
             self.controller.notice = f"{character!r} does nothing here. F1 lists all keys."
-        ui.check_goal()
-        self.draw()
 
     @property
     def has_nothing_to_close(self) -> bool:
@@ -257,7 +268,8 @@ class Application(TerminalApp[int]):
             self.ui.focus_state.focus = event.pane.content.name
         if target is not None:
             if self.ui.overlay is not None:
-                self.commands.close_overlay(target.name if target.kind == "row" else None)
+                picked = target.name if target.kind == "row" else None
+                self.commands.close_overlay(picked)
             elif event.pane.content.name == "stage":
                 self.stage_input.click(target)
             else:
@@ -266,10 +278,11 @@ class Application(TerminalApp[int]):
 
     def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
         """Handle the mouse wheel, which acts as an arrow key in an overlay."""
+        direction = "down" if event.lines > 0 else "up"
         if self.ui.overlay is not None:
-            self.ui.overlay.handle_key("down" if event.lines > 0 else "up", None)
+            self.ui.overlay.handle_key(direction, None)
         elif self.ui.is_console_shown and event.pane.content.name == "stage":
-            self.stage_input.handle_console_key("pagedown" if event.lines > 0 else "pageup", None)
+            self.stage_input.handle_console_key(f"page{direction}", None)
         else:
             self.ui.focus_state.scroll_pane(event.pane.content.name, event.lines)
         self.draw()

@@ -39,8 +39,12 @@ class Commands:
         search: CourseSearch,
         exit_app: Callable[[int], None],
     ) -> None:
-        self.ui, self.controller, self.focus_state = ui, ui.controller, ui.focus_state
-        self.lessons, self.search_course, self.exit = lessons, search, exit_app
+        self.ui = ui
+        self.controller = ui.controller
+        self.focus_state = ui.focus_state
+        self.lessons = lessons
+        self.search_course = search
+        self.exit = exit_app
         self.table_editor = TableOverlay(self.controller)
 
     def turn_page(self, key: Key) -> None:
@@ -54,13 +58,15 @@ class Commands:
         rect = self.focus_state.plan.rects.get("guide")
         if rect is None:  # another pane is in front of the page
             self.focus_state.focus_pane("guide")
-        elif key is NEXT_PAGE and (
-            lines := page_down_distance(ui.picture, rect.width, rect.height - 1)
-        ):
-            self.focus_state.scroll_pane("guide", lines)
-        else:
-            self.focus_state.scroll["guide"] = 0
-            self.switch_session(ui.guide.turn_page(+1 if key is NEXT_PAGE else -1))
+            return
+        if key is NEXT_PAGE:
+            lines = page_down_distance(ui.picture, rect.width, rect.height - 1)
+            if lines:
+                self.focus_state.scroll_pane("guide", lines)
+                return
+        self.focus_state.scroll["guide"] = 0
+        by = +1 if key is NEXT_PAGE else -1
+        self.switch_session(ui.guide.turn_page(by))
 
     def answer(self, text: str) -> None:
         """Check the answer to the page's question."""
@@ -109,14 +115,17 @@ class Commands:
         from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
 
         ui.player.console = ui.player.console or Console()
-        ui.player.console.is_open = ui.prefers_stage = True
-        ui.is_peeking, self.controller.notice = False, ""
-        self.focus_state.focus_pane("guide" if ui.guide else "")
+        ui.player.console.is_open = True
+        ui.prefers_stage = True
+        ui.is_peeking = False
+        self.controller.notice = ""
+        self.focus_state.focus_pane(ui.home_pane)
 
     def close_overlay(self, picked: str | None) -> None:
         """Close the overlay and act on its selection."""
         assert self.ui.overlay is not None
-        overlay, self.ui.overlay = self.ui.overlay, None
+        overlay = self.ui.overlay
+        self.ui.overlay = None
         if picked is not None and (next_overlay := overlay.handle_selection(picked)):
             self.ui.overlay = next_overlay
 
@@ -127,9 +136,8 @@ class Commands:
         if target is not None:
             self.select_target(target)
         else:
-            self.focus_state.scroll_pane(
-                self.focus_state.focus, 1 if direction in ("down", "right") else -1
-            )
+            lines = 1 if direction in ("down", "right") else -1
+            self.focus_state.scroll_pane(self.focus_state.focus, lines)
 
     def select_target(self, target: Target) -> None:
         """Select a target; selecting a step seeks to it, and selecting a tab shows it."""
@@ -231,8 +239,10 @@ class Commands:
         """Bring a pane to the front; repeating the key cycles through `names` and then back."""
         panes = ["", *panes_of(names, self.controller.session.view().api), ""]
         focus = self.focus_state.focus
-        self.focus_state.focus_pane(panes[panes.index(focus) + 1] if focus in panes else panes[1])
-        self.ui.is_peeking &= self.focus_state.focus in panes
+        position = panes.index(focus) if focus in panes else 0
+        self.focus_state.focus_pane(panes[position + 1])
+        if self.focus_state.focus not in panes:
+            self.ui.is_peeking = False
 
     def do_escape(self) -> None:
         """Close the open question or tab."""
@@ -274,7 +284,8 @@ class Commands:
 
     def save_and_quit(self, text: str) -> None:
         """Quit, first saving the run if a name was given."""
-        if (name := text.strip()) and name != "q":
+        name = text.strip()
+        if name not in ("", "q"):
             self.controller.do("save", name)
             if self.controller.session.unsaved:
                 return

@@ -22,7 +22,8 @@ class PaneScreen(Screen[None]):
     def __init__(self, ui: UiState, redraw: Callable[[], None], *, ascii_only: bool) -> None:
         """Create the panes. `redraw` is called when the terminal is resized."""
         super().__init__()
-        self.ui, self.redraw = ui, redraw
+        self.ui = ui
+        self.redraw = redraw
         self.panes = [Pane(content, CONTENTS) for content in CONTENTS.values()]
         for pane in self.panes:
             pane.ascii = ascii_only
@@ -35,7 +36,8 @@ class PaneScreen(Screen[None]):
 
     def draw(self) -> None:
         """Build a new picture and show it in every pane."""
-        ui, (width, height) = self.ui, self.app.size
+        ui = self.ui
+        width, height = self.app.size
         picture = ui.update_picture()
         if picture.stage is not None:
             plan = lay_out_stage(width, height, ui.side_pane)

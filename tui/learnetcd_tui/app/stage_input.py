@@ -38,12 +38,16 @@ PICTURE_SCENES = {
 ON_CALL_KEYS = {"f2": "hint", "f3": "undo", "f4": "reveal"}
 """The keys of an incident, which also work while the user is typing."""
 
+FILM_MOVES = {"left": -1, "right": 1, "space": 1, "enter": 1}
+
 
 class StageInput:
     """Turns input on the stage into moves of the player, or passes it on to the commands."""
 
     def __init__(self, ui: UiState, commands: Commands) -> None:
-        self.ui, self.controller, self.commands = ui, ui.controller, commands
+        self.ui = ui
+        self.controller = ui.controller
+        self.commands = commands
 
     def handle_console_key(self, pressed: str, character: str | None) -> None:
         """Handle a key while the etcdctl prompt is open."""
@@ -55,38 +59,29 @@ class StageInput:
 
     def handle_key(self, pressed: str) -> None:
         """Handle a key while the stage is shown."""
-        if (on_call := self.controller.on_call) and pressed not in ("f1", "q", "s", "w", "x"):
+        on_call = self.controller.on_call
+        if on_call and pressed not in ("f1", "q", "s", "w", "x"):
             self._handle_on_call_key(on_call, pressed)
             return
-        player, pressed = self.ui.player, self._normalize_key_case(pressed)
+        player = self.ui.player
+        pressed = self._normalize_key_case(pressed)
         if player.is_touring and self._visible_hint() == tour.FINISHED:
             self._end_tour()
         is_explaining = self.ui.focus_state.focus == "explain"
         self.ui.focus_state.send_to_back("explain")
-        moves: dict[str, Callable[[], None]] = {
-            **dict.fromkeys(("right", "enter", "pagedown"), player.next),
-            **dict.fromkeys(("left", "pageup"), player.back),
-            "down": partial(player.select_neighbor, +1),
-            "tab": player.switch_picture,
-            "up": partial(player.select_neighbor, -1),
-            "shift+tab": player.switch_picture,
-            **dict.fromkeys(("plus", "equals_sign"), partial(player.change_speed, +1)),
-            "minus": partial(player.change_speed, -1),
-            "space": player.toggle_play,
-            "home": player.first,
-            "s": self._show_scene_list,
-            "I": self.ui.switch_view,
-        }
+        moves = self._moves()
         if player.shows_code and pressed in ("up", "down"):
             player.scroll_code(pressed)
         elif pressed in moves:
             moves[pressed]()
         elif pressed == "question_mark" and player.shows_why and not player.shows_code:
-            player.shows_why, player.shows_code = False, True
+            player.shows_why = False
+            player.shows_code = True
         elif pressed in ("question_mark", "escape") and (is_explaining or player.shows_why):
             player.shows_why = False
         elif pressed == "question_mark" and player.selected is None:
-            player.shows_why, player.is_playing = True, False
+            player.shows_why = True
+            player.is_playing = False
         elif pressed == "escape" and player.shows_code and player.selected is None:
             player.shows_code = False
         elif pressed == "escape":
@@ -99,13 +94,35 @@ class StageInput:
         elif len(pressed) == 1:
             self.controller.notice = f"{pressed!r} does nothing here. F1 lists all keys."
 
+    def _moves(self) -> dict[str, Callable[[], None]]:
+        player = self.ui.player
+        return {
+            "right": player.next,
+            "enter": player.next,
+            "pagedown": player.next,
+            "left": player.back,
+            "pageup": player.back,
+            "down": partial(player.select_neighbor, +1),
+            "up": partial(player.select_neighbor, -1),
+            "tab": player.switch_picture,
+            "shift+tab": player.switch_picture,
+            "plus": partial(player.change_speed, +1),
+            "equals_sign": partial(player.change_speed, +1),
+            "minus": partial(player.change_speed, -1),
+            "space": player.toggle_play,
+            "home": player.first,
+            "s": self._show_scene_list,
+            "I": self.ui.switch_view,
+        }
+
     def click(self, target: Target) -> None:
         """Act on the thing that was clicked."""
         player = self.ui.player
         self.ui.focus_state.send_to_back("explain")
         match target.kind:
             case _ if self.controller.on_call:
-                self.handle_key(target.name if target.kind == "press" else "")
+                pressed = target.name if target.kind == "press" else ""
+                self.handle_key(pressed)
             case "member" | "flight":
                 player.select(target)
             case "link":
@@ -123,17 +140,19 @@ class StageInput:
                 self.commands.do_why()
 
     def _handle_on_call_key(self, on_call: OnCall, pressed: str) -> None:
-        player, view = self.ui.player, on_call.view()
+        player = self.ui.player
+        view = on_call.view()
         if pressed == "f2" and view.is_solved and view.following:
             self.controller.do("play", view.following)
         elif pressed in ON_CALL_KEYS or (pressed == "escape" and view.is_revealed):
-            self.ui.prefers_stage, self.ui.is_peeking = True, False
+            self.ui.prefers_stage = True
+            self.ui.is_peeking = False
             player.move(lambda: on_call.do(ON_CALL_KEYS.get(pressed, "reveal")))
             player.film_position = 0 if view.is_solved else len(on_call.film())
         elif view.is_revealed and pressed == "I":
             self.ui.switch_view()
         elif view.is_revealed:
-            player.film_position += {"left": -1, "right": 1, "space": 1, "enter": 1}.get(pressed, 0)
+            player.film_position += FILM_MOVES.get(pressed, 0)
         elif pressed in ("enter", "dollar_sign"):
             self.commands.open_console()
 
@@ -142,17 +161,22 @@ class StageInput:
         state = self.ui.picture.stage if self.ui.picture else None
         if state is None or self.ui.is_guided:
             return pressed
-        offered = footer_keys(state, self.controller.member)
-        offered += selection_keys(state)[1] if state.selected else []
-        is_offered = pressed.upper() in ("I", "K", "C", *(name for name, _, _ in offered))
-        is_offered |= self.ui.player.is_touring and pressed.upper() in tour.KEYS
-        is_offered |= pressed == "u" and "Press U" in state.hint  # the code pane's footer lacks it
-        return pressed.upper() if is_offered else pressed
+        hints = footer_keys(state, self.controller.member)
+        if state.selected:
+            _, selection_hints = selection_keys(state)
+            hints += selection_hints
+        offered = {"I", "K", "C"} | {name for name, _, _ in hints}
+        if self.ui.player.is_touring:
+            offered.update(tour.KEYS)
+        if "Press U" in state.hint:  # the code pane's footer lacks it
+            offered.add("U")
+        return pressed.upper() if pressed.upper() in offered else pressed
 
     def _handle_escape(self) -> None:
         player = self.ui.player
         has_other_use = player.selected or self.controller.card or self.controller.notice
-        player.selected, self.controller.follows_leader = None, True
+        player.selected = None
+        self.controller.follows_leader = True
         self.controller.notice = ""
         self.commands.do_escape()
         if player.is_touring and not has_other_use:
@@ -169,9 +193,9 @@ class StageInput:
     def _show_scene_list(self) -> None:
         summaries = START_HERE | PICTURE_SCENES | start.ROWS
         scenes = {row.name: row for row in scene_rows(self.controller)}
+        keywords = {name: row.keywords for name, row in scenes.items()}
         rows = [
-            Row(name, "", text, keywords=scenes[name].keywords if name in scenes else ())
-            for name, text in summaries.items()
+            Row(name, "", text, keywords=keywords.get(name, ())) for name, text in summaries.items()
         ]
         incidents = [
             Row(name, "", load_scene(name).summary, keywords=("incident",)) for name in INCIDENTS
@@ -179,25 +203,25 @@ class StageInput:
         rows.append(Row(TOUR, "", "An election, a write and a crash, in two minutes."))
         rows.append(Row(ON_CALL, "", "Repair a broken cluster at the prompt."))
         rows += [Row(name, "", text) for name, (_, text) in KEY_ROWS.items()]
-
-        def open_selected_scene(name: str) -> None:
-            self.ui.player.is_touring, self.ui.player.is_playing = name == TOUR, False
-            self.controller.follows_leader = True
-            if name == TOUR:
-                self.ui.guide = None
-                self.controller.switch_run(Session(new_cluster()))
-            elif name in KEY_ROWS:
-                self.ui.guide = None
-                self.commands.press_key(KEYS_BY_NAME[KEY_ROWS[name][0]])
-            else:
-                self.commands.open_start_item(INCIDENTS[0] if name == ON_CALL else name)
-            if not self.controller.was_rejected:
-                self.controller.notice = ""
-
         listed = ListOverlay(
-            "Scenes and lessons",
-            rows,
-            open_selected_scene,
-            more_rows=[*scenes.values(), *incidents],
+            "Scenes and lessons", rows, self._open_row, more_rows=[*scenes.values(), *incidents]
         )
         self.ui.overlay = self.commands.with_search(listed, is_list_first=False)
+
+    def _open_row(self, name: str) -> None:
+        self.ui.player.is_touring = name == TOUR
+        self.ui.player.is_playing = False
+        self.controller.follows_leader = True
+        if name == TOUR:
+            self.ui.guide = None
+            self.controller.switch_run(Session(new_cluster()))
+        elif name in KEY_ROWS:
+            self.ui.guide = None
+            key, _ = KEY_ROWS[name]
+            self.commands.press_key(KEYS_BY_NAME[key])
+        elif name == ON_CALL:
+            self.commands.open_start_item(INCIDENTS[0])
+        else:
+            self.commands.open_start_item(name)
+        if not self.controller.was_rejected:
+            self.controller.notice = ""

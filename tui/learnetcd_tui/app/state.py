@@ -61,6 +61,11 @@ class UiState:
         return self.guide is not None or self.is_lecture
 
     @property
+    def home_pane(self) -> str:
+        """The pane to focus when a view opens; empty for the initial layout."""
+        return "guide" if self.guide else ""
+
+    @property
     def side_pane(self) -> str:
         """The name of the pane displayed next to the stage, if any."""
         if self.is_slide_beside_stage():
@@ -73,9 +78,10 @@ class UiState:
         """Switch between the stage and Inspect, and remember the choice."""
         self.prefers_stage = not self.is_stage_shown
         self.preferences.set("inspect", not self.prefers_stage)
-        self.player.is_playing = self.is_peeking = False
+        self.player.is_playing = False
+        self.is_peeking = False
         self.controller.notice = "" if self.prefers_stage else BACK_TO_STAGE
-        self.focus_state.focus_pane("guide" if self.guide else "")
+        self.focus_state.focus_pane(self.home_pane)
 
     def check_goal(self) -> None:
         """Let the lesson's page check the run, which may have changed."""
@@ -92,15 +98,20 @@ class UiState:
 
     def update_picture(self) -> Picture:
         """Catch up with the controller, and return everything that the panes draw."""
-        focus_state, prompt = self.focus_state, self.prompt
-        typed = prompt.editor.with_cursor
+        focus_state = self.focus_state
+        prompt = None
+        if key := self.prompt.key:
+            prompt = (key.label, self.prompt.editor.with_cursor, key.prompt)
         if self.is_stage_shown and (focus_state.jumping or focus_state.focus not in STAGE_FOCUS):
-            self.is_peeking, self.player.is_playing = True, False
+            self.is_peeking = True
+            self.player.is_playing = False
             self.controller.notice = self.controller.notice or "Esc returns to the stage."
         stage = self.player.state(is_guided=self.is_guided) if self.is_stage_shown else None
         state = self.controller.view_state()
-        if state.card != (self.picture.card if self.picture else None):
-            focus_state.focus_pane("quiz" if state.card else "")
+        previous_card = self.picture.card if self.picture else None
+        if state.card != previous_card:
+            pane = "quiz" if state.card else ""
+            focus_state.focus_pane(pane)
         if self.picture is not None and state.view != self.picture.view:
             focus_state.send_to_back("start")  # the user has begun
         self.picture = replace(
@@ -109,7 +120,7 @@ class UiState:
             jumping=focus_state.jumping,
             scroll=dict(focus_state.scroll),
             overlay=self.overlay,
-            prompt=(prompt.key.label, typed, prompt.key.prompt) if prompt.key else None,
+            prompt=prompt,
             guide=self.guide,
             stage=stage,
         )

@@ -41,7 +41,8 @@ def list_overlay(choosable: SelectionList, controller: Controller) -> ListOverla
         if choosable is not LISTS["branches"]:
             controller.do(choosable.action, picked)
             if picked == membership.TWO_AT_ONCE:
-                return comparison_overlay(membership.branch_names(controller)[1], controller)
+                _, safe_branch = membership.branch_names(controller)
+                return comparison_overlay(safe_branch, controller)
         elif picked != controller.session.view().branch:
             return comparison_overlay(picked, controller)
         else:

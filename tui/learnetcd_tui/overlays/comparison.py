@@ -18,20 +18,19 @@ def comparison_text(comparison: Comparison, width: int) -> list[Line]:
     column = (width - 3) // 2
     lines = [Line(describe_difference(comparison), "strong"), Line()]
     lines.append(draw_side_by_side(comparison.left, comparison.right, column, "title"))
-    lines += [
-        draw_side_by_side(a, b, column, "strong")
-        for a, b in wrap_side_by_side(*comparison.verdicts, column - 2)
-    ]
+    lines += _draw_wrapped(*comparison.verdicts, column, "strong")
     for step in comparison.steps:
         lines += step_lines(step, step.step == comparison.first_difference, column)
     lines += [Line(), draw_side_by_side("at the end", "at the end", column, "title")]
     for left, right in comparison.ends:
         style = "" if left == right else "strong"
-        lines += [
-            draw_side_by_side(a, b, column, style)
-            for a, b in wrap_side_by_side(left, right, column - 2)
-        ]
+        lines += _draw_wrapped(left, right, column, style)
     return lines
+
+
+def _draw_wrapped(left: str, right: str, column: int, style: str) -> list[Line]:
+    rows = wrap_side_by_side(left, right, column - 2)
+    return [draw_side_by_side(*row, column, style) for row in rows]
 
 
 def describe_difference(comparison: Comparison) -> str:
@@ -44,7 +43,9 @@ def describe_difference(comparison: Comparison) -> str:
 
 def step_lines(step: ComparedStep, is_first: bool, column: int) -> list[Line]:
     """Draw one step of both branches, using as many lines as its sentences need."""
-    style = "focus" if is_first else "dim" if step.same else ""
+    style = "dim" if step.same else ""
+    if is_first:
+        style = "focus"
     number = f"{step.step:>4} "
     lines: list[Line] = []
     for left, right in wrap_side_by_side(step.left, step.right, column - len(number) - 2):

@@ -22,7 +22,8 @@ from learnetcd_tui.overlays.list_overlay import ListOverlay
 from learnetcd_tui.panes import flight
 from learnetcd_tui.picture import Picture
 
-HERE, ELSEWHERE = "visible now", "other terms"
+HERE = "visible now"
+ELSEWHERE = "other terms"
 
 
 class TermLocation(NamedTuple):
@@ -44,8 +45,10 @@ def glossary(picture: Picture, go: Callable[[TermLocation], None]) -> ListOverla
 
     def make_row(entry: Entry) -> Row:
         location = locations.get(entry.name)
-        text = f"{entry.meaning} Here: {location.description}." if location else entry.meaning
-        return Row(entry.name, "", text, HERE if location else ELSEWHERE, entry.keywords)
+        if location is None:
+            return Row(entry.name, "", entry.meaning, ELSEWHERE, entry.keywords)
+        text = f"{entry.meaning} Here: {location.description}."
+        return Row(entry.name, "", text, HERE, entry.keywords)
 
     rows = sorted(map(make_row, ENTRIES), key=lambda row: row.group != HERE)
     return ListOverlay("Glossary", rows, go_to_term)
@@ -57,10 +60,9 @@ def term_locations(picture: Picture) -> Iterator[tuple[str, TermLocation]]:
     for member in view.members:
         yield from member_terms(picture, member)
     for packet in view.packets:
-        description = (
-            f"the message {picture.name_of(packet.link[0])}→{picture.name_of(packet.link[1])}"
-        )
-        location = TermLocation("flight", flight.click_target(packet), f"{description} in flight")
+        sender, receiver = map(picture.name_of, packet.link)
+        description = f"the message {sender}→{receiver} in flight"
+        location = TermLocation("flight", flight.click_target(packet), description)
         yield packet.kind, location
         if packet.kind == "vote request":
             yield "leader election", location
@@ -103,7 +105,10 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
             f"its {member.timer.kind} timer fires in {member.timer.fires_in_ms} ms", "timer"
         )
         yield "timer", fires
-        yield {"election": "election timeout"}.get(member.timer.kind, "heartbeat"), fires
+        if member.timer.kind == "election":
+            yield "election timeout", fires
+        else:
+            yield "heartbeat", fires
     if member.votes:
         yield "majority", make_location(f"needs {member.votes_needed} votes", "vote")
         yield "quorum", make_location(f"needs {member.votes_needed} votes", "vote")
@@ -124,10 +129,11 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
         yield "commit", at_entry(f"committed {index}", index)
     if index := member.applied_index:
         yield "apply", at_entry(f"█ at entry {index}", index)
-        is_v2 = picture.view.api == "v2"
-        yield "store", make_location("its keys", pane="keys" if is_v2 else "v3")
-        if is_v2:
+        if picture.view.api == "v2":
+            yield "store", make_location("its keys", pane="keys")
             yield "etcd index", make_location("the first line of its v2 keys", pane="keys")
+        else:
+            yield "store", make_location("its keys", pane="v3")
     v3_store = member.v3_store(1)
     if (revision := v3_store.revision) > 1:
         yield "revision", make_location(f"revision {revision}", "revision", "v3", revision)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import ceil
 
 from learnetcd.controller.keys import GROUPS, KEYS, Key
 from learnetcd_tui.canvas import Line, wrap
@@ -90,19 +91,25 @@ def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = Fa
         lines.append(Line(title, "title"))
         keys = [key for key in KEYS if key.group == group]
         cells = [cell for key in keys for cell in key_lines(key, width // columns)]
-        height = -(-len(cells) // columns)
-        while columns > 1 and cells[height].text.startswith(" " * LABEL_WIDTH):
-            height += 1  # don't split a key's help across columns
-        for y in range(height):
-            lines.append(Line())
-            for cell in cells[y::height]:
-                lines[-1].append(cell)
-    titles = "; ".join(f"{lesson.number} {lesson.title}" for lesson in lessons)
-    lessons_line = (
-        f"Lessons (press s): {titles}." if titles else "Lessons: `learnetcd lesson` lists them."
-    )
-    legend = [row for line in (*LEGEND, lessons_line) for row in wrap(line, width)]
-    return lines + [Line(row) for row in legend]
+        lines += _in_columns(cells, columns)
+    if lessons:
+        titles = "; ".join(f"{lesson.number} {lesson.title}" for lesson in lessons)
+        lessons_line = f"Lessons (press s): {titles}."
+    else:
+        lessons_line = "Lessons: `learnetcd lesson` lists them."
+    for text in (*LEGEND, lessons_line):
+        lines += [Line(row) for row in wrap(text, width)]
+    return lines
+
+
+def _in_columns(cells: list[Line], columns: int) -> list[Line]:
+    height = ceil(len(cells) / columns)
+    while columns > 1 and cells[height].text.startswith(" " * LABEL_WIDTH):
+        height += 1  # don't split a key's help across columns
+    lines = [Line() for _ in range(height)]
+    for index, cell in enumerate(cells):
+        lines[index % height].append(cell)
+    return lines
 
 
 def key_lines(key: Key, width: int) -> list[Line]:
@@ -111,7 +118,9 @@ def key_lines(key: Key, width: int) -> list[Line]:
     if key is not alike[0] or key.action in ACTIONS_ON_SHARED_LINES:
         return []
     label, description = SHARED_LINES.get(key.action, (key.label, key.help))
-    description += f" ({key.prompt.partition(': ')[2]})" if ":" in key.prompt else ""
+    if ":" in key.prompt:
+        _, _, examples = key.prompt.partition(": ")
+        description += f" ({examples})"
     first, *others = wrap(description, width - LABEL_WIDTH - 2)
     lines = [Line(f" {label}", "key").pad_to(LABEL_WIDTH).add(first)]
     lines += [Line(" " * LABEL_WIDTH).add(other) for other in others]

@@ -83,7 +83,8 @@ class ListOverlay:
                 before = self.typed
                 self.editor.handle_key(pressed, character)
                 if self.typed != before:
-                    self.cursor, self.has_moved = 0, False
+                    self.cursor = 0
+                    self.has_moved = False
         return None
 
     def submit(self) -> OverlayClosed | None:
@@ -107,9 +108,9 @@ class ListOverlay:
         lines, highlighted = self.row_lines(matches, inner)
         top = max(0, min(highlighted - room // 2, len(lines) - room))
         visible = lines[top : top + room]
-        visible = visible or [
-            Line(f"   {FREE_TEXT_HINT if self.is_free else 'No matches.'}", "dim")
-        ]
+        if not visible:
+            message = FREE_TEXT_HINT if self.is_free else "No matches."
+            visible = [Line(f"   {message}", "dim")]
         visible += [Line()] * (room - len(visible))  # keep the frame's size constant while typing
         below = max(0, len(lines) - top - room)
         title = f"{self.title} ({self.count(len(matches))})"
@@ -138,14 +139,17 @@ class ListOverlay:
         """Draw the search field."""
         line = Line(" › ", "key").add(self.editor.before, "strong").add(CURSOR, "focus")
         line.add(self.editor.after, "strong")
-        return line.add("" if self.typed else self.placeholder(), "dim")
+        if not self.typed:
+            line.add(self.placeholder(), "dim")
+        return line
 
     def row_lines(self, rows: Sequence[Row], width: int) -> tuple[list[Line], int]:
         """Return the rows under their group headings, and the highlighted row's first line."""
         symbol_width = max((len(row.status) for row in self.rows), default=0)
         names = self.name_width(width)
         lines: list[Line] = []
-        group, highlighted = "", 0
+        group = ""
+        highlighted = 0
         for index, row in enumerate(rows):
             if row.group != group and not self.typed:
                 group = row.group
@@ -165,7 +169,8 @@ def draw_row(row: Row, head: str, width: int, is_highlighted: bool) -> list[Line
     """Draw a row's status, name and description, wrapping the description in its column."""
     target = Target("row", name=row.name)
     first, *others = wrap(row.text, max(20, width - len(head) - 1)) or [""]
-    styles = ("focus", "focus") if is_highlighted else ("strong", "")
-    lines = [Line(head, styles[0], target).add(first, styles[1], target)]
-    lines += [Line(" " * len(head) + other, styles[1], target) for other in others]
-    return [line.add(" " * (width - line.width), styles[1], target) for line in lines]
+    head_style = "focus" if is_highlighted else "strong"
+    style = "focus" if is_highlighted else ""
+    lines = [Line(head, head_style, target).add(first, style, target)]
+    lines += [Line(" " * len(head) + other, style, target) for other in others]
+    return [line.add(" " * (width - line.width), style, target) for line in lines]

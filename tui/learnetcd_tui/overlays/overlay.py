@@ -57,7 +57,8 @@ def draw_frame(
 ) -> list[Line]:
     """Center equal-width lines in a frame; `below` is the number of lines hidden below them."""
     width, height = size
-    left, above = (width - inner - 4) // 2, (height - len(lines) - 2) // 2
+    left = (width - inner - 4) // 2
+    above = (height - len(lines) - 2) // 2
     frame = [draw_border("┌", title, "title", "┐", inner)]
     for line in lines:
         frame.append(Line("│ ", "rule").append(line.fit(inner)).add(" │", "rule"))

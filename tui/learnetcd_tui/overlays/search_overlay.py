@@ -19,7 +19,9 @@ from learnetcd_tui.overlays.overlay import Overlay
 from learnetcd_tui.overlays.text_overlay import TextOverlay
 
 MIN_QUERY_LENGTH = 2
-MIN_HEIGHT, NAME_WIDTH, DEFINITION_WIDTH = 18, 34, 70
+MIN_HEIGHT = 18
+NAME_WIDTH = 34
+DEFINITION_WIDTH = 70
 
 
 class SearchOverlay(ListOverlay):
@@ -36,7 +38,8 @@ class SearchOverlay(ListOverlay):
     ) -> None:
         """Extend a list. A row whose name begins with the typed text always comes first."""
         super().__init__(listed.title, listed.rows, self.open, more_rows=listed.more_rows)
-        self.open_row, self.open_scene = listed.handle_selection, open_scene
+        self.open_row = listed.handle_selection
+        self.open_scene = open_scene
         self.open_lesson = open_lesson
         self.search = search
         self.is_list_first = is_list_first
@@ -48,9 +51,11 @@ class SearchOverlay(ListOverlay):
         """Return the list's own matches and the course's, without duplicates."""
         if self.query != self.typed:
             self.query = self.typed
-            found = self.search(self.query) if len(self.query.strip()) >= MIN_QUERY_LENGTH else ()
-            self.results = {result.name: result for result in found}
-        own, prefix = super().matching_rows(), normalize(self.typed)
+            self.results = {}
+            if len(self.query.strip()) >= MIN_QUERY_LENGTH:
+                self.results = {result.name: result for result in self.search(self.query)}
+        own = super().matching_rows()
+        prefix = normalize(self.typed)
         first = [row for row in own if self.is_list_first or normalize(row.name).startswith(prefix)]
         results = [Row(result.name, "", result.text) for result in self.results.values()]
         rows: dict[str, Row] = {}
@@ -60,7 +65,8 @@ class SearchOverlay(ListOverlay):
 
     def full_height(self, width: int) -> int:
         """Reserve room for some results, even in a short list."""
-        return max(super().full_height(width), MIN_HEIGHT if self.typed else 0)
+        height = super().full_height(width)
+        return max(height, MIN_HEIGHT) if self.typed else height
 
     def name_width(self, width: int) -> int:
         """Keep the column steady while the results change."""

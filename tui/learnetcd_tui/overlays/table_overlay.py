@@ -39,9 +39,11 @@ class TableOverlay:
         if self.is_selected or (others and self.problem):
             self.clear()
         self.rows[self.current].before += first
-        for line in [*others, ""] if others else []:
+        for line in others:
             self._add_row()
             self.rows[self.current].before = line
+        if others:
+            self._add_row()
 
     def clear(self) -> None:
         """Start over with one empty row."""
@@ -93,7 +95,8 @@ class TableOverlay:
         below = [Line(), *paragraph(self.problem, inner, "warn")] if self.problem else [Line()]
         room = max(1, height - 2 - len(above) - len(below))
         first = max(0, self.current + 1 - room)
-        rows = [self._draw_row(number, inner) for number in range(len(self.rows))[first:][:room]]
+        end = min(first + room, len(self.rows))
+        rows = [self._draw_row(number, inner) for number in range(first, end)]
         hint = "Enter start" if self._is_complete() else "Enter next row   Enter twice start"
         if self.is_selected:
             hint = "type a new table   ↑↓←→ edit this one"
@@ -102,8 +105,10 @@ class TableOverlay:
 
     def _draw_row(self, number: int, width: int) -> Line:
         row = self.rows[number]
-        if self.is_selected or number != self.current:
-            return Line("  ").add(row.text, "focus" if self.is_selected else "strong")
+        if self.is_selected:
+            return Line("  ").add(row.text, "focus")
+        if number != self.current:
+            return Line("  ").add(row.text, "strong")
         line = Line("  ").add(row.before[-(width - 4) :], "strong")
         return line.add(CURSOR, "focus").add(row.after, "strong")
 

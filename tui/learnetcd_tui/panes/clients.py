@@ -35,11 +35,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     clients = picture.view.clients
     back = min(picture.scroll.get("clients", 0), len(clients) - 1)
     targets = [Target("client", index=client.id) for client in clients]
+    selected = targets.index(picture.selected) if picture.selected in targets else None
     return last_lines(
         len(clients) - back,
         lambda index: draw_client(clients[index], width, picture.selected),
         height,
-        targets.index(picture.selected) if picture.selected in targets else None,
+        selected,
     )
 
 

@@ -45,7 +45,8 @@ def draw_records(
 ) -> tuple[list[Line], int | None]:
     """Return the lines for the records and the fsync marker, and the selected line's index."""
     lines: list[Line] = []
-    selected_line, is_below = None, False
+    selected_line = None
+    is_below = False
     for record in member.records(MAX_RECORDS):
         if not record.synced and not is_below:
             lines.append(draw_fsync_boundary(width))
@@ -69,15 +70,18 @@ def click_target(member: MemberView, record: RecordView) -> Target:
 def targets(picture: Picture) -> list[Target]:
     """Return the records that the arrow keys can select."""
     member = picture.selected_member
-    return (
-        [click_target(member, record) for record in member.records(MAX_RECORDS)] if member else []
-    )
+    if member is None:
+        return []
+    return [click_target(member, record) for record in member.records(MAX_RECORDS)]
 
 
 def draw_record(record: RecordView, target: Target, is_selected: bool, width: int) -> Line:
     """Draw a record's description and, if there is room, its first bytes."""
-    style = "chosen" if is_selected else "" if record.synced else "warn"
-    line = Line("   " if record.offset is None else f" {record.offset:#06x} ", "dim", target)
+    style = "" if record.synced else "warn"
+    if is_selected:
+        style = "chosen"
+    offset = "   " if record.offset is None else f" {record.offset:#06x} "
+    line = Line(offset, "dim", target)
     if width < 60 or is_selected:
         return line.add(fit(record.text, width - line.width), style, target)
     line.cell(record.text, TEXT_WIDTH, style, target).add(" ", "", target)

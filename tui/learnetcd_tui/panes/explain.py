@@ -18,7 +18,7 @@ STYLES = {"+": "good", "-": "warn", "~": "down", " ": ""}
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The title, then each reason with its sign."""
+    """Draw the title, and then each reason with its symbol."""
     if picture.explanation is None:
         return paragraph(USAGE_HINT, width, "dim")
     lines = paragraph(picture.explanation.title, width, "strong")
@@ -26,7 +26,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     for symbol, sentence, citation in picture.explanation.lines:
         style = STYLES.get(symbol, "")
         for number, row in enumerate(wrap(sentence, width - 4)):
-            lines.append(Line(f" {symbol} " if not number else "   ", style).add(row, style))
+            margin = f" {symbol} " if number == 0 else "   "
+            lines.append(Line(margin, style).add(row, style))
         if citation and citation != cited:  # clauses of one rule have one citation
             lines += [Line(f"   {row}", "comment") for row in wrap(citation, width - 4)]
             cited = citation

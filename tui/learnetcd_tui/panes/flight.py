@@ -44,16 +44,26 @@ def draw_message_row(packet: PacketView, selected: Target | None, width: int) ->
     """Draw a message's lane, contents and arrival time."""
     target = click_target(packet)
     sender, receiver = packet.link
-    style = "wall" if packet.blocked else "warn" if packet.held else ""
-    lane = LANE if width >= 64 else 6
-    line = Line("*" if packet.new else " ", "changed", target)
+    head, style = _arrowhead_and_style(packet)
+    lane = LANE if width >= 64 else LANE // 2
+    star = "*" if packet.new else " "
+    line = Line(star, "changed", target)
     line.add(f"{member_name(sender)} ", "strong", target)
     at = min(lane - 1, int(trip_progress(packet) * lane))
-    head = "✕" if packet.blocked else "‖" if packet.held else "▶"
     line.add("━" * at + head, style or "timer", target)
     line.add("╌" * (lane - 1 - at), "rule", target)
     line.add(f" {member_name(receiver)}  ", "strong", target)
-    text = ("copy of " if packet.copy else "") + packet.text.replace("->", "→")
+    text = packet.text.replace("->", "→")
+    if packet.copy:
+        text = f"copy of {text}"
     text_style = "chosen" if target == selected else ""
     line.add(fit(text, width - line.width - 12), text_style, target)
     return line.add(arrival_text(packet).rjust(11) + " ", style or "dim", target)
+
+
+def _arrowhead_and_style(packet: PacketView) -> tuple[str, str]:
+    if packet.blocked:
+        return "✕", "wall"
+    if packet.held:
+        return "‖", "warn"
+    return "▶", ""

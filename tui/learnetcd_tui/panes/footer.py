@@ -16,13 +16,15 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw the line, always including the last key, which opens the key help."""
     if picture.prompt is not None:
         return [prompt_line(*picture.prompt, width)]
-    if len(rows := notice_rows(picture, width)) > 1:
+    rows = notice_rows(picture, width)
+    if len(rows) > 1:
         return [Line(f" {rows[-1]}", "key")]
     useful = [key for key in KEYS if key.short]
     last = useful.pop()
+    room = width - len(f"{last.label} {last.short} ")
     line = Line(" ")
     for key in useful:
-        if line.width + len(key.label + key.short) + 3 + len(last.label + last.short) + 2 > width:
+        if line.width + len(f"{key.label} {key.short}  ") > room:
             break
         target = Target("key", name=key.action)
         line.add(key.label, "key", target).add(f" {key.short}  ", "", target)

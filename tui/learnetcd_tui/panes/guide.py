@@ -31,15 +31,19 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     guide = picture.guide
     if guide is None:
         return []
-    page, verdict_text = guide.page, guide.verdict
+    page = guide.page
+    verdict_text = guide.verdict
     if picture.stage is None:
         page = replace(page, text=adapt_keys_for_inspect(page.text))
         verdict_text = adapt_keys_for_inspect(verdict_text)
-    text, verdict = text_lines(page, width), verdict_lines(verdict_text, width)
+    text = text_lines(page, width)
+    verdict = verdict_lines(verdict_text, width)
     keys = " PgDn next page   PgUp previous"
-    keys += "   a answer" if guide.page.check_answer else ""
+    if guide.page.check_answer:
+        keys += "   a answer"
     foot = Line(keys, "key").right(f"{guide.position + 1} of {len(guide.pages)} ", width, "dim")
-    skip, above = picture.scroll.get("guide", 0), height - 1
+    skip = picture.scroll.get("guide", 0)
+    above = height - 1
     if not verdict:
         return [*fill(visible_lines(text, skip, above), above), foot]
     above -= len(verdict) + 1
@@ -59,7 +63,9 @@ def page_down_distance(picture: Picture, width: int, height: int) -> int:
     assert picture.guide is not None
     text = text_lines(picture.guide.page, width)
     verdict = verdict_lines(picture.guide.verdict, width)
-    room = height - 1 - (len(verdict) + 1 if verdict else 0)
+    room = height - 1
+    if verdict:
+        room -= len(verdict) + 1
     below = len(text) - picture.scroll.get("guide", 0) - room
     return max(0, min(below, room - 1))
 
@@ -89,10 +95,11 @@ def paragraph_lines(text: str, room: int) -> list[Line]:
 
 def code_line(text: str) -> Line:
     """A line of code, in which the name of a terminal stands out."""
-    found = COMMAND.match(text)
-    if found is None or not found[1]:
+    match = COMMAND.match(text)
+    if match is None or not match[1]:
         return Line(f" {text}", "comment")
-    return Line(f" {found[1]}$ ", "key").add(found[2], "comment")
+    terminal, command = match.group(1, 2)
+    return Line(f" {terminal}$ ", "key").add(command, "comment")
 
 
 def code_lines(row: str, room: int) -> list[str]:
@@ -100,8 +107,14 @@ def code_lines(row: str, room: int) -> list[str]:
 
     Commands are continued with a backslash, so that they can still be copied.
     """
-    code, end = row.lstrip(), " \\" if COMMAND.match(row) else ""
-    words = (COMMAND_WORD if end else CODE_WORD).findall(code) or [""]
+    code = row.lstrip()
+    if COMMAND.match(row):
+        word_pattern = COMMAND_WORD
+        end = " \\"
+    else:
+        word_pattern = CODE_WORD
+        end = ""
+    words = word_pattern.findall(code) or [""]
     longest = max(len(word.rstrip()) for word in words)
     margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
     lines = [margin]
@@ -115,13 +128,13 @@ def code_lines(row: str, room: int) -> list[str]:
 
 def split_items(rows: list[str]) -> list[str]:
     """Split a list into items, joining continuation rows to the preceding item."""
-    found: list[str] = []
+    items: list[str] = []
     for row in rows:
-        if found and not ITEM.match(row):
-            found[-1] += f" {row.strip()}"
+        if items and not ITEM.match(row):
+            items[-1] += f" {row.strip()}"
         else:
-            found.append(row)
-    return found
+            items.append(row)
+    return items
 
 
 def item_lines(item: str, room: int) -> list[Line]:

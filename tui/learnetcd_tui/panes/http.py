@@ -43,7 +43,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     client = selected_client(picture)
     if client is None:
         return draw_empty_state(picture, width)
-    target, exchange = Target("client", index=client.id), client.exchange()
+    target = Target("client", index=client.id)
+    exchange = client.exchange()
     title = f"c{client.id} {client.text.replace('->', '→')}   {client_response_text(client)}"
     lines = paragraph(title, width, "strong", target)
     if not exchange.curl:
@@ -73,9 +74,10 @@ def selected_client(picture: Picture) -> ClientView | None:
     for client in picture.view.clients:
         if Target("client", index=client.id) == picture.selected:
             return client
-    return next(
-        (earlier for earlier in reversed(picture.view.clients) if earlier.exchange().curl), None
-    )
+    for client in reversed(picture.view.clients):
+        if client.exchange().curl:
+            return client
+    return None
 
 
 def draw_shell_commands(lines: Sequence[str], width: int) -> list[Line]:
@@ -85,19 +87,22 @@ def draw_shell_commands(lines: Sequence[str], width: int) -> list[Line]:
     """
     result = []
     for line in filter(None, lines):
-        rows = [""]
-        for word in SHELL_WORD.findall(line):
-            first, *others = split_to_width(word, width - 7)
-            if rows[-1] and width_of(f"{rows[-1]} {first}") > width - 7:
-                rows[-1] += " \\"
-                rows.append("")
-            rows[-1] = f"{rows[-1]} {first}".lstrip()
-            rows += others
-        result += [
-            Line(f"   {rows[0]}", "good"),
-            *(Line(f"     {row}", "good") for row in rows[1:]),
-        ]
+        first, *others = _wrap_command(line, width - 7)
+        result.append(Line(f"   {first}", "good"))
+        result += [Line(f"     {row}", "good") for row in others]
     return result
+
+
+def _wrap_command(command: str, width: int) -> list[str]:
+    rows = [""]
+    for word in SHELL_WORD.findall(command):
+        first, *others = split_to_width(word, width)
+        if rows[-1] and width_of(f"{rows[-1]} {first}") > width:
+            rows[-1] += " \\"
+            rows.append("")
+        rows[-1] = f"{rows[-1]} {first}".lstrip()
+        rows += others
+    return rows
 
 
 def draw_annotated_lines(
@@ -139,4 +144,6 @@ def draw_text(symbol: str, pieces: Sequence[PieceView], width: int, target: Targ
 def escape_line(data: bytes) -> str:
     r"""Format a line with its terminator visible: `value=1`, `HTTP/1.1 200 OK\r\n`."""
     text = printable(data[:MAX_LINE_BYTES].decode("utf-8", "backslashreplace"))
-    return text + (f" … {len(data)} bytes" if len(data) > MAX_LINE_BYTES else "")
+    if len(data) > MAX_LINE_BYTES:
+        text += f" … {len(data)} bytes"
+    return text

@@ -15,6 +15,8 @@ error and must read the keys again.
 
 from __future__ import annotations
 
+from math import ceil
+
 from learnetcd.figures.symbols import no_keys_text
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.simulator.setup import V2
@@ -48,11 +50,13 @@ def draw_key(key: KeyView, width: int, target: Target) -> Line:
     """Draw a key and its value, with its indexes and TTL on the right."""
     ttl = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
     name = key.path.rpartition("/")[2]
-    label = "  " * key.path.count("/") + (f"{name}/" if key.is_dir else f"{name} = {key.value}")
+    indent = "  " * key.path.count("/")
+    label = f"{name}/" if key.is_dir else f"{name} = {key.value}"
     created = f"{key.created_index}→" if key.created_index != key.modified_index else ""
     indexes = f"{created}{key.modified_index}{ttl} "
-    line = Line(fit(f" {label}", width - len(indexes) - 1), "", target)
-    return line.right(indexes, width, "warn" if ttl else "dim", target)
+    line = Line(fit(f" {indent}{label}", width - len(indexes) - 1), "", target)
+    style = "warn" if ttl else "dim"
+    return line.right(indexes, width, style, target)
 
 
 def draw_events(keyspace: KeyspaceView, width: int, target: Target) -> list[Line]:
@@ -68,5 +72,5 @@ def draw_events(keyspace: KeyspaceView, width: int, target: Target) -> list[Line
 
 def gauge(part: int, whole: int, glyph: str, target: Target) -> Line:
     """Draw a bar that is empty only if `part` is 0."""
-    full = -(-part * GAUGE_WIDTH // whole)
+    full = ceil(part * GAUGE_WIDTH / whole)
     return Line(glyph * full, "timer", target).add("╌" * (GAUGE_WIDTH - full), "rule", target)

@@ -39,7 +39,8 @@ class LogWindow:
 
     def lay_out_columns(self, width: int, cell: int) -> None:
         """Make columns of this width, and find the index of the first."""
-        self.cell, self.cells = cell, width // cell
+        self.cell = cell
+        self.cells = width // cell
         self.first = max(1, first_column(self.last, self.cells) - self.back)
         if self.selected:
             self.first = max(min(self.first, self.selected), self.selected - self.cells + 1)
@@ -68,7 +69,8 @@ def draw_log(
     """Draw a member's entries, their terms, and a line up to its commit index."""
     last = window.first + window.cells - 1
     entries = {entry.index: entry for entry in member.entries(window.first, last)}
-    values, terms = Line(), Line()
+    values = Line()
+    terms = Line()
     for index in range(window.first, last + 1):
         target = Target("entry", member=member.id, index=index)
         if entry := entries.get(index):
@@ -95,7 +97,8 @@ def draw_entry(
         text += "░" * (cell - 2 - width_of(text))
     text = fit(text, min(width_of(text), cell - 2)) + MARKS[entry.mark]
     line.add(text, style, target)
-    line.add("*" if entry.changed else " ", "changed", target)
+    star = "*" if entry.changed else " "
+    line.add(star, "changed", target)
     line.add(" " * (cell - width_of(text) - 1), "", target)
 
 
@@ -104,14 +107,16 @@ def draw_commit_line(member: MemberView, window: LogWindow) -> Line:
     star = "*" if "commit_index" in member.changed else ""
     style = "changed" if star else "dim"
     label = f"{star}committed {member.commit_index or 'nothing'}"
-    more = f", applied {member.applied_index}"
+    applied = ""
+    if member.applied_index != member.commit_index:
+        applied = f", applied {member.applied_index}"
     columns = min(member.commit_index - window.first + 1, window.cells)
     if columns <= 0:
-        return Line(label + (more if member.commit_index != member.applied_index else ""), style)
+        return Line(label + applied, style)
     length = columns * window.cell - 2
     room = window.cells * window.cell - length - 2
-    if member.applied_index != member.commit_index and len(label + more) <= max(room, length - 2):
-        label += more
+    if len(label + applied) <= max(room, length - 2):
+        label += applied
     if len(label) <= room:
         return Line("─" * length + "┘ ", "good").add(label, style)
     # There is no room after the corner, so put the label on the line.

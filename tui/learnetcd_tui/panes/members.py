@@ -12,6 +12,8 @@ letter for each side. A proxy gets a row below the members (`proxy`).
 
 from __future__ import annotations
 
+from string import ascii_uppercase
+
 from learnetcd.figures.cluster_map import describe_partition
 from learnetcd.figures.symbols import CRASHED, PAUSED, ROLES, VOTES, role_label, votes_text
 from learnetcd.session.views import ClusterView, MemberView
@@ -28,9 +30,9 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw all rows, with gaps between them if there is room."""
     view = picture.view
     left = 38 if width < 86 else 44  # the columns before the logs
-    selected = (
-        picture.selected.index if picture.selected and picture.selected.kind == "entry" else 0
-    )
+    selected = 0
+    if picture.selected and picture.selected.kind == "entry":
+        selected = picture.selected.index
     window = LogWindow(view, width - left - 2, picture.scroll.get("members", 0), selected)
     proxy_lines = draw_proxy(picture, view.proxy, left) if view.proxy is not None else []
     height -= len(proxy_lines)
@@ -48,7 +50,9 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def preferred_heights(members: int, has_proxy: bool = False) -> tuple[int, int, int]:
     """Return this pane's ideal height, its height without gaps, and its minimum height."""
-    others = 1 + (PROXY_HEIGHT if has_proxy else 0)
+    others = 1  # the column headings
+    if has_proxy:
+        others += PROXY_HEIGHT
     return others + 4 * members - 1, others + 3 * members, others + 2 * members
 
 
@@ -81,11 +85,8 @@ def draw_row(
         elif member.peers:
             second = Line("    ").append(draw_peers(picture, member, short=True))
         parts = [(draw_status_line(picture, member, left), values), (second, terms)]
-    rule = "┃" if picture.member == member.id else "│"
-    return [
-        line.fit(left).add(rule, "key" if rule == "┃" else "rule").add(" ").append(log)
-        for line, log in parts
-    ]
+    rule = Line("┃", "key") if picture.member == member.id else Line("│", "rule")
+    return [line.fit(left).append(rule).add(" ").append(log) for line, log in parts]
 
 
 def draw_status_line(picture: Picture, member: MemberView, left: int) -> Line:
@@ -94,9 +95,11 @@ def draw_status_line(picture: Picture, member: MemberView, left: int) -> Line:
     is_selected = picture.member == member.id
     target = Target("member", member=member.id)
     style = member.role.removeprefix("pre-")
-    line = Line("▶" if is_selected else " ", "key", target)
     name = fit(member.name, min(width_of(member.name), MAX_NAME_WIDTH))
-    line.add(name, f"{style} chosen" if is_selected else style, target)
+    if is_selected:
+        line = Line("▶", "key", target).add(name, f"{style} chosen", target)
+    else:
+        line = Line(" ", "key", target).add(name, style, target)
     line.pad_to(max(4, line.width + 1))  # a real member may have a longer name
     room = 10 - max(0, width_of(name) - len("S8e9e"))
     line.add(f"{shape} {letter}", style, target)
@@ -105,7 +108,8 @@ def draw_status_line(picture: Picture, member: MemberView, left: int) -> Line:
     line.cell(f"term {member.term}", 7, "strong", Target("term", member.id, index=member.term))
     line.append(change_marker(member, "vote"))
     vote = picture.name_of(member.vote) if member.vote else "none"
-    line.cell(vote, 7, "strong" if member.vote else "dim", Target("vote", member=member.id))
+    vote_style = "strong" if member.vote else "dim"
+    line.cell(vote, 7, vote_style, Target("vote", member=member.id))
     if side := partition_side(picture.view.walls, member.id):
         line.pad_to(left - 2).add(side, "wall")
     return line
@@ -145,9 +149,10 @@ def draw_role_details(picture: Picture, member: MemberView) -> Line:
     if member.peers:
         return line.append(draw_peers(picture, member, short=len(member.peers) > 2))
     line = Line("   ").append(change_marker(member, "leader"))
-    line.add(
-        f"follows {picture.name_of(member.leader)}" if member.leader else "no known leader", "dim"
-    )
+    if member.leader:
+        line.add(f"follows {picture.name_of(member.leader)}", "dim")
+    else:
+        line.add("no known leader", "dim")
     return line.append(draw_anomalies(member))
 
 
@@ -157,7 +162,8 @@ def draw_votes(picture: Picture, member: MemberView) -> Line:
     for voter, vote in member.votes:
         if vote is None and len(member.votes) > 3:
             continue  # no room for members that haven't responded
-        line.add(f" {picture.name_of(voter)} {VOTES[vote]}", "vote" if vote else "dim")
+        style = "vote" if vote else "dim"
+        line.add(f" {picture.name_of(voter)} {VOTES[vote]}", style)
     return line
 
 
@@ -166,7 +172,8 @@ def draw_peers(picture: Picture, member: MemberView, short: bool) -> Line:
 
     With many followers, the next index is shown only if it isn't the match index plus one.
     """
-    line = Line("match→next" if not short else "match", "dim")
+    heading = "match" if short else "match→next"
+    line = Line(heading, "dim")
     for peer in member.peers:
         text = f" {picture.name_of(peer.member)}:{peer.match_index}"
         if not short or peer.next_index != peer.match_index + 1:
@@ -212,5 +219,7 @@ def partition_side(walls: str, member: int) -> str:
     """Return a member's side of a partition (A or B for `1|23`), or "" if there is none."""
     if "|" not in walls:
         return ""
-    groups = walls.split("|")
-    return next((chr(65 + n) for n, group in enumerate(groups) if str(member) in group), "")
+    for letter, group in zip(ascii_uppercase, walls.split("|"), strict=False):
+        if str(member) in group:
+            return letter
+    return ""

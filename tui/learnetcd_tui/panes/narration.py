@@ -44,14 +44,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     is_visible = any(line.spans[0].target == picture.selected for line in lines[-height:])
     if picture.selected not in targets or is_visible:
         return lines[-height:]
-    return last_lines(
-        len(narrations),
-        lambda index: draw_sentence(
-            narrations[index], narrations[index].step > picture.since, width, picture.selected
-        ),
-        height,
-        targets.index(picture.selected),
-    )
+
+    def draw_at(index: int) -> list[Line]:
+        is_new = narrations[index].step > picture.since
+        return draw_sentence(narrations[index], is_new, width, picture.selected)
+
+    return last_lines(len(narrations), draw_at, height, targets.index(picture.selected))
 
 
 def click_target(narration: Narration) -> Target:
@@ -69,7 +67,8 @@ def draw_recent_sentences(
         is_new = narration.step > picture.since
         sentence_lines = draw_sentence(narration, is_new, width, picture.selected, has_citations)
         lines = sentence_lines + lines
-        new_lines += len(sentence_lines) if is_new else 0
+        if is_new:
+            new_lines += len(sentence_lines)
         if len(lines) > height:
             break
     return lines, new_lines
@@ -88,15 +87,13 @@ def draw_sentence(
     has_room = width >= 64 and width_of(citation) <= width // 3
     aside = width_of(citation) + 2 if citation and has_room else 0
     rows = wrap(narration.text, width - 4 - aside)
-    style = "strong" if narration.landmark else "" if is_new else "dim"
-    if narration.text.startswith("VIOLATED"):
-        style = "bad"
+    style = _sentence_style(narration, is_new)
     if target == selected:
         style += " chosen"
     lines = []
     for number, row in enumerate(rows):
-        line = Line(" * " if is_new and not number else "   ", "changed", target)
-        lines.append(line.add(row, style, target))
+        margin = " * " if is_new and number == 0 else "   "
+        lines.append(Line(margin, "changed", target).add(row, style, target))
     if not citation:
         return lines
     if aside:
@@ -106,3 +103,11 @@ def draw_sentence(
     elif is_new and has_citation:
         lines.append(Line(fit(f"   [{citation}]", width - 1), "comment", target))
     return lines
+
+
+def _sentence_style(narration: Narration, is_new: bool) -> str:
+    if narration.text.startswith("VIOLATED"):
+        return "bad"
+    if narration.landmark:
+        return "strong"
+    return "" if is_new else "dim"

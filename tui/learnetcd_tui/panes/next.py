@@ -21,19 +21,22 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     cursor = min(picture.cursor, len(picture.choices) - 1)
     first = max(0, min(cursor - height // 2, len(picture.choices) - height))
     visible = picture.choices[first : first + height]
-    delays = ["now" if choice.in_ms == 0 else format_ms(choice.in_ms) for choice in visible]
+    delays = [_format_delay(choice.in_ms) for choice in visible]
     widths = [width - 3 - len(delay) - 2 for delay in delays]
     texts = shorten_all([choice.text.replace("->", "→") for choice in visible], widths)
     lines = []
-    for index, (text, room, delay) in enumerate(
-        zip(texts, widths, delays, strict=True), start=first
-    ):
-        is_here = index == cursor
+    rows = zip(texts, widths, delays, strict=True)
+    for index, (text, room, delay) in enumerate(rows, start=first):
         target = Target("choice", index=index)
-        line = Line(" ▸ " if is_here else "   ", "key", target)
-        line.add(fit(text, room), "here" if is_here else "", target)
+        pointer = " ▸ " if index == cursor else "   "
+        style = "here" if index == cursor else ""
+        line = Line(pointer, "key", target).add(fit(text, room), style, target)
         lines.append(line.add(f" {delay}", "dim", target))
     return lines
+
+
+def _format_delay(ms: int) -> str:
+    return "now" if ms == 0 else format_ms(ms)
 
 
 DROPPABLE_PATTERNS = (r" \([\d.]+\)", r"^deliver ", r": (cut|down)$")

@@ -19,9 +19,8 @@ TARGET = Target("proxy")
 
 def draw_row(picture: Picture, proxy: ProxyView, left: int) -> list[Line]:
     """Draw both lines; `left` is the number of columns before the logs."""
-    first = (
-        Line(" ").add("P", "chosen" if picture.selected == TARGET else "follower", TARGET).pad_to(4)
-    )
+    style = "chosen" if picture.selected == TARGET else "follower"
+    first = Line(" ").add("P", style, TARGET).pad_to(4)
     port = proxy.url.rpartition(":")[2]
     first.add(f"proxy :{port}", "follower", TARGET).add(" ")
     if proxy.endpoints:
@@ -44,10 +43,12 @@ def draw_pending_requests(proxy: ProxyView) -> tuple[Line, Line]:
     """Draw the oldest pending request on one line, and the rest on another."""
     if not proxy.under_way:
         return Line("no requests in progress", "dim", TARGET), Line()
-    lines = [
-        Line(text, "candidate", TARGET).add(f" → {name}" if name else "", "strong", TARGET)
-        for text, name in proxy.under_way[:HEIGHT]
-    ]
-    if more := len(proxy.under_way) - HEIGHT:
-        lines[-1].add(f" and {more} more" if more > 0 else "", "dim", TARGET)
-    return lines[0], lines[1] if len(lines) > 1 else Line()
+    first, second = Line(), Line()
+    for line, (request, member) in zip((first, second), proxy.under_way, strict=False):
+        line.add(request, "candidate", TARGET)
+        if member:
+            line.add(f" → {member}", "strong", TARGET)
+    hidden = len(proxy.under_way) - HEIGHT
+    if hidden > 0:
+        second.add(f" and {hidden} more", "dim", TARGET)
+    return first, second

@@ -28,9 +28,10 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         symbol = "▸" if index == card.answer else " "
         line = Line(f" {symbol} ", "key", target).add(f"{ascii_uppercase[index]}  ", "key", target)
         lines.append(line.add(option, "", target))
-    is_right = card.verdict.startswith("Right")
-    verdict = paragraph(card.verdict, width, "good" if is_right else "wall")
-    foot = Line(f" {DONE_KEYS if card.verdict else OPEN_KEYS}", "dim")
+    style = "good" if card.verdict.startswith("Right") else "wall"
+    verdict = paragraph(card.verdict, width, style)
+    keys = DONE_KEYS if card.verdict else OPEN_KEYS
+    foot = Line(f" {keys}", "dim")
     foot.right(f"{card.score} ", width, "strong")
     room = height - len(verdict) - 1
     return [*visible_lines(lines, picture.scroll.get("quiz", 0), room), *verdict, foot]

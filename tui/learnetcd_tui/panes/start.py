@@ -14,7 +14,8 @@ from learnetcd.controller.start_here import START_HERE
 from learnetcd_tui.canvas import Line, Target, fit, last_lines, paragraph
 from learnetcd_tui.picture import Picture
 
-LESSONS, OWN_CLUSTER = "lessons", "own cluster"
+LESSONS = "lessons"
+OWN_CLUSTER = "own cluster"
 
 ROWS = START_HERE | {
     LESSONS: "Chapters with questions and exercises, next to a cluster.",
@@ -30,8 +31,9 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     head = paragraph(INTRODUCTION, width, "strong")
     lines = []
     for index, (name, sentence) in enumerate(ROWS.items()):
-        is_here, target = index == selected, Target("start", index=index)
-        line = Line(" ▸ " if is_here else "   ", "key", target)
-        line.cell(name, NAME_WIDTH + 2, "here strong" if is_here else "strong", target)
+        target = Target("start", index=index)
+        pointer = " ▸ " if index == selected else "   "
+        style = "here strong" if index == selected else "strong"
+        line = Line(pointer, "key", target).cell(name, NAME_WIDTH + 2, style, target)
         lines.append(line.add(fit(sentence, width - line.width), "", target))
     return head + last_lines(len(lines), lambda index: [lines[index]], height - len(head), selected)

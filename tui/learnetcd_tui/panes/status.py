@@ -16,7 +16,8 @@ from learnetcd_tui.picture import Picture
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """One line, or more where a notice needs them."""
-    line, details = draw_position(picture), Line()
+    line = draw_position(picture)
+    details = Line()
     first, *others = notice_rows(picture, width) or [""]
     if picture.watched and line.width + width_of(f"   {picture.watched}   {first}") < width:
         line.add(f"   {picture.watched}", "strong")
@@ -36,12 +37,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 def draw_position(picture: Picture) -> Line:
     """Running or paused, and at which step."""
     view = picture.view
-    line = Line(
-        " RUNNING " if picture.running else " paused ", "focus" if picture.running else "dim"
-    )
+    line = Line(" RUNNING ", "focus") if picture.running else Line(" paused ", "dim")
     line.add(f" step {view.step}", "strong")
-    line.add(f" of {view.length}" if view.length > view.step else "", "dim")
-    return line.add(f"  {picture.loading_progress}" if picture.loading_progress else "", "focus")
+    if view.length > view.step:
+        line.add(f" of {view.length}", "dim")
+    if picture.loading_progress:
+        line.add(f"  {picture.loading_progress}", "focus")
+    return line
 
 
 def notice_rows(picture: Picture, width: int) -> list[str]:
@@ -58,10 +60,12 @@ def extra_notice_rows(picture: Picture, width: int) -> int:
 def add_latest_request(line: Line, client: ClientView, width: int) -> None:
     """Add the most recent request and its outcome."""
     request = f"c{client.id} {client.text} ".replace("->", "→")
-    target, style = Target("client", index=client.id), STYLES.get(client.outcome, "")
-    full, short = client_response_text(client), client_response_text(replace(client, result=""))
-    has_room = line.width + width_of(f"{request}{full} ") < width
-    line.right(f"{request}{full if has_room else short} ", width, style, target)
+    target = Target("client", index=client.id)
+    style = STYLES.get(client.outcome, "")
+    response = client_response_text(client)
+    if line.width + width_of(f"{request}{response} ") >= width:
+        response = client_response_text(replace(client, result=""))
+    line.right(f"{request}{response} ", width, style, target)
 
 
 def describe_target(picture: Picture, target: Target) -> str:
@@ -70,7 +74,8 @@ def describe_target(picture: Picture, target: Target) -> str:
         case "entry":
             return f"entry {target.index} at {picture.name_of(target.member)}"
         case "message":
-            return f"message {picture.name_of(target.link[0])}→{picture.name_of(target.link[1])}"
+            sender, receiver = map(picture.name_of, target.link)
+            return f"message {sender}→{receiver}"
         case "client":
             return f"client c{target.index}"
         case "event":

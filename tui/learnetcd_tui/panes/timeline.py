@@ -30,6 +30,27 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """One line."""
     columns = width - 4
     scale = steps_per_column(picture.view.length, columns)
+    symbols = _symbols_by_column(picture, scale)
+    current = picture.view.step // scale
+    end = picture.view.length // scale
+    line = Line("[t]", "title") if picture.jumping else Line(" ├", "rule")
+    for column in range(line.width - 2, columns):
+        target = Target("step", index=min(column * scale, picture.view.length))
+        if column == current:
+            line.add("▲", "here key", target)
+        elif symbol := symbols.get(column):
+            line.add(symbol, STYLES.get(symbol, "dim"), target)
+        elif column > end:
+            line.add(" ", "dim", target)
+        elif column > current:
+            line.add("╌", "dim", target)
+        else:
+            line.add("─", "dim", target)
+    return [line.add("┤", "rule")]
+
+
+def _symbols_by_column(picture: Picture, scale: int) -> dict[int, str]:
+    """Mark the forks and the landmarks. Where several share a column, the most important wins."""
     symbols: dict[int, str] = {
         branch.parts_at // scale: "┬"
         for branch in picture.branches
@@ -37,20 +58,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     }
     priority = list(LANDMARKS.values())
     for landmark in picture.landmarks:
-        column, symbol = landmark.step // scale, LANDMARKS.get(landmark.kind, "")
+        column = landmark.step // scale
+        symbol = LANDMARKS.get(landmark.kind, "")
         old = symbols.get(column, "")
         if symbol and (old not in priority or priority.index(symbol) > priority.index(old)):
             symbols[column] = symbol
-    line = Line("[t]" if picture.jumping else " ├", "title" if picture.jumping else "rule")
-    here, end = picture.view.step // scale, picture.view.length // scale
-    for column in range(line.width - 2, columns):
-        target = Target("step", index=min(column * scale, picture.view.length))
-        symbol = symbols.get(column, "─" if column <= end else " ")
-        style = STYLES.get(symbol, "dim")
-        if column > here and symbol == "─":
-            symbol = "╌"
-        line.add(symbol if column != here else "▲", "here key" if column == here else style, target)
-    return [line.add("┤", "rule")]
+    return symbols
 
 
 def steps_per_column(length: int, columns: int) -> int:

@@ -10,9 +10,10 @@ from learnetcd_tui.picture import Picture
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw over the whole terminal."""
     if is_too_small(width, height):
+        min_width, min_height = MIN_SIZE
         sentence = (
             f"This terminal has {width} columns and {height} lines;"
-            f" learnetcd needs {MIN_SIZE[0]} columns and {MIN_SIZE[1]} lines."
+            f" learnetcd needs {min_width} columns and {min_height} lines."
         )
         return [Line(), *(Line("  ").add(row) for row in wrap(sentence, width - 4))]
     return picture.overlay.draw(width, height) if picture.overlay else []

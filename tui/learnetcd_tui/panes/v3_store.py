@@ -44,10 +44,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     head = Line(f" {member.name}: {store.title}", "strong", member_target)
     if not store.revision:
         return [head]
-    has_two_columns = width >= TWO_COLUMNS[0] and height < TWO_COLUMNS[1]
-    room, left = height - 1, width // 2 if has_two_columns else width
+    min_width, height_limit = TWO_COLUMNS
+    has_two_columns = width >= min_width and height < height_limit
+    room = height - 1
+    left = width // 2 if has_two_columns else width
+    right = width - left if has_two_columns else width
     keys, expanded_line = draw_keys(store, picture, left)
-    others = draw_non_key_sections(store, picture, width - left or width)
+    others = draw_non_key_sections(store, picture, right)
     skip = expanded_line + picture.scroll.get("v3", 0)
     if not has_two_columns:
         max_rows = max(2, room - len(others))
@@ -77,13 +80,16 @@ def draw_keys(store: V3StoreView, picture: Picture, width: int) -> tuple[list[Li
         if expanded and key is expanded[0]:
             first = len(lines)
         lines += draw_key(key, picture, key in expanded, width)
-    return lines or [Line(f"   {no_keys_text(picture.view, V3)}", "dim")], first
+    if not lines:
+        lines.append(Line(f"   {no_keys_text(picture.view, V3)}", "dim"))
+    return lines, first
 
 
 def expanded_keys(store: V3StoreView, picture: Picture) -> tuple[V3KeyView, ...]:
     """Return the keys whose history is expanded."""
     selected = picture.selected
-    return store.keys_changed_in(selected.index if selected and selected.kind == "revision" else 0)
+    revision = selected.index if selected and selected.kind == "revision" else 0
+    return store.keys_changed_in(revision)
 
 
 def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> list[Line]:
@@ -91,13 +97,15 @@ def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> lis
     if key.object_name:
         return draw_kubernetes_object(key, picture, is_open, width)
     lines = []
-    for index, version in enumerate(key.versions if is_open else key.versions[:1]):
+    versions = key.versions if is_open else key.versions[:1]
+    for index, version in enumerate(versions):
+        is_newest = index == 0
         target = Target("revision", picture.member, version.revision)
-        name = " " * len(key.key) if index else key.key
+        name = key.key if is_newest else " " * len(key.key)
         text = f" {name} = {version.value}" if version.version else f" {name}"
-        if key.lease and not index:
+        if key.lease and is_newest:
             text += f" (lease {format_lease_id(key.lease)})"
-        style = "chosen" if target == picture.selected else "dim" if index else ""
+        style = _version_style(target, picture, is_newest=is_newest)
         line = Line(fit(f" {text}", width - len(version.when) - 2), style, target)
         lines.append(line.right(f"{version.when} ", width, "dim", target))
     if is_open and key.is_cut:
@@ -111,7 +119,7 @@ def draw_kubernetes_object(
     """Draw a Kubernetes object's name and, if it is expanded, its key and each version."""
     newest = key.versions[0]
     target = Target("revision", picture.member, newest.revision)
-    style = "chosen" if target == picture.selected else ""
+    style = _version_style(target, picture, is_newest=True)
     when = newest.when if len(key.object_name + newest.when) + 3 <= width else str(newest.revision)
     line = Line(fit(f" {key.object_name}", width - len(when) - 2), style, target)
     lines = [line.right(f"{when} ", width, "dim", target)]
@@ -120,32 +128,35 @@ def draw_kubernetes_object(
     lines.append(Line(fit(f"   {key.key}", width), "comment", target))
     for version in key.versions:
         target = Target("revision", picture.member, version.revision)
-        style = "chosen" if target == picture.selected else "" if version is newest else "dim"
-        text = f"{version.revision}: {version.value if version.version else 'deleted'}"
+        style = _version_style(target, picture, is_newest=version is newest)
+        value = version.value if version.version else "deleted"
+        text = f"{version.revision}: {value}"
         lines += [Line(fit(f"   {row}", width), style, target) for row in wrap(text, width - 4)]
     return lines
+
+
+def _version_style(target: Target, picture: Picture, *, is_newest: bool) -> str:
+    if target == picture.selected:
+        return "chosen"
+    return "" if is_newest else "dim"
 
 
 def draw_non_key_sections(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
     """Draw the leases, watchers, users and roles, and the last transaction's comparisons."""
     member_target = Target("member", picture.member)
     lines = [line for lease in store.leases for line in draw_lease(lease, picture, width)]
-    lines += [
-        Line(
-            fit(f"{'*' if watcher.is_woken else ' '}{watcher}", width),
-            "candidate",
-            Target("client", index=watcher.id),
-        )
-        for watcher in store.watchers[:MAX_WATCHERS]
-    ]
+    for watcher in store.watchers[:MAX_WATCHERS]:
+        star = "*" if watcher.is_woken else " "
+        target = Target("client", index=watcher.id)
+        lines.append(Line(fit(f"{star}{watcher}", width), "candidate", target))
     if hidden := store.watchers[MAX_WATCHERS:]:
         lines.append(Line(f" and {count(len(hidden), 'other watcher')}", "dim", member_target))
     lines += [Line(fit(f" {account}", width), "dim", member_target) for account in store.accounts]
     if store.branch:
         lines.append(Line(f" last transaction: {store.branch} branch", "strong", member_target))
-    for held, found in store.comparisons:
+    for held, sentence in store.comparisons:
         symbol, style = ("+", "good") if held else ("-", "warn")
-        first, *others = wrap(found, width - 4)
+        first, *others = wrap(sentence, width - 4)
         lines.append(Line(f" {symbol} {first}", style, member_target))
         lines += [Line(f"   {row}", style, member_target) for row in others]
     return lines
@@ -159,7 +170,8 @@ def draw_lease(lease: LeaseView, picture: Picture, width: int) -> list[Line]:
     line.add(" ", "", target)
     if lease.left is not None:
         line.append(gauge(lease.left, lease.ttl, "━", target)).add(" ", "", target)
-    keys, room = ", ".join(lease.keys), width - line.width
+    keys = ", ".join(lease.keys)
+    room = width - line.width
     text = f"{lease.clock}: {keys}" if keys else lease.clock
     if not keys or len(text) <= room:
         return [line.add(fit(text, room), "dim", target)]
@@ -174,10 +186,9 @@ def targets(picture: Picture) -> list[Target]:
         return []
     store = member.v3_store(MAX_KEYS)
     expanded = expanded_keys(store, picture)
-    revisions = dict.fromkeys(
-        version.revision
-        for key in store.keys
-        for version in (key.versions if key in expanded else key.versions[:1])
-    )
+    revisions = []
+    for key in store.keys:
+        versions = key.versions if key in expanded else key.versions[:1]
+        revisions += [Target("revision", member.id, version.revision) for version in versions]
     leases = [Target("lease", member.id, lease.id) for lease in store.leases]
-    return [*(Target("revision", member.id, revision) for revision in revisions), *leases]
+    return [*dict.fromkeys(revisions), *leases]

@@ -25,11 +25,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     packet = selected_packet(picture)
     if packet is None:
         return [Line(" no message is in flight, so there are no bytes to show", "dim")]
-    target, wire = click_target(packet), packet.wire()
+    target = click_target(packet)
+    wire = packet.wire()
     sender, receiver = map(member_name, packet.link)
     size = sum(len(piece.data) for piece in wire.pieces)
     summary = f"{packet.text.replace('->', '→')}, {sender}→{receiver}"
-    summary += f", {size} bytes" if size else ""
+    if size:
+        summary += f", {size} bytes"
     lines = paragraph(summary, width, "strong", target)
     lines += paragraph(wire.way, width, "comment", target)
     lines += hex_dump(wire.pieces, width, target)
@@ -39,5 +41,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 def selected_packet(picture: Picture) -> PacketView | None:
     """Return the selected message, or the next to arrive."""
     packets = picture.view.packets
-    selected = (packet for packet in packets if click_target(packet) == picture.selected)
-    return next(selected, packets[0] if packets else None)
+    for packet in packets:
+        if click_target(packet) == picture.selected:
+            return packet
+    return packets[0] if packets else None

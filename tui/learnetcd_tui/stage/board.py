@@ -49,6 +49,7 @@ BAND_STYLES = {"tinted": "dim", "hatched": "dim", "framed": "entry"}
 BORDERS = {"outline": "╭╮╰╯─│", "filled": "┏┓┗┛━┃", "dashed": "╭╮╰╯╌╎"}
 BRACKETS = {"outline": "()", "filled": "[]", "dashed": "╎╎"}
 BADGES = {"leader": ("★", "leader"), "candidate": ("○", "vote"), "crashed": ("✕", "wall")}
+COUNTDOWN_CELLS = 4
 
 
 def draw_board(
@@ -59,7 +60,7 @@ def draw_board(
     progress: float = 1,
     subjects: Collection[str] = (),
 ) -> list[Line]:
-    """A board, or the instant at which a part of the way from `before` to it has been traveled."""
+    """Draw a board. If `progress` is below 1, draw that instant of the change from `before`."""
     board = fit_board(board, width, height)
     layout = lay_out(board, width, height)
     paths = route_arrows(board, layout)
@@ -68,16 +69,13 @@ def draw_board(
         board, traveled = _interpolate_arrows(before, board, progress)
     grid = Grid(width, max(height, layout.height), subjects)
     _draw_backdrop(grid, board, layout)
-    for line in board.lines:
-        cells = layout.span(line.first, line.last)
-        y = layout.rows[line.row].y
-        start = layout.head_width if line.first < 0 else cells.start + 1
-        length = max(0, cells.stop - start)
-        stroke = "━" * length + "┫" if line.is_cursor else "─" * length
-        grid.of(line.id).put(start, y, stroke, TONES[line.tone])
+    _draw_lines(grid, board, layout)
     started = [arrow for arrow in paths if traveled.get(arrow, 1) >= 0]
     started.sort(key=lambda arrow: (arrow.id in subjects, arrow.tone != "muted"))
-    draw_arrows((grid.of(a.id), paths[a], TONES[a.tone], traveled.get(a, 1)) for a in started)
+    draw_arrows(
+        (grid.of(arrow.id), paths[arrow], TONES[arrow.tone], traveled.get(arrow, 1))
+        for arrow in started
+    )
     for row in board.rows:
         _draw_row(grid.of(row.id), row, layout)
     for tile in board.tiles_in_focus(subjects):
@@ -93,7 +91,7 @@ def draw_board(
             Line(clip_text(f"… {hidden} more; enlarge the terminal", width), "dim"),
         ]
     above = (height - layout.height) // 3
-    return [*[Line()] * above, *lines[: height - above]]
+    return [Line()] * above + lines[: height - above]
 
 
 def draw_cluster_badge(frame: Frame) -> Line:
@@ -111,17 +109,18 @@ def _interpolate_arrows(
     """The board while its new arrows travel, and how far each has come: negative if it waits."""
     requests, responses = group_new_arrows(before, after)
     waves = [wave for wave in (requests, responses) if wave]
-    traveled = {
-        arrow: min(1, progress * len(waves) - number)
-        for number, wave in enumerate(waves)
-        for arrow in wave
-    }
+    traveled = {}
+    for number, wave in enumerate(waves):
+        for arrow in wave:
+            traveled[arrow] = min(1, progress * len(waves) - number)
     old_rows = {row.id: row for row in before.rows}
-    rows = tuple(
-        replace(row, card=old_rows[row.id].card) if row.card and row.id in old_rows else row
-        for row in after.rows
-    )
-    board = replace(after, rows=rows)
+    rows = []
+    for row in after.rows:
+        if row.card and row.id in old_rows:
+            rows.append(replace(row, card=old_rows[row.id].card))
+        else:
+            rows.append(row)
+    board = replace(after, rows=tuple(rows))
     if requests and traveled[requests[0]] < 1:
         old_tiles = {tile.id: tile for tile in before.tiles}
         tiles = tuple(
@@ -167,37 +166,66 @@ def _draw_band(grid: Grid, band: ColumnBand, board: Board, layout: BoardLayout) 
             grid.put(cells.stop, y, "╎", "entry")
 
 
+def _draw_lines(grid: Grid, board: Board, layout: BoardLayout) -> None:
+    for line in board.lines:
+        cells = layout.span(line.first, line.last)
+        y = layout.rows[line.row].y
+        start = layout.head_width if line.first < 0 else cells.start + 1
+        length = max(0, cells.stop - start)
+        stroke = "━" * length + "┫" if line.is_cursor else "─" * length
+        grid.of(line.id).put(start, y, stroke, TONES[line.tone])
+
+
 def _draw_row(grid: Grid, row: Row, layout: BoardLayout) -> None:
     place = layout.rows[row.id]
-    width = layout.head_width
     for number, note in enumerate(row.notes):
         text = clip_text(note.text, place.notes.width)
         grid.put(place.notes.x, place.notes.y + number, text, _line_style(note))
     if row.card is None:
-        label = clip_text(row.label, width)
-        grid.put(width - width_of(label), place.y, label, "strong")
-        return
+        label = clip_text(row.label, layout.head_width)
+        grid.put(layout.head_width - width_of(label), place.y, label, "strong")
+    else:
+        _draw_card(grid, row, layout)
+
+
+def _draw_card(grid: Grid, row: Row, layout: BoardLayout) -> None:
+    assert row.card is not None
+    place = layout.rows[row.id]
+    width = layout.head_width
     style = TONES[row.card.tone] or "link"
     if layout.density.has_boxed_cards:
         border = "filled" if row.card.tone == "bad" else "outline"
         grid.box(Box(0, place.top, width, place.height), BORDERS[border], style, style)
+        room = width - 4
+        line_count = place.height - 2
     else:
-        for y in range(place.top, place.top + place.height):
-            grid.put(0, y, "┃" if y > place.top else "┏", style)
-    room = width - (4 if layout.density.has_boxed_cards else 2)
+        grid.put(0, place.top, "┏", style)
+        for y in range(place.top + 1, place.top + place.height):
+            grid.put(0, y, "┃", style)
+        room = width - 2
+        line_count = place.height - 1
     title = "strong wall" if row.card.tone == "bad" else "strong"
     x = grid.put(1, place.top, f" {clip_text(row.label, room)} ", title)
     if ring := row.card.ring:
-        full = min(4, max(ring.fraction > 0, round(4 * ring.fraction)))
-        bar = ("▒" * min(full - 1, ceil(4 * (ring.was or 0)))).ljust(full, "▇").ljust(4, "▁")
+        bar = _countdown_bar(ring.fraction, ring.was or 0)
         countdown = clip_text(f"{bar} {ring.text} ", max(0, width - 1 - x))
-        grid.put(x, place.top, countdown, "entry" if full else "wall")
-    lines = card_lines(row, place.height - 1 - layout.density.has_boxed_cards)
+        countdown_style = "entry" if ring.fraction > 0 else "wall"
+        grid.put(x, place.top, countdown, countdown_style)
+    lines = card_lines(row, line_count)
     if not lines and place.is_empty:  # a card of one line continues on its row
         for line in card_lines(row, 1):
             grid.put(x, place.top, f" {line.text} ", _line_style(line))
     for number, line in enumerate(lines, 1):
         grid.put(2, place.top + number, clip_text(line.text, room), _line_style(line))
+
+
+def _countdown_bar(fraction: float, previous_fraction: float) -> str:
+    """A bar such as `▒▇▇▁`, shaded up to its previous level. It is empty only when time is up."""
+    if fraction <= 0:
+        return "▁" * COUNTDOWN_CELLS
+    full = max(1, min(COUNTDOWN_CELLS, round(COUNTDOWN_CELLS * fraction)))
+    shaded = min(full - 1, ceil(COUNTDOWN_CELLS * previous_fraction))
+    return ("▒" * shaded).ljust(full, "▇").ljust(COUNTDOWN_CELLS, "▁")
 
 
 def _line_style(line: Text) -> str:
@@ -207,7 +235,8 @@ def _line_style(line: Text) -> str:
 def _draw_tile(grid: Grid, tile: Tile, box: Box) -> None:
     style = FILLS[tile.tone] if tile.style == "filled" else TONES[tile.tone]
     text = center_text(tile.text, max(0, box.width - 2))
-    if tile.was and width_of(change := f"{tile.was}→{tile.text}") <= box.width - 2:
+    change = f"{tile.was}→{tile.text}"
+    if tile.was and width_of(change) <= box.width - 2:
         text = center_text(change, box.width - 2)
     if box.height == 1:
         left, right = tuple(BRACKETS[tile.style])
@@ -229,7 +258,7 @@ def _draw_marker(grid: Grid, marker: Marker, board: Board, layout: BoardLayout) 
     x = _marker_x(marker, layout)
     y = layout.rows[marker.row].y
     style = TONES[marker.tone] or "strong"
-    border = layout.density.has_boxed_tiles
+    border = 1 if layout.density.has_boxed_tiles else 0
     if marker.style == "divider":
         for line in range(y - border, y + border + 1):
             grid.put(x, line, "┃", style)
@@ -243,7 +272,8 @@ def _draw_marker(grid: Grid, marker: Marker, board: Board, layout: BoardLayout) 
                 y += 1
             elif start <= x < start + length:
                 x = start - 1 if x - start < length // 2 else start + length
-    grid.put(x, y, "●" if marker.style == "dot" else "✕", style)
+    symbol = "●" if marker.style == "dot" else "✕"
+    grid.put(x, y, symbol, style)
 
 
 def _draw_labels(
@@ -253,13 +283,16 @@ def _draw_labels(
     paths: Mapping[Arrow, Path],
     traveled: Mapping[Arrow, float],
 ) -> None:
-    """Put each label where it hides the least. That of an arrow in flight is at its tip."""
+    """Put each label where it hides the least. A moving arrow carries its label at its tip."""
     taken = [layout.tile(tile) for tile in board.tiles]
     taken += [row.notes for row in layout.rows.values() if row.notes.height]
     taken += [Box(0, 0, layout.head_width, grid.height), Box(0, layout.axis_y, grid.width, 1)]
 
     def place_label(part: str, text: str, style: str, places: Iterable[Box]) -> None:
-        strokes = {cell for arrow, path in paths.items() if arrow.id != part for cell in path[1:-1]}
+        strokes = set()
+        for arrow, path in paths.items():
+            if arrow.id != part:
+                strokes.update(path[1:-1])
 
         def overlap_cost(box: Box) -> tuple[int, int]:
             crossed = sum((x, box.y) in strokes for x in range(box.x, box.x + box.width))

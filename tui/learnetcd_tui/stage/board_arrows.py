@@ -47,12 +47,15 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[Arrow, Path]:
             far = layout.head_width + 1
             corners = [(near, start), (far, start), (far, end), (near, end)]
         elif set(ends) <= tiles.keys():
-            order = -1 if arrow.starts_vertically else 1
-            level, upright = (tiles[end] for end in ends[::order])
-            corners = _route_between_tiles(level, upright, tiles.values())[::order]
+            source, target = (tiles[end] for end in ends)
+            if arrow.starts_vertically:
+                corners = _route_between_tiles(target, source, tiles.values())[::-1]
+            else:
+                corners = _route_between_tiles(source, target, tiles.values())
         else:
             corners = _route_tile_to_row(board, layout, arrow, tiles)
-            corners = corners if arrow.source in tiles else corners[::-1]
+            if arrow.source not in tiles:
+                corners.reverse()
         paths[arrow] = _path_cells(corners)
     return paths
 
@@ -135,7 +138,8 @@ def draw_arrows(arrows: Iterable[tuple[Grid, Path, str, float]]) -> None:
         steps = [(x1 - x0, y1 - y0) for (x0, y0), (x1, y1) in pairwise(path)]
         last = arrowhead_index(path, progress)
         for index, cell in enumerate(path[1 : last + 1], 1):
-            (back_x, back_y), onward = steps[index - 1], steps[index]
+            back_x, back_y = steps[index - 1]
+            onward = steps[index]
             own = frozenset(((-back_x, -back_y), onward))
             joined = own | sides.get(cell, own)
             sides[cell] = joined if joined in STROKES else own  # at a crossing, one is in front

@@ -15,6 +15,7 @@ from learnetcd_tui.stage.grid import Box
 MAX_COLUMN = 18
 MIN_HEAD = 12
 MAX_HEAD = 36
+MIN_GUTTER = 2
 
 
 class Density(NamedTuple):
@@ -34,14 +35,14 @@ class Density(NamedTuple):
 
 
 DENSITIES = (
-    Density(True, True, 1),
-    Density(True, True, 0),
-    Density(False, True, 1),
-    Density(False, True, 0),
-    Density(False, False, 1),
-    Density(False, False, 0),
-    Density(False, False, 0, 2),
-    Density(False, False, 0, 1),
+    Density(has_boxed_tiles=True, has_boxed_cards=True, gap=1),
+    Density(has_boxed_tiles=True, has_boxed_cards=True, gap=0),
+    Density(has_boxed_tiles=False, has_boxed_cards=True, gap=1),
+    Density(has_boxed_tiles=False, has_boxed_cards=True, gap=0),
+    Density(has_boxed_tiles=False, has_boxed_cards=False, gap=1),
+    Density(has_boxed_tiles=False, has_boxed_cards=False, gap=0),
+    Density(has_boxed_tiles=False, has_boxed_cards=False, gap=0, card_lines=2),
+    Density(has_boxed_tiles=False, has_boxed_cards=False, gap=0, card_lines=1),
 )
 
 
@@ -76,8 +77,10 @@ class BoardLayout:
 
     def span(self, first: int, last: int) -> range:
         """The cells of a range of columns, without the final gap."""
-        left, right = (self.edges[max(0, min(n, len(self.edges) - 1))] for n in (first, last + 1))
-        return range(left, right - 1)
+        return range(self._edge(first), self._edge(last + 1) - 1)
+
+    def _edge(self, column: int) -> int:
+        return self.edges[max(0, min(column, len(self.edges) - 1))]
 
     def tile(self, tile_box: Tile) -> Box:
         """The place of a tile."""
@@ -93,7 +96,8 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
     """The layout of a board. Only if the densest is too tall does it exceed the height."""
     head_width, edges = _lay_out_columns(board, width)
     for density in DENSITIES:
-        layout = _stack_rows(board, BoardLayout(density, head_width, edges, 0, {}, 0), width)
+        empty = BoardLayout(density, head_width, edges, axis_y=0, rows={}, height=0)
+        layout = _stack_rows(board, empty, width)
         if layout.height <= height:
             break
     return layout
@@ -108,14 +112,14 @@ def card_lines(row: Row, count: int) -> list[Text]:
 
 
 def fit_board(board: Board, width: int, height: int) -> Board:
-    """The board, or in too small a room one without its least important parts."""
+    """The board. If it is too tall, it keeps one arrow per row and loses its minor labels."""
     if lay_out(board, width, height).height <= height:
         return board
     rows = {row.id for row in board.rows}
-    latest = {
-        next((end for end in (arrow.source, arrow.target) if end in rows), arrow.id): arrow
-        for arrow in sorted(board.arrows, key=lambda arrow: arrow.tone != "muted")
-    }
+    latest = {}
+    for arrow in sorted(board.arrows, key=lambda arrow: arrow.tone != "muted"):
+        owner = next((end for end in (arrow.source, arrow.target) if end in rows), arrow.id)
+        latest[owner] = arrow
     return replace(
         board,
         arrows=tuple(latest.values()),
@@ -127,16 +131,11 @@ def fit_board(board: Board, width: int, height: int) -> Board:
 def _lay_out_columns(board: Board, width: int) -> tuple[int, tuple[int, ...]]:
     """The width of the heads and the edges of the columns. If need be, the widest give way."""
     head = min(MAX_HEAD, max([width_of(board.axis), *map(_row_header_width, board.rows)]))
-    widths = [width_of(label) + 1 for label in board.columns]
-    for tile in sorted(board.tiles, key=lambda tile: tile.last - tile.first):
-        columns = range(max(0, tile.first), min(len(widths), tile.last + 1))
-        missing = min(width, max(1, width_of(tile.text)) + 3) - sum(widths[n] for n in columns)
-        for _ in range(missing if columns else 0):
-            widths[min(columns, key=widths.__getitem__)] += 1
+    widths = _preferred_widths(board, width)
     for column in sorted(range(len(widths)), key=lambda column: -widths[column]):
-        if head + 2 + sum(widths) > width and widths[column] > 5:
+        if head + MIN_GUTTER + sum(widths) > width and widths[column] > 5:
             widths[column] -= 2  # its tiles lose their borders, but keep their text
-    while (spare := width - head - 2 - sum(widths)) < 0:
+    while (spare := width - head - MIN_GUTTER - sum(widths)) < 0:
         widest = max(widths, default=0)
         if head > MIN_HEAD and head > 2.5 * widest:
             head -= 1
@@ -144,16 +143,30 @@ def _lay_out_columns(board: Board, width: int) -> tuple[int, tuple[int, ...]]:
             widths[widths.index(widest)] -= 1
         else:
             break
-    gutter = 2 + max(0, min(6, spare // 5))
-    spare -= gutter - 2
+    gutter = MIN_GUTTER + max(0, min(6, spare // 5))
+    spare -= gutter - MIN_GUTTER
     # Notes need room on the right, so a row that has some keeps the columns narrower.
-    spare -= min(
-        spare // 3, max((width_of(n.text) for row in board.rows for n in row.notes), default=0)
-    )
+    spare -= min(spare // 3, max(map(_notes_width, board.rows), default=0))
     while spare > 0 and widths and min(widths) < min(MAX_COLUMN, width // 7):
         widths[widths.index(min(widths))] += 1
         spare -= 1
     return head, tuple(accumulate(widths, initial=head + gutter))
+
+
+def _preferred_widths(board: Board, width: int) -> list[int]:
+    """The column widths at which every label and tile fits, with its border and a gap."""
+    widths = [width_of(label) + 1 for label in board.columns]
+    for tile in sorted(board.tiles, key=lambda tile: tile.last - tile.first):
+        columns = range(max(0, tile.first), min(len(widths), tile.last + 1))
+        needed = min(width, max(1, width_of(tile.text)) + 3)
+        while columns and sum(widths[column] for column in columns) < needed:
+            narrowest = min(columns, key=lambda column: widths[column])
+            widths[narrowest] += 1
+    return widths
+
+
+def _notes_width(row: Row) -> int:
+    return max((width_of(note.text) for note in row.notes), default=0)
 
 
 def _row_header_width(row: Row) -> int:
@@ -161,12 +174,15 @@ def _row_header_width(row: Row) -> int:
         indent = 2 if row.group else 0
         return indent + width_of(row.label)
     ring = width_of(row.card.ring.text) + 6 if row.card.ring else 0
-    return 4 + max([8, width_of(row.label) + ring + 2, *(width_of(n.text) for n in row.card.lines)])
+    title_width = width_of(row.label) + ring + 2
+    line_widths = [width_of(line.text) for line in row.card.lines]
+    return 4 + max(8, title_width, *line_widths)
 
 
 def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
     rows: dict[str, RowLayout] = {}
-    axis_y = int(layout.density.has_boxed_cards or any(band.label for band in board.bands))
+    has_top_line = layout.density.has_boxed_cards or any(band.label for band in board.bands)
+    axis_y = 1 if has_top_line else 0
     top = axis_y + 1
     previous = None
     for row in board.rows:
@@ -184,40 +200,40 @@ def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
 
 
 def _lay_out_row(board: Board, row: Row, layout: BoardLayout, top: int, width: int) -> RowLayout:
+    """From the top, a row has its arrows' lanes, its tiles, and its markers' labels."""
     density = layout.density
-    tiles = [tile for tile in board.tiles if tile.row == row.id]
-    markers = [marker for marker in board.markers if marker.row == row.id]
     in_lanes = board.lane_arrows(row)
     ends = board.end_columns(row)
+    is_plain = not (row.card or in_lanes)
+    has_tiles = any(tile.row == row.id for tile in board.tiles)
+    has_labels = any(marker.row == row.id and marker.label for marker in board.markers)
+    border = 1 if density.has_boxed_tiles and (has_tiles or is_plain) else 0
+    tile_lines = 1 + 2 * border if ends or is_plain else 0
+    labeled_lines = tile_lines + 1 if has_labels else tile_lines
 
-    notes_width = min(
-        width - layout.edges[0], max((width_of(n.text) for n in row.notes), default=0)
-    )
+    notes_width = min(width - layout.edges[0], _notes_width(row))
     notes_x = layout.span(0, max(ends)).stop + 2 if ends else layout.edges[0]
-    is_below = bool(row.notes) and notes_x + notes_width > width
-    border = density.has_boxed_tiles and (bool(tiles) or not (row.card or in_lanes))
-    tile_lines = 0
-    if ends or not (row.card or in_lanes):
-        tile_lines = 3 if border else 1
-    labels = any(marker.label for marker in markers)
-    notes_y = tile_lines + labels if is_below else int(border)
-    content = len(in_lanes) + max(tile_lines + labels, notes_y + len(row.notes))
-    card = (
-        1 + len(card_lines(row, density.card_lines - 1)) + density.has_boxed_cards
-        if row.card
-        else 1
-    )
-    is_boxed = bool(row.card) and density.has_boxed_cards
-    content_height = content + (is_boxed and not border)  # nothing starts at the top corner
-    height = max(content_height, card)
-    if is_boxed:
-        height = max(height, 3)
+    are_notes_below = bool(row.notes) and notes_x + notes_width > width
+    notes_y = labeled_lines if are_notes_below else border
 
-    start = top + max(content_height - content, (height - content + (not is_boxed)) // 2)
-    lanes = {arrow.id: start + number for number, arrow in enumerate(in_lanes)}
-    start += len(in_lanes)
-    y = min(start + border, top + height - 1)
-    notes = Box(min(notes_x, width - notes_width), start + notes_y, notes_width, len(row.notes))
+    content = len(in_lanes) + max(labeled_lines, notes_y + len(row.notes))
+    card_height = 1 + len(card_lines(row, density.card_lines - 1))
+    if row.card and density.has_boxed_cards:
+        margin = 0 if border else 1  # nothing starts at the top corner
+        height = max(margin + content, card_height + 1, 3)
+        lanes_y = top + max(margin, (height - content) // 2)
+    else:
+        height = max(content, card_height)
+        lanes_y = top + (height - content + 1) // 2
+
+    tiles_y = lanes_y + len(in_lanes)
+    notes = Box(min(notes_x, width - notes_width), tiles_y + notes_y, notes_width, len(row.notes))
     return RowLayout(
-        top, height, y, lanes, start + tile_lines, notes, not (ends or in_lanes or row.notes)
+        top=top,
+        height=height,
+        y=min(tiles_y + border, top + height - 1),
+        lanes={arrow.id: y for y, arrow in enumerate(in_lanes, lanes_y)},
+        label_y=tiles_y + tile_lines,
+        notes=notes,
+        is_empty=not (ends or in_lanes or row.notes),
     )

@@ -25,6 +25,8 @@ KEYS = "Tab completes · ↑ history · PgUp scrolls · Ctrl+C stops a job · Es
 WELCOME = PromptLine("hint", "Type an etcdctl command, such as `put x 1`, or `help`.")
 STYLES = {"command": "strong", "output": "", "error": "warn", "hint": "dim"}
 SCROLL_ROWS = 3
+MAX_CANDIDATES = 40
+MAX_ROWS_PER_LINE = 50
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,9 +58,12 @@ class Console:
 
     def _open_file_editor(self, prompt: Prompt) -> FileEditor | None:
         file = prompt.open_file
-        if file != (self._file_editor and self._file_editor.file):
-            self._file_editor = FileEditor(file) if file else None
-        return self._file_editor if self._file_editor and self._file_editor.is_open else None
+        if file is None:
+            self._file_editor = None
+            return None
+        if self._file_editor is None or self._file_editor.file != file:
+            self._file_editor = FileEditor(file)
+        return self._file_editor if self._file_editor.is_open else None
 
     def state(self, prompt: Prompt, step: int | None) -> ConsoleState:
         """The console at the current step, or at an earlier one that is being replayed."""
@@ -126,7 +131,8 @@ class Console:
         if not self._recalled:
             self._draft = self._editor.text
         self._recalled = max(0, min(len(history), self._recalled + by))
-        self._set_text(history[-self._recalled] if self._recalled else self._draft)
+        text = history[-self._recalled] if self._recalled else self._draft
+        self._set_text(text)
 
     def _complete(self, prompt: Prompt) -> None:
         typed = self._editor.before
@@ -138,7 +144,7 @@ class Console:
             self._editor.before = completed
         elif lines:
             self._editor.before = _shared_start(lines)
-            self._candidates = "  ".join(line.rpartition(" ")[2] for line in lines[:40])
+            self._candidates = "  ".join(line.rpartition(" ")[2] for line in lines[:MAX_CANDIDATES])
 
 
 def _shared_start(lines: tuple[str, ...]) -> str:
@@ -155,7 +161,8 @@ def draw_console(state: ConsoleState, width: int, usual_rows: int, max_rows: int
     rows: list[Line] = []
     latest_command = 0
     for line in fit_tables(shown, room):
-        latest_command = len(rows) if line.ps1.endswith(PS1) else latest_command
+        if line.ps1.endswith(PS1):
+            latest_command = len(rows)
         first, *others = _break_line(line, room) or [""]
         style = STYLES[line.kind]
         rows.append(Line(f" {line.label}", "key").add(first.removeprefix(line.label), style))
@@ -165,14 +172,16 @@ def draw_console(state: ConsoleState, width: int, usual_rows: int, max_rows: int
     rows = [*rows[max(0, end - height) : end], _draw_input(state, room)]
     rule = Line("── ", "rule").add(clip_text(KEYS, width - 5), "dim")
     rule.add(" " + "─" * (width - rule.width - 1), "rule")
-    return [rule, *rows, *[Line()] * (height + 1 - len(rows))]
+    padding = [Line()] * (height + 1 - len(rows))
+    return [rule, *rows, *padding]
 
 
 def _break_line(line: PromptLine, width: int) -> list[str]:
     """Output breaks at the edge, as in a terminal. Hints break between words."""
     if line.kind == "hint":
         return list(wrap(line.text, width))
-    return split_to_width(printable((line.ps1 + line.text)[: 50 * width]), width)
+    text = line.ps1 + line.text
+    return split_to_width(printable(text[: MAX_ROWS_PER_LINE * width]), width)
 
 
 def _draw_input(state: ConsoleState, width: int) -> Line:
@@ -181,7 +190,7 @@ def _draw_input(state: ConsoleState, width: int) -> Line:
     while before and width_of(ps1 + before) >= width:
         before = before[1:]
     line = Line(f" {ps1}", "key").add(before, "strong").add(CURSOR, "focus")
-    rest, style = (
-        (state.after_cursor, "strong") if state.after_cursor else (state.suggestion, "dim")
-    )
-    return line.add(clip_text(rest, width + 2 - line.width), style)
+    room = width + 2 - line.width
+    if state.after_cursor:
+        return line.add(clip_text(state.after_cursor, room), "strong")
+    return line.add(clip_text(state.suggestion, room), "dim")

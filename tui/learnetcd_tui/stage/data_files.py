@@ -29,8 +29,20 @@ KEYS = (
     "A filled tile is a committed entry, or a key's latest version.",
 )
 
-MOVES = {"right": 1, "n": 1, "space": 1, "left": -1, "b": -1, "pagedown": 100, "pageup": -100}
-MOVES |= {"home": -(1 << 62), "end": 1 << 62}
+ALL_THE_WAY = 1 << 62
+MOVES = {
+    "right": 1,
+    "n": 1,
+    "space": 1,
+    "left": -1,
+    "b": -1,
+    "pagedown": 100,
+    "pageup": -100,
+    "home": -ALL_THE_WAY,
+    "end": ALL_THE_WAY,
+}
+PAGE_MOVES = MOVES | {"down": 1, "up": -1, "pagedown": 15, "pageup": -15, " ": 15}
+"""How many lines each key scrolls a page of text."""
 TEXT_ROWS = 5
 """The rows for the caption and the note."""
 
@@ -44,7 +56,8 @@ class DataFilesScreen:
         self.page = [] if browser.pictures else report_lines(browser.files, browser.redaction)
         self.prompt = ""
         """The key that opened the prompt: `g` or `/`."""
-        self.typed = self.notice = ""
+        self.typed = ""
+        self.notice = ""
         self.has_quit = False
         self._scroll = 0
 
@@ -58,8 +71,10 @@ class DataFilesScreen:
                 self._edit_prompt(key)
             elif self.page:
                 self._scroll_page(key)
+            elif key == " ":
+                self._act("space")
             else:
-                self._act("space" if key == " " else key)
+                self._act(key)
         except UserError as error:
             self.notice = str(error)
 
@@ -71,9 +86,12 @@ class DataFilesScreen:
             before = browser.step
             browser.seek(before + MOVES[key])
             if browser.step == before:
-                self.notice = f"This is the {'last' if MOVES[key] > 0 else 'first'} step."
-        elif key in ("down", "up"):
-            browser.jump(1 if key == "down" else -1)
+                end = "last" if MOVES[key] > 0 else "first"
+                self.notice = f"This is the {end} step."
+        elif key == "down":
+            browser.jump(+1)
+        elif key == "up":
+            browser.jump(-1)
         elif key == "tab":
             browser.switch_picture()
         elif key in ("g", "/"):
@@ -102,21 +120,24 @@ class DataFilesScreen:
             self.typed = self.typed[:-1]
         elif len(key) == 1:
             self.typed += key
-        elif key in ("enter", "escape"):
-            prompt = self.prompt
+        elif key == "enter":
+            self._submit_prompt()
+        elif key == "escape":
             self.prompt = ""
-            number = self.typed.strip().replace(",", "")
-            if key == "enter" and prompt == "/":
-                self.browser.find(self.typed)
-            elif key == "enter" and number:
-                if not number.isdecimal() or len(number) > 20:
-                    raise UserError(f"Expected a number, not {self.typed!r}.")
-                self.browser.go_to(int(number))
+
+    def _submit_prompt(self) -> None:
+        is_search = self.prompt == "/"
+        self.prompt = ""
+        if is_search:
+            self.browser.find(self.typed)
+        elif number := self.typed.strip().replace(",", ""):
+            if not number.isdecimal() or len(number) > 20:
+                raise UserError(f"Expected a number, not {self.typed!r}.")
+            self.browser.go_to(int(number))
 
     def _scroll_page(self, key: str) -> None:
-        lines = {**MOVES, "down": 1, "up": -1, "pagedown": 15, "pageup": -15, " ": 15}.get(key)
-        if lines is not None:
-            self._scroll = max(0, self._scroll + lines)
+        if key in PAGE_MOVES:
+            self._scroll = max(0, self._scroll + PAGE_MOVES[key])
         elif self.browser.pictures:
             self.page = []
             self._scroll = 0
@@ -139,8 +160,9 @@ class DataFilesScreen:
         files = self.browser.files
         corner = Line()
         if files.damage:
-            worst = next((d for d in files.damage if not d.is_harmless), files.damage[0])
-            corner.add(f" ✗ {worst.kind}: press i ", "warn" if files.is_usable else "bad").add(" ")
+            worst = max(files.damage, key=lambda damage: not damage.is_harmless)
+            style = "warn" if files.is_usable else "bad"
+            corner.add(f" ✗ {worst.kind}: press i ", style).add(" ")
         elif not files.is_usable or files.alarmed("NOSPACE"):
             corner.add(" ✗ problem: press i ", "bad").add(" ")
         if self.browser.redaction.shows_values:
@@ -151,15 +173,17 @@ class DataFilesScreen:
         line = Line(" learnetcd  ", "dim")
         path = printable(str(files.paths.given))
         room = max(2, width - line.width - corner.width - len(" (read-only) "))
-        line.add(path if len(path) <= room else f"…{path[1 - room :]}", "strong")
+        if len(path) > room:
+            path = f"…{path[1 - room :]}"
+        line.add(path, "strong")
         return line.add(" (read-only)", "dim").pad_to(width - corner.width).append(corner)
 
     def _draw_page(self, width: int, height: int) -> list[Line]:
-        lines = [
-            Line(part, "" if text.startswith(" ") or self.page[0] == KEYS[0] else "strong")
-            for text in map(printable, self.page)
-            for part in _wrap_indented(text, width)
-        ]
+        is_help = self.page[0] == KEYS[0]
+        lines = []
+        for text in map(printable, self.page):
+            style = "" if is_help or text.startswith(" ") else "strong"
+            lines += [Line(part, style) for part in _wrap_indented(text, width)]
         self._scroll = min(self._scroll, max(0, len(lines) - height))
         return visible_lines(lines, self._scroll, height)
 
@@ -171,7 +195,8 @@ class DataFilesScreen:
         if len(caption) > 3:
             caption[2:] = [clip_text(" ".join(caption[2:]), width)]
         text = [Line(row, "strong") for row in caption]
-        text += [Line(row, "warn" if self.notice else "") for row in note]
+        note_style = "warn" if self.notice else ""
+        text += [Line(row, note_style) for row in note]
         text += [Line()] * (TEXT_ROWS - len(text))
         rows = max(2, height - len(text) - 2)
         columns = max(2, min(width // 15, rows - 3))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd_tui.canvas import Line
+from learnetcd_tui.canvas import Line, fill
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.stage.grid import clip_text
 
@@ -113,10 +113,16 @@ class FileEditor:
         is_saved = command in ("wq", "wq!", "x", "w")
         line = self.file.command(text.text)
         self.is_open = not (is_saved or command == "q!" or (command == "q" and not line))
-        if command.startswith("/") and command[1:] in text.text:
-            found = (text.text * 2).find(command[1:], len(text.before) + 1)
-            text.move_to(found % max(1, len(text.text)))
+        if command.startswith("/"):
+            self._search(command.removeprefix("/"))
         return line if is_saved and line else None
+
+    def _search(self, query: str) -> None:
+        """Move to the next occurrence. Searching the text twice over wraps around at its end."""
+        text = self._text.text
+        if query in text:
+            position = (text * 2).find(query, len(self._text.before) + 1)
+            self._text.move_to(position % max(1, len(text)))
 
     def _move(self, rows: int) -> None:
         lines = self._text.text.split("\n")
@@ -130,7 +136,7 @@ class FileEditor:
         title = Line(clip_text(f" nano  {self.file.path}", width), "strong")
         if self._shows_notice:
             rows = [Line(clip_text(f" {text}", width)) for text in ("", *NOT_VI)]
-            return [title, *rows, *[Line()] * height][:height]
+            return fill([title, *rows], height)
         before = self._text.before
         room = height - 2
         lines = self._text.text.split("\n")
@@ -139,15 +145,16 @@ class FileEditor:
         left = max(0, column - width + 8)
         top = max(0, min(row - room // 2, len(lines) - room))
         rows = []
-        for number, text in list(enumerate(lines))[top : top + room]:
-            rows.append(line := Line(f"{number + 1:4} ", "dim"))
+        for number, text in enumerate(lines[top : top + room], top):
+            line = Line(f"{number + 1:4} ", "dim")
             if number == row:
                 line.add(text[left:column], "strong").add(CURSOR, "focus")
                 line.add(clip_text(text[column:], width - line.width), "strong")
             else:
                 line.add(clip_text(text, width - line.width))
-        keys = self._status()
-        return [title, *rows, *[Line()] * (room - len(rows)), Line(f" {keys[1 - width :]}", "key")]
+            rows.append(line)
+        status = Line(f" {self._status()[1 - width :]}", "key")
+        return [title, *fill(rows, room), status]
 
     def _status(self) -> str:
         if self._asks_to_save:

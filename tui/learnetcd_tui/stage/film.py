@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from textual import events
 
 from learnetcd.stage import Beat, StageView
-from learnetcd.stage.model import Stop
+from learnetcd.stage.model import Layer, Stop
 from learnetcd_tui.canvas import Line
 from learnetcd_tui.pane import Pane
 from learnetcd_tui.stage.code import scrolled
@@ -33,7 +33,9 @@ class FilmApplication(SinglePaneApp):
         self.number = 0
         self.elapsed_s = 0.0
         self.code_scroll = 0
-        self.is_playing = self.is_animating = self.shows_why = False
+        self.is_playing = False
+        self.is_animating = False
+        self.shows_why = False
 
     def on_mount(self) -> None:
         """Start the animation's clock."""
@@ -75,7 +77,8 @@ class FilmApplication(SinglePaneApp):
         """Show a beat, animated if it is the next one."""
         number = max(0, min(number, len(self.beats) - 1))
         self.is_animating = number == self.number + 1 and is_animation_enabled()
-        self.is_playing &= number < len(self.beats) - 1
+        if number == len(self.beats) - 1:
+            self.is_playing = False
         self.number = number
         self.elapsed_s = 0.0
         self.code_scroll = 0
@@ -94,10 +97,13 @@ class FilmApplication(SinglePaneApp):
     def draw(self, width: int, height: int) -> list[Line]:
         """Draw the current beat. The last one always shows its reason."""
         at_end = self.number == len(self.beats) - 1
-        has_client = any(beat.after.clients for beat in self.beats)
+        layers: tuple[Layer, ...] = ("votes", "logs")
+        if any(beat.after.clients for beat in self.beats):
+            layers += ("client",)
+        elapsed_s = self.elapsed_s if self.is_animating else None
         view = StageView(
             title=self.film_title,
-            layers=("votes", "logs", "client") if has_client else ("votes", "logs"),
+            layers=layers,
             beat=self.beats[self.number],
             number=self.number,
             stops=tuple(Stop(beat.last, beat.label, beat.kind) for beat in self.beats),
@@ -106,7 +112,7 @@ class FilmApplication(SinglePaneApp):
         )
         state = StageState(
             view,
-            elapsed_s=self.elapsed_s if self.is_animating else None,
+            elapsed_s=elapsed_s,
             is_playing=self.is_playing,
             shows_why=self.shows_why or at_end or self.number == 0,
             shows_code=any(beat.code for beat in self.beats),

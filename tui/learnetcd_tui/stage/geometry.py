@@ -25,16 +25,22 @@ CELL_ASPECT = 4
 @lru_cache(maxsize=16)
 def member_boxes(members: tuple[int, ...], width: int, height: int) -> dict[int, Box]:
     """The box of each member and of the client."""
-    for size in SIZES:
-        boxes = _lay_out_ring(members, width, height, size)
-        gap_x, gap_y = (size[0] // 2, size[1] // 3) if size[1] > 3 else (2, 0)
-        is_roomy = not any(
-            boxes[a].overlaps(boxes[b], *((1, 0) if CLIENT in (a, b) else (gap_x, gap_y)))
-            for a, b in combinations(boxes, 2)
-        )
-        if is_roomy and size[1] <= max(1, height // 3) and size[0] <= width // 3:
+    for box_width, box_height in SIZES:
+        boxes = _lay_out_ring(members, width, height, (box_width, box_height))
+        fits = box_width <= width // 3 and box_height <= max(1, height // 3)
+        if fits and not _is_crowded(boxes, box_width, box_height):
             break
     return boxes
+
+
+def _is_crowded(boxes: Mapping[int, Box], box_width: int, box_height: int) -> bool:
+    """Whether two boxes are too close. Members need room for the messages between them."""
+    member_gap = (box_width // 2, box_height // 3) if box_height > 3 else (2, 0)
+    for a, b in combinations(boxes, 2):
+        gap_x, gap_y = (1, 0) if CLIENT in (a, b) else member_gap
+        if boxes[a].overlaps(boxes[b], gap_x, gap_y):
+            return True
+    return False
 
 
 def route(sender: Box, receiver: Box) -> tuple[Point, Point]:
@@ -85,10 +91,15 @@ def _scale_to_fit(values: list[float], room: int) -> list[int]:
     values = [round(value, 6) for value in values]
     low = min(values)
     high = max(values)
-    return [round(room * ((value - low) / (high - low) if high > low else 0.5)) for value in values]
+    if low == high:
+        return [round(room / 2)] * len(values)
+    return [round((value - low) / (high - low) * room) for value in values]
 
 
 def _border_point(box: Box, toward: Point) -> Point:
     x, y = box.center
-    reach = max(abs(toward[0] - x) / box.width, abs(toward[1] - y) / box.height)
-    return interpolate(box.center, toward, 0.5 / reach if reach else 0)
+    toward_x, toward_y = toward
+    reach = max(abs(toward_x - x) / box.width, abs(toward_y - y) / box.height)
+    if reach == 0:
+        return box.center
+    return interpolate(box.center, toward, 0.5 / reach)

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from copy import copy
 from functools import lru_cache
 from itertools import groupby
-from operator import itemgetter
+from operator import attrgetter
 from typing import NamedTuple
 
 from learnetcd.text import printable
@@ -124,20 +124,20 @@ class Grid:
     ) -> None:
         """Draw an empty box with a border such as `╭╮╰╯─│`. `edge` and `fill` are styles."""
         inner = box.width - 2
-        bottom = box.y + box.height - 1
-        self.put(box.x, box.y, border[0] + border[4] * inner + border[1], edge, target)
-        self.put(box.x, bottom, border[2] + border[4] * inner + border[3], edge, target)
-        for y in range(box.y + 1, bottom):
-            x = self.put(box.x, y, border[5], edge, target)
+        top_left, top_right, bottom_left, bottom_right, horizontal, vertical = tuple(border)
+        self.put(box.x, box.y, top_left + horizontal * inner + top_right, edge, target)
+        self.put(box.x, box.bottom, bottom_left + horizontal * inner + bottom_right, edge, target)
+        for y in range(box.y + 1, box.bottom):
+            x = self.put(box.x, y, vertical, edge, target)
             x = self.put(x, y, " " * inner, fill, target)
-            self.put(x, y, border[5], edge, target)
+            self.put(x, y, vertical, edge, target)
 
     def lines(self) -> list[Line]:
         """The rows, with neighboring cells of the same style joined."""
         lines = []
         for row in self._rows:
             line = Line()
-            for (style, target), cells in groupby(row, key=itemgetter(1, 2)):
+            for (style, target), cells in groupby(row, key=attrgetter("style", "target")):
                 line.add("".join([cell.text for cell in cells]), style, target)
             lines.append(line)
         return lines
@@ -157,11 +157,14 @@ def center_text(text: str, width: int, fill: str = " ") -> str:
 
 @lru_cache(maxsize=2048)
 def _text_to_cells(text: str, style: str, target: Target | None) -> tuple[Cell, ...]:
-    return tuple(
-        Cell(part, style, target)
-        for character in printable(text)
-        for part in (character, "")[: width_of(character)]
-    )
+    cells = []
+    for character in printable(text):
+        width = width_of(character)
+        if width > 0:
+            cells.append(Cell(character, style, target))
+        if width > 1:
+            cells.append(Cell("", style, target))
+    return tuple(cells)
 
 
 @lru_cache(maxsize=256)

@@ -14,6 +14,10 @@ HELP: KeyHint = ("f1", "F1", "help")
 QUIT: KeyHint = ("q", "q", "quit")
 ETCDCTL: KeyHint = ("dollar_sign", "$", "etcdctl")
 WHY: KeyHint = ("question_mark", "?", "why")
+PLAY: KeyHint = ("space", "space", "play")
+PAUSE: KeyHint = ("space", "space", "pause")
+PUT: KeyHint = ("P", "P", "put")
+RESTART: KeyHint = ("U", "U", "restart")
 
 ESSENTIAL = (
     ("→ ←", "step forward or back"),
@@ -40,11 +44,9 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     back = ("v", "v", "past") if state.is_live else BACK
     if state.is_read_only:
         return [back, QUIT] if state.is_live else [NEXT, back, ("v", "v", "present"), QUIT]
-    crash = (
-        ("U", "U", "restart") if down else ("K", "K", f"crash {clip_text(frame.name(member), 6)}")
-    )
+    crash = RESTART if down else ("K", "K", f"crash {clip_text(frame.name(member), 6)}")
     cut = ("H", "H", "heal") if is_cut else ("C", "C", "partition")
-    play = ("space", "space", "pause" if state.is_playing else "play")
+    play = PAUSE if state.is_playing else PLAY
     if state.shows_code:
         return [NEXT, back, play, ("down", "↑↓", "scroll"), CLOSE, WHY, QUIT]
     if state.offers_loss:
@@ -55,14 +57,15 @@ def footer_keys(state: StageState, member: int) -> list[KeyHint]:
     if switch and (state.view.beat.board or state.has_switched):
         # Before the other actions, since a narrow footer leaves out the last ones.
         show = ("tab", "tab", switch.label[0].lower() + switch.label[1:])
-        write = ETCDCTL if state.has_prompt and state.view.beat.board else ("P", "P", "put")
-        return [NEXT, back, show, play, WHY, write, cut if is_cut else crash, QUIT]
-    return [NEXT, back, play, ("P", "P", "put"), crash, cut, WHY, QUIT]
+        write = ETCDCTL if state.has_prompt and state.view.beat.board else PUT
+        fault = cut if is_cut else crash
+        return [NEXT, back, show, play, WHY, write, fault, QUIT]
+    return [NEXT, back, play, PUT, crash, cut, WHY, QUIT]
 
 
 def film_keys(state: StageState) -> list[KeyHint]:
     """The keys for a run that can only be watched."""
-    play = ("space", "space", "pause" if state.is_playing else "play")
+    play = PAUSE if state.is_playing else PLAY
     if state.view.beat.kind == "walk":
         return [NEXT, BACK, ("down", "↑↓", "scroll the code"), QUIT]
     details = ("question_mark", "?", "calls and messages")
@@ -77,13 +80,14 @@ def selection_keys(state: StageState) -> tuple[str, list[KeyHint]]:
     for message in frame.messages:
         if message.id == selected.name:
             heading = f"{frame.name(message.sender)} → {frame.name(message.receiver)}:  "
-            hold = ("L", "L", "release" if message.held else "delay")
+            hold = ("L", "L", "release") if message.held else ("L", "L", "delay")
             return heading, [("X", "X", "drop"), hold, ("D", "D", "duplicate"), WHY]
     for member in frame.members:
         if member.id == selected.member:
             keys = [("K", "K", "crash"), ("P", "P", "put here"), ("C", "C", "isolate")]
-            keys += [("T", "T", "time out")] if member.timer is not None else []
+            if member.timer is not None:
+                keys.append(("T", "T", "time out"))
             timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""
-            actions = keys if member.up else [("U", "U", "restart")]
+            actions = keys if member.up else [RESTART]
             return f"{member.name}{timer}:  ", [*actions, WHY]
     return "", []

@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import replace
-from itertools import pairwise
 
 from learnetcd.stage import Frame, Member, Meter, Tile
 from learnetcd.stage.labels import OBJECT_WRITE, abbreviate
@@ -54,20 +53,20 @@ def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
 def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
     names = min(8, max(3, *(len(member.name) for member in frame.members))) + 1
     longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
-    tile_width = min(max(7, width // 5 | 1, longest + 4), (width - names) // 2 - 1, 16)
+    odd_fifth = width // 5 | 1
+    tile_width = min(max(7, odd_fifth, longest + 4), (width - names) // 2 - 1, 16)
     count = min((width - names + 1) // (tile_width + 1), frame.last_index - frame.first_index + 4)
     if frame.is_table and frame.last_index > count:
         return _draw_terms(frame, width)
     indexes = frame.columns(count)
-    gaps = ["╎" if later > index + 1 else " " for index, later in pairwise(indexes)] + [" "]
+    gaps = [_gap_after(index, indexes) for index in indexes]
     rows = min(3, max(1, (height - 1) // len(frame.members)))
     header = Line(fit("log", names), "dim")
     for index, gap in zip(indexes, gaps, strict=True):
         header.add(center_text(str(index), tile_width) + gap.replace("╎", "…"), "dim")
     lines = [header]
     for member in frame.members:
-        style = "leader" if member.role == "leader" else "strong" if member.up else "dim"
-        style += emphasis(f"member-{member.id}", subjects)
+        style = _name_style(member) + emphasis(f"member-{member.id}", subjects)
         own = [Line(fit(member.name, names - 1) + " ", style), Line(" " * names), Line(" " * names)]
         for index, gap in zip(indexes, gaps, strict=True):
             cell = _log_cell(member, index, tile_width, shows_term=frame.shows_terms)
@@ -81,6 +80,17 @@ def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int)
     return lines
 
 
+def _gap_after(index: int, indexes: Collection[int]) -> str:
+    """A dashed line shows where entries are left out."""
+    return " " if index + 1 in indexes or index == max(indexes) else "╎"
+
+
+def _name_style(member: Member) -> str:
+    if member.role == "leader":
+        return "leader"
+    return "strong" if member.up else "dim"
+
+
 def _draw_terms(frame: Frame, width: int) -> list[Line]:
     """The logs as the paper draws them, with only the term of each entry: `S1 1✓ 1✓ 4  5✗`."""
     digits = len(str(max(member.term for member in frame.members)))
@@ -90,10 +100,10 @@ def _draw_terms(frame: Frame, width: int) -> list[Line]:
     if count * cell > room or frame.first_index > 1:
         count = min(count, (room - len("…")) // cell)
     header = Line("   ")
-    rows = [
-        Line(f"{member.name} ", "leader" if member.role == "leader" else "strong")
-        for member in frame.members
-    ]
+    rows = []
+    for member in frame.members:
+        style = "leader" if member.role == "leader" else "strong"
+        rows.append(Line(f"{member.name} ", style))
     previous = None
     for index in frame.columns(count):
         if previous is not None and index > previous + 1:
@@ -101,7 +111,8 @@ def _draw_terms(frame: Frame, width: int) -> list[Line]:
                 line.add("…", "dim")
         previous = index
         has_room = len(str(index)) < cell or index % 2 == 0
-        header.add(fit(str(index) if has_room else "", cell), "dim")
+        label = str(index) if has_room else ""
+        header.cell(label, cell, "dim")
         for member, row in zip(frame.members, rows, strict=True):
             tile = next((tile for tile in member.log if tile.index == index), None)
             if tile is not None:
@@ -144,23 +155,30 @@ def _tile_text(tile: Tile, width: int) -> str:
     return f"({inside})" if tile.state == "memory" else f"[{inside}]"
 
 
-def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) -> list[Line]:
-    """A meter in at most `room` rows."""
-    is_vote = meter.kind == "votes"
-    gap = " " if meter.slots * 5 + 2 <= width else ""
-    if is_vote:
+def _meter_slots(meter: Meter, frame: Frame) -> list[tuple[str, str]]:
+    """The text and style of each slot: first yes, then pending, then no."""
+    if meter.kind == "votes":
         fill = "vote-fill"
     elif meter.reached:
         fill = "commit-fill"
     else:
         fill = "entry-fill"
-    slots = [(name if len(name) == 2 else "✓ ", fill) for name in map(frame.name, meter.yes)]
+    slots = []
+    for name in map(frame.name, meter.yes):
+        text = name if len(name) == 2 else "✓ "
+        slots.append((text, fill))
     slots += [("  ", "dim")] * (meter.slots - len(meter.yes) - len(meter.no))
     slots += [("✗ ", "")] * len(meter.no)
+    return slots
+
+
+def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) -> list[Line]:
+    """A meter in at most `room` rows."""
+    gap = " " if meter.slots * 5 + 2 <= width else ""
     padding = " " * min(2, max(0, (width // meter.slots - 9) // 2))
     line = Line()
     mark = 0
-    for position, (text, style) in enumerate(slots, 1):
+    for position, (text, style) in enumerate(_meter_slots(meter, frame), 1):
         line.add(f"[{padding}{text}{padding}]", style + weight).add(gap)
         if position == meter.needed:
             mark = line.width
@@ -168,7 +186,7 @@ def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) 
     heading = Line(meter.heading, "strong" + weight)
     result_style = ""
     if meter.reached:
-        result_style = "vote" if is_vote else "committed"
+        result_style = "vote" if meter.kind == "votes" else "committed"
     result = Line(meter.wording(width), result_style + weight)
     majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
     brief = result if meter.kind == "commit" else heading  # only the result names the entry

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 from math import ceil
+from typing import NamedTuple
 
 from learnetcd.stage import Client, Frame, Member
 from learnetcd.stage.labels import abbreviate
@@ -18,14 +19,24 @@ from learnetcd_tui.stage.grid import Box, Grid, center_text, clip_text
 
 ROUND = "╭╮╰╯─│"
 
+
+class _Look(NamedTuple):
+    """How a role is drawn. `edge` and `fill` are the styles of the border and of the inside."""
+
+    border: str
+    symbol: str
+    edge: str
+    fill: str
+
+
 ROLE_STYLES = {
-    "leader": ("┏┓┗┛━┃", "★ ", "leader", "leader-fill"),
-    "candidate": ("╔╗╚╝═║", "", "vote", "vote-fill"),
-    "pre-candidate": ("╔╗╚╝═║", "", "vote", "vote"),
-    "down": ("┌┐└┘╌╎", "✕ ", "dim", "wall"),
-    "absent": (ROUND, "", "dim", ""),
+    "leader": _Look("┏┓┗┛━┃", "★ ", "leader", "leader-fill"),
+    "candidate": _Look("╔╗╚╝═║", "", "vote", "vote-fill"),
+    "pre-candidate": _Look("╔╗╚╝═║", "", "vote", "vote"),
+    "follower": _Look(ROUND, "", "follower", ""),
+    "down": _Look("┌┐└┘╌╎", "✕ ", "dim", "wall"),
+    "absent": _Look(ROUND, "", "dim", ""),
 }
-"""By role: the border, the symbol, and the styles of the border and of the inside."""
 
 URGENT = 0.2
 """A timer changes color for this last fraction of its time."""
@@ -35,14 +46,7 @@ CLIENT_STYLES = {"ok": "committed", "stale": "wall", "failed": "wall", "unknown"
 
 def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected: bool) -> None:
     """One member, with as much detail as its box has room for."""
-    look = "absent" if member.membership and member.role in ("down", "follower") else member.role
-    border, symbol, edge, fill = ROLE_STYLES.get(look, (ROUND, "", "follower", ""))
-    if member.was_leader and member.up:
-        symbol = "★→"
-    elif member.membership:
-        symbol = ""
-    elif member.paused:
-        symbol = "‖ "
+    border, symbol, edge, fill = _look_of(member)
     word = member.status.upper() if member.status == "leader" else member.status
     role = symbol + word if len(symbol + word) <= box.width - 2 else word
     target = Target("member", member=member.id) if member.has_started else None
@@ -51,30 +55,45 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
     name = f"▸{member.name}◂" if is_selected else f" {member.name} "
     if box.height == 1:
         label = center_text(f"{member.name} {word}", box.width)
-        grid.put(box.x, box.y, label, "focus" if is_selected else fill or "here", target)
+        style = "focus" if is_selected else fill
+        grid.put(box.x, box.y, label, style or "here", target)
         return
     grid.box(box, border, edge, fill, target)
     middle = box.y + box.height // 2
-    bottom = box.y + box.height - 1
     term = _term_label(member, frame)
     if box.height == 3:
-        term = term if len(term) + 4 < inner else term.replace("term ", "t")
+        if len(term) + 4 >= inner:
+            term = term.replace("term ", "t")
         grid.put(box.x + 1 + inner - len(term), box.y, term, edge, target)
         grid.put(box.x + 1, box.y, clip_text(name, inner), name_style, target)
         grid.put(box.x + 1, middle, center_text(role, inner), fill, target)
-        _draw_timer(grid, Box(box.x + 1, bottom, inner, 1), member, frame, target)
+        _draw_timer(grid, Box(box.x + 1, box.bottom, inner, 1), member, frame, target)
         return
     name = clip_text(name, inner)
     grid.put(box.x + (box.width - len(name)) // 2, box.y, name, name_style, target)
     grid.put(box.x + 1, middle - 1, center_text(role, inner), fill, target)
     grid.put(box.x + 1, middle, center_text(term, inner), fill, target)
-    timer_y = middle + 1 + (box.height > 5)
+    timer_y = middle + 2 if box.height > 5 else middle + 1
     margin = 1 if inner > 12 else 0
     bar = Box(box.x + 1 + margin, timer_y, inner - 2 * margin, 1)
     _draw_timer(grid, bar, member, frame, target)
     if member.was_leader or member.voted_for not in (0, member.id):
         tag = "was leader" if member.was_leader else f"voted {frame.name(member.voted_for)}"
-        grid.put(box.x + 1, bottom, center_text(f" {tag} ", inner, border[4]), edge, target)
+        *_, horizontal, _ = tuple(border)
+        grid.put(box.x + 1, box.bottom, center_text(f" {tag} ", inner, horizontal), edge, target)
+
+
+def _look_of(member: Member) -> _Look:
+    look = ROLE_STYLES.get(member.role, ROLE_STYLES["follower"])
+    if member.membership and member.role in ("down", "follower"):
+        look = ROLE_STYLES["absent"]
+    if member.was_leader and member.up:
+        return look._replace(symbol="★→")
+    if member.membership:
+        return look._replace(symbol="")
+    if member.paused:
+        return look._replace(symbol="‖ ")
+    return look
 
 
 def _term_label(member: Member, frame: Frame) -> str:
@@ -88,7 +107,7 @@ def _term_label(member: Member, frame: Frame) -> str:
 def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
     """The client, with its latest request and the response."""
     target = Target("client", index=client.id) if client else None
-    name = clip_text(client.name if client else "client", max(6, box.width - 4))
+    name = clip_text(client.name, max(6, box.width - 4)) if client else "client"
     if box.height == 1:
         grid.put(box.x, box.y, center_text(name, box.width), "here", target)
         return
@@ -100,10 +119,11 @@ def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
         if client.state == "unknown" and len(response) > inner:
             response = response.removeprefix("? ")
         style = CLIENT_STYLES.get(client.state, "warn")
-        response = clip_text(response if len(response) > inner - 2 else f" {response} ", inner)
-        grid.put(
-            box.x + 1, box.y + 1, center_text(abbreviate(client.request), inner), "strong", target
-        )
+        if len(response) <= inner - 2:
+            response = f" {response} "
+        response = clip_text(response, inner)
+        request = center_text(abbreviate(client.request), inner)
+        grid.put(box.x + 1, box.y + 1, request, "strong", target)
         grid.put(box.x + (box.width - len(response)) // 2, box.y + 2, response, style, target)
 
 
@@ -120,7 +140,8 @@ def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Targ
     length = max(1, round(room * member.timeout_ms / longest))
     left = ceil(member.timer * length)
     style = "vote" if member.timer < URGENT else "timer"
-    style = "vote-fill" if member.role == "candidate" else style
+    if member.role == "candidate":
+        style = "vote-fill"
     x = grid.put(bar.x, bar.y, "▇" * left, style, target)
     grid.put(x, bar.y, "▁" * (length - left), style, target)
     grid.put(bar.x + room, bar.y, label, style, target)

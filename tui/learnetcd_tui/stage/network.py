@@ -65,7 +65,8 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
         is_selected = state.selected == Target("member", member=member.id)
         draw_member(grid.of(f"member-{member.id}"), boxes[member.id], member, frame, is_selected)
     if CLIENT in boxes:
-        draw_client(grid.of(f"client-{client and client.id}"), boxes[CLIENT], client)
+        element = f"client-{client.id}" if client else "no-client"
+        draw_client(grid.of(element), boxes[CLIENT], client)
     for point, message, is_lost in messages:  # the client's link may be shorter than a label
         if CLIENT in (message.sender, message.receiver):
             _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
@@ -79,9 +80,11 @@ def _draw_client_line(grid: Grid, boxes: Boxes, member: int) -> None:
 
 def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
     """Put a member's notes below, above or beside it, where they cover the least."""
+    if not member.notes:
+        return None
     own = boxes[member.id]
     places = {}
-    for length in (30, 14) if member.notes else ():
+    for length in (30, 14):
         rows = [row for note in member.notes for row in wrap(note, length)] or [""]
         width = max(map(width_of, rows))
         height = len(rows)
@@ -103,13 +106,16 @@ def _draw_message(
     text, style = _message_label(message, boxes)
     is_gone = is_lost or message in state.view.beat.after.arrived
     target = None if is_gone else Target("flight", name=message.id)
-    style = "focus" if target and target == state.selected else style
+    if target and target == state.selected:
+        style = "focus"
     grid = grid.of(f"message-{message.id}")
-    x = round(point[0] - width_of(text) / 2)
-    grid.put(x, int(point[1]), text, style, target)
+    center_x, center_y = point
+    x = round(center_x - width_of(text) / 2)
+    y = int(center_y)
+    grid.put(x, y, text, style, target)
     if is_lost:  # the cross takes the place of the arrow
-        is_left = boxes[message.receiver].x < boxes[message.sender].x
-        grid.put(x if is_left else x + width_of(text) - 1, int(point[1]), "✕", "wall")
+        arrow_x = x if _points_left(message, boxes) else x + width_of(text) - 1
+        grid.put(arrow_x, y, "✕", "wall")
 
 
 def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
@@ -141,7 +147,7 @@ def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
 def _should_draw_link(link: Link, frame: Frame) -> bool:
     if sides := sides_by_member(frame):
         if sides.get(link.a) != sides.get(link.b):
-            return False  # the wall stands for it
+            return False  # the wall replaces it
         if link.a in sides and len(frame.groups[sides[link.a]]) <= FULL_MESH:
             return True
     ids = [member.id for member in frame.members]
@@ -150,10 +156,9 @@ def _should_draw_link(link: Link, frame: Frame) -> bool:
     is_used = any(
         {message.sender, message.receiver} == {link.a, link.b} for message in frame.messages
     )
-    is_odd_cut = not (link.a_to_b and link.b_to_a)
-    return (
-        len(ids) <= FULL_MESH or is_ring or is_used or is_odd_cut or bool(busy & {link.a, link.b})
-    )
+    is_cut = not (link.a_to_b and link.b_to_a)
+    has_busy_end = link.a in busy or link.b in busy
+    return len(ids) <= FULL_MESH or is_ring or is_used or is_cut or has_busy_end
 
 
 def _message_positions(
@@ -166,8 +171,9 @@ def _message_positions(
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
     ends = _find_free_positions([*beat.after.drawn_messages, *lost], beat.after, boxes, grid)
     if time is None:
-        resting = (one for one in beat.after.drawn_messages if one.id in ends)
-        yield from ((ends[one.id], one, one in beat.after.lost) for one in resting)
+        for message in beat.after.drawn_messages:
+            if message.id in ends:
+                yield ends[message.id], message, message in beat.after.lost
         return
     starts = _find_free_positions(list(beat.before.messages), beat.before, boxes, grid)
     for flight in flights:
@@ -193,14 +199,18 @@ def _find_free_positions(
     Of several heartbeats on one link, only one gets a place.
     """
     taken = list(boxes.values())
-    found = {}
-    distinct = {m.id if m.label else (m.kind, m.sender, m.receiver): m for m in messages}
+    positions = {}
+    distinct = {}
+    for message in messages:
+        key = message.id if message.label else (message.kind, message.sender, message.receiver)
+        distinct[key] = message
     for message in sorted(distinct.values(), key=lambda message: not message.label):
         if not _is_drawable(message, boxes):
             continue
         path = route(boxes[message.sender], boxes[message.receiver])
         x, y = interpolate(*path, message.position or 0.5)
-        width = width_of(_message_label(message, boxes)[0])
+        label, _ = _message_label(message, boxes)
+        width = width_of(label)
         for dx, dy in NUDGES:
             box = Box(round(x - width / 2) + dx, int(y) + dy, width, 1)
             is_inside = 0 <= box.x <= grid.width - width and 0 <= box.y < grid.height
@@ -208,9 +218,9 @@ def _find_free_positions(
                 continue
             if is_inside and not any(box.overlaps(other, 1) for other in taken):
                 taken.append(box)
-                found[message.id] = box.center
+                positions[message.id] = box.center
                 break
-    return found
+    return positions
 
 
 def _is_drawable(message: Message, boxes: Boxes) -> bool:
@@ -221,11 +231,16 @@ def _message_label(message: Message, boxes: Boxes) -> tuple[str, str]:
     """The text and style of a message, with an arrow toward its receiver."""
     template, style = CHIPS[message.kind]
     text = template.format(clip_text(abbreviate(message.label), 10))
-    arrow = (
-        "‖" if message.held else _direction_arrow(boxes[message.sender], boxes[message.receiver])
-    )
-    points_left = boxes[message.receiver].x < boxes[message.sender].x
-    return (arrow + text if points_left else text + arrow), style
+    arrow = _direction_arrow(boxes[message.sender], boxes[message.receiver])
+    if message.held:
+        arrow = "‖"
+    if _points_left(message, boxes):
+        return arrow + text, style
+    return text + arrow, style
+
+
+def _points_left(message: Message, boxes: Boxes) -> bool:
+    return boxes[message.receiver].x < boxes[message.sender].x
 
 
 def _direction_arrow(sender: Box, receiver: Box) -> str:

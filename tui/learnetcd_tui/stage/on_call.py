@@ -124,17 +124,20 @@ def _draw_graph_beside_goals(view: OnCallView, width: int, graph_rows: int) -> l
 
 
 def _draw_notes(notes: Sequence[Note], width: int) -> list[Line]:
-    styled = ((label, text, NOTE_STYLES.get(kind, "key")) for kind, label, text in notes)
-    return [line for note in styled for line in _paragraph(*note, width)]
+    lines = []
+    for note in notes:
+        lines += _paragraph(note.label, note.text, NOTE_STYLES.get(note.kind, "key"), width)
+    return lines
 
 
 def _draw_debrief(notes: Sequence[Note], width: int, height: int) -> list[Line]:
     kept = list(notes)
     more: list[Line] = []
-    for note in (note for kind in LEAST_IMPORTANT for note in reversed(notes) if note.kind == kind):
-        if len(_draw_notes(kept, width)) + len(more) > height:
-            kept.remove(note)
-            more = [Line(f" F4 shows {len(notes) - len(kept)} more.", "dim")]
+    for kind in LEAST_IMPORTANT:
+        for note in reversed(notes):
+            if note.kind == kind and len(_draw_notes(kept, width)) + len(more) > height:
+                kept.remove(note)
+                more = [Line(f" F4 shows {len(notes) - len(kept)} more.", "dim")]
     return _draw_notes(kept, width) + more
 
 
@@ -156,6 +159,7 @@ def _draw_film(state: StageState, width: int, height: int) -> list[Line]:
 
 
 def _paragraph(label: str, text: str, style: str, width: int) -> list[Line]:
+    """Wrap a text after its label. Dashes reserve the label's place, so that it stays whole."""
     parts = f"{'-' * len(label)} {text}".split("\n")
     first, *others = [row for part in parts for row in wrap(part, width)] or [""]
     first_line = Line(" ").add(label, style).add(first[len(label) :])

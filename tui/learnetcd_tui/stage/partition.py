@@ -65,6 +65,6 @@ def _nearest_members(
 
 def _distance(box: Box, x: int, y: int) -> float:
     """The distance of a cell from a box, in columns. A row is as high as two columns are wide."""
-    columns = max(box.x - x, 0, x - (box.x + box.width - 1))
-    rows = max(box.y - y, 0, y - (box.y + box.height - 1))
+    columns = max(box.x - x, 0, x - box.right)
+    rows = max(box.y - y, 0, y - box.bottom)
     return hypot(columns, 2 * rows)

@@ -53,7 +53,8 @@ class Player:
         self.animates = animates
         self.is_touring = False
         self.is_playing = False
-        self.shows_why = self.shows_code = False
+        self.shows_why = False
+        self.shows_code = False
         self.code_scroll = 0
         self.selected: Target | None = None
         """The member or message whose actions are listed, until the next move."""
@@ -107,41 +108,58 @@ class Player:
         if on_call := self.controller.on_call:
             return self._on_call_state(on_call, is_guided=is_guided)
         view = self.stage.view()
-        last_view = self._last_view
         if self._replay:
             view = replace(view, beat=self._replay[0])
-        beat = view.beat
-        old = last_view.beat if last_view else None
-        if old is None or (beat.last, beat.kind) != (old.last, old.kind):
-            is_next = old is not None and beat.first == old.last + 1
-            is_wanted = is_next or self._animates_next
-            self._animates_next = False
-            self._is_animating = self.animates and is_wanted and not self.controller.running
-            self._has_ended = bool(last_view and is_next and not last_view.at_end and view.at_end)
-            self._has_ended &= last_view is not None and last_view.stops == view.stops
-            self._elapsed_s = 0.0
-            self.selected = None
-            self.shows_why = False
-            self.code_scroll = 0
+        self._start_beat_if_new(view)
         if self.shows_code:
             view = replace(view, beat=replace(view.beat, code=self.stage.code(view.beat)))
         self._last_view = view
-        if self.controller.follows_leader and self.controller.selected is None:
-            self.selected = None  # it belonged to another run
-        if self.is_touring and self.selected is None:
-            self.controller.follows_leader = True  # as its hints say
-        if self.controller.follows_leader and not is_guided:
-            self.controller.member = self._default_member().id
-        hint = self._left_scene_hint(view) or ("" if is_guided else self._hint(view))
+        self._update_selection(is_guided=is_guided)
+        hint = self._left_scene_hint(view)
+        if not hint and not is_guided:
+            hint = self._hint(view)
         session = self.controller.session
-        state = StageState(view, hint=hint, hides_future=is_guided, is_live=session.is_live)
-        state = replace(state, has_switched=self._has_switched, goals=self.stage.goals())
-        state = replace(state, has_prompt=self._has_prompt)
-        state = replace(state, offers_loss=self.shows_why and what_if.offers_loss(self.controller))
+        state = StageState(
+            view,
+            hint=hint,
+            hides_future=is_guided,
+            is_live=session.is_live,
+            is_read_only=not isinstance(session, Session),
+            has_switched=self._has_switched,
+            goals=self.stage.goals(),
+            has_prompt=self._has_prompt,
+            offers_loss=self.shows_why and what_if.offers_loss(self.controller),
+        )
         if console := self.open_console:
             step = view.beat.last if self._replay else None
             state = replace(state, console=console.state(self.controller.prompt, step))
-        return self.animated_state(replace(state, is_read_only=not isinstance(session, Session)))
+        return self.animated_state(state)
+
+    def _start_beat_if_new(self, view: StageView) -> None:
+        """Restart the animation, and close what the user opened on the previous beat."""
+        old = self._last_view
+        if old and (view.beat.last, view.beat.kind) == (old.beat.last, old.beat.kind):
+            return
+        should_animate = self._animates_next
+        self._has_ended = False
+        if old and view.beat.first == old.beat.last + 1:
+            should_animate = True
+            self._has_ended = view.at_end and not old.at_end and view.stops == old.stops
+        self._is_animating = self.animates and should_animate and not self.controller.running
+        self._animates_next = False
+        self._elapsed_s = 0.0
+        self.selected = None
+        self.shows_why = False
+        self.code_scroll = 0
+
+    def _update_selection(self, *, is_guided: bool) -> None:
+        controller = self.controller
+        if controller.follows_leader and controller.selected is None:
+            self.selected = None  # it belonged to another run
+        if self.is_touring and self.selected is None:
+            controller.follows_leader = True  # as the tour's hints assume
+        if controller.follows_leader and not is_guided:
+            controller.member = self._default_member().id
 
     def _on_call_state(self, on_call: OnCall, *, is_guided: bool) -> StageState:
         """An incident starts at the prompt, unless that would take the keys from a lesson."""
@@ -152,19 +170,28 @@ class Player:
             self._on_call = on_call
             self.console.is_open = not is_guided
         beats = on_call.film()
-        number = self.film_position = max(0, min(self.film_position, len(beats) - 1))
-        stops = tuple(Stop(beat.last, beat.label) for beat in beats)
-        view = StageView("", ("timers", "logs"), beats[number], number, stops, False, False)
+        self.film_position = max(0, min(self.film_position, len(beats) - 1))
+        view = StageView(
+            title="",
+            layers=("timers", "logs"),
+            beat=beats[self.film_position],
+            number=self.film_position,
+            stops=tuple(Stop(beat.last, beat.label) for beat in beats),
+            can_go_back=False,
+            at_end=False,
+        )
         console = self.console.state(self.controller.prompt, None)
         is_typing = self.console.is_open
         return StageState(view, console=console, has_prompt=is_typing, on_call=on_call.view())
 
     def animated_state(self, state: StageState) -> StageState:
         """The same state at the current instant."""
-        self._is_animating &= self._elapsed_s < duration_s(state.view.beat)
+        if self._elapsed_s >= duration_s(state.view.beat):
+            self._is_animating = False
+        elapsed_s = self._elapsed_s if self._is_animating else None
         return replace(
             state,
-            elapsed_s=self._elapsed_s if self._is_animating else None,
+            elapsed_s=elapsed_s,
             is_playing=self.is_playing or self.controller.running,
             selected=self.selected,
             shows_why=self.shows_why,
@@ -191,7 +218,7 @@ class Player:
         return True
 
     def _left_scene_hint(self, view: StageView) -> str:
-        """Say it once, for two beats, starting when the prompt no longer covers the hint."""
+        """The hint that the run has left its scene. It lasts two beats once the prompt closes."""
         session = self.controller.session
         if not view.has_left_scene or self.open_console:
             self._left_scene_at = None
@@ -202,7 +229,9 @@ class Player:
             return ""
         if session.script():
             return LEFT_SCENE.format("r to restart the scene")
-        return LEFT_SCENE.format("B to return to its branch") if session.branches()[1:] else ""
+        if len(session.branches()) > 1:
+            return LEFT_SCENE.format("B to return to its branch")
+        return ""
 
     def _hint(self, view: StageView) -> str:
         session = self.controller.session
@@ -218,25 +247,29 @@ class Player:
             hint = "These servers run on their own. Press I for their events."
             return hint if session.is_live else ""
         if session.is_live:
-            if _has_waiting_client(view.beat):
-                waiting = session.countdown or "A client is waiting."
-                return waiting if self.is_playing else f"{waiting} Press → to step its request."
-            if session.abandoned_request and not session.background:
-                advice = MORE_TIME if self.is_playing else PLAY_FIRST
-                return f"{session.abandoned_request}\n{advice}"
-            if session.background and all(
-                member.role != "leader" or not member.up for member in view.beat.after.members
-            ):
-                return "Without a leader, all requests wait. Press → to continue."
-            if session.background and view.beat.after.clients:
-                return "Press ← to step back through this write, with no time limit."
-            is_new = session.invitation and not view.beat.after.clients
-            gap = "\n" if session.background else " "  # so that the command can be copied whole
-            return f"In another terminal:{gap}{session.invitation[0]}" if is_new else ""
+            return self._live_hint(session, view.beat)
         if view.number == 0:
             if view.at_end and session.script():
                 return "Press r to load this scene's script, or → to let the cluster run."
             return "Press → to start, or s for scenes and lessons."
+        return ""
+
+    def _live_hint(self, session: Session, beat: Beat) -> str:
+        frame = beat.after
+        if _has_waiting_client(beat):
+            waiting = session.countdown or "A client is waiting."
+            return waiting if self.is_playing else f"{waiting} Press → to step its request."
+        if session.background:
+            if not any(member.role == "leader" and member.up for member in frame.members):
+                return "Without a leader, all requests wait. Press → to continue."
+            if frame.clients:
+                return "Press ← to step back through this write, with no time limit."
+        elif session.abandoned_request:
+            advice = MORE_TIME if self.is_playing else PLAY_FIRST
+            return f"{session.abandoned_request}\n{advice}"
+        if session.invitation and not frame.clients:
+            gap = "\n" if session.background else " "  # so that the command can be copied whole
+            return f"In another terminal:{gap}{session.invitation[0]}"
         return ""
 
     def _default_member(self) -> Member:
@@ -346,7 +379,8 @@ class Player:
 
     def select(self, target: Target) -> None:
         """Select a member or a message, so that the next key acts on it."""
-        self.is_playing = self.shows_why = False
+        self.is_playing = False
+        self.shows_why = False
         self.controller.notice = ""
         if target.kind == "member":
             self.controller.select(target)
@@ -375,17 +409,15 @@ class Player:
         """Aim a key at a member for which it makes sense, and give its prompt a default."""
         controller = self.controller
         members = self._members()
-        suitable = {
-            "restart": [member.id for member in members if not member.up],
-            "time_out": [member.id for member in members if member.timer is not None],
-        }.get(key.action)
+        suitable = []
+        if key.action == "restart":
+            suitable = [member.id for member in members if not member.up]
+        elif key.action == "time_out":
+            suitable = [member.id for member in members if member.timer is not None]
         if suitable and controller.member not in suitable and self.selected is None:
             controller.member = suitable[0]
         if key is KEYS_BY_NAME["P"]:
-            values = (
-                re.match(r"put x=(\d{1,9}) ", one.text) for one in controller.session.view().clients
-            )
-            value = f"x={max((int(found[1]) for found in values if found), default=0) + 1}"
+            value = f"x={self._highest_value_of_x() + 1}"
             return replace(key, argument=value, prompt=f"type key=value, or just Enter for {value}")
         if key is KEYS_BY_NAME["C"] and len(members) > 1:
             others = "".join(str(member.id) for member in members if member.id != controller.member)
@@ -393,6 +425,13 @@ class Player:
             prompt = f"type groups such as 1|23, or just Enter to isolate S{controller.member}"
             return replace(key, argument=groups, prompt=prompt)
         return key
+
+    def _highest_value_of_x(self) -> int:
+        highest = 0
+        for client in self.controller.session.view().clients:
+            if match := re.match(r"put x=(\d{1,9}) ", client.text):
+                highest = max(highest, int(match[1]))
+        return highest
 
 
 def _has_waiting_client(beat: Beat) -> bool:

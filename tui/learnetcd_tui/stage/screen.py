@@ -57,15 +57,15 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return draw_on_call(picture, state, width, height)
     room = min(width - 2 * MARGIN, MAX_TEXT_WIDTH)
     goals = [] if _has_goals_as_title(state) else _draw_goals(state, width)
-    goals += [Line(clip_text(f" {one.why}", width), "warn") for one in state.goals if one.why]
+    goals += [Line(clip_text(f" {goal.why}", width), "warn") for goal in state.goals if goal.why]
     top = [_draw_title(picture, state, width), *goals]
     if height >= 30:
         top.append(Line())
     if state.console:
         from learnetcd_tui.stage.console import draw_console  # lazy: it needs `ctl`
 
-        text = [*_rows(picture.notice, room, "warn")] if picture.notice else []
-        text = [*(text or draw_sentence(state, room)), Line()][:2]
+        text = _rows(picture.notice, room, "warn") or draw_sentence(state, room)
+        text = [*text, Line()][:2]
         free = max(3, height - len(top) - len(text) - MIN_PICTURE_ROWS)
         bottom = draw_console(state.console, width, height * 3 // 10, free)
     else:
@@ -73,12 +73,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         text = text[: height - 2 - MIN_PICTURE_ROWS - len(goals)]
         bottom = [_draw_footer(picture, state, width, (width - room) // 2 - 1)]
     rows = height - len(top) - len(text) - len(bottom)
-    return [
-        *top,
-        *draw_picture(state, width, rows),
-        *(Line(" " * ((width - room) // 2)).append(line) for line in text),
-        *bottom,
-    ]
+    return [*top, *draw_picture(state, width, rows), *_centered(text, room, width), *bottom]
 
 
 def draw_film(state: StageState, width: int, height: int) -> list[Line]:
@@ -96,11 +91,13 @@ def draw_film(state: StageState, width: int, height: int) -> list[Line]:
     text += [Line()] * (min(TEXT_ROWS - 1, text_rows) - len(text))
     text += _draw_progress_track(state.view, room, hides_future=False)
     text.append(draw_key_hints("", film_keys(state), room))
-    return [
-        title,
-        *draw_picture(state, width, max(MIN_PICTURE_ROWS, height - 1 - len(text))),
-        *(Line(" " * ((width - room) // 2)).append(line) for line in text),
-    ]
+    rows = max(MIN_PICTURE_ROWS, height - 1 - len(text))
+    return [title, *draw_picture(state, width, rows), *_centered(text, room, width)]
+
+
+def _centered(lines: list[Line], block_width: int, width: int) -> list[Line]:
+    indent = " " * ((width - block_width) // 2)
+    return [Line(indent).append(line) for line in lines]
 
 
 def _draw_title(picture: Picture, state: StageState, width: int) -> Line:
@@ -113,7 +110,8 @@ def _draw_title(picture: Picture, state: StageState, width: int) -> Line:
     if state.view.beat.board:
         corner = draw_cluster_badge(state.view.beat.after).add("   ").append(corner)
     badge = f"   {picture.cluster_mode.value}" if picture.cluster_mode.value else ""
-    line = Line(" " if violation else " learnetcd  ", "dim")
+    prefix = " " if violation else " learnetcd  "
+    line = Line(prefix, "dim")
     room = width - line.width - corner.width - len(badge) - 2
     if violation:
         line.add(clip_text(f" ✗ {violation} ", room), "bad")
@@ -163,11 +161,11 @@ def draw_picture(state: StageState, width: int, height: int) -> list[Line]:
         return _draw_cluster(state, width, height)
     frame = state.frame
     logs_height = len(frame.members) + 1 + METER_ROWS
-    side = min(width * 2 // 5, 56) if width >= MIN_SPLIT_WIDTH else 0
-    if not side:
+    if width < MIN_SPLIT_WIDTH:
         strip = [_draw_members_in_a_row(frame)]
         code = strip + draw_code(state.view.beat.code, width - 1, height - 1, state.code_scroll)
         return fill(code, height)
+    side = min(width * 2 // 5, 56)
     if height - logs_height >= MIN_NETWORK_ROWS:
         left = draw_network(state, side, height - logs_height)
         left += draw_panel(state, side, logs_height)
@@ -192,7 +190,7 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
         room = min(width - 2, MAX_TEXT_WIDTH)
         progress = 1 if state.elapsed_s is None else state.elapsed_s / (duration_s(beat) or 1)
         lines = draw_board(beat.board, room, height, beat.board_before, progress, beat.subjects)
-        return [Line(" " * ((width - room) // 2)).append(line) for line in lines]
+        return _centered(lines, room, width)
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
     network_width = width - panel_width - 4
     network = draw_network(state, network_width, height)
@@ -342,6 +340,7 @@ def draw_key_hints(heading: str, keys: list[tuple[str, str, str]], width: int) -
     line = Line(heading, "strong")
     for index, (name, label, description) in enumerate(keys):
         target = Target("press", name=name)
-        line.add(" " * gap if index else "")
+        if index > 0:
+            line.add(" " * gap)
         line.add(label, "key", target).add(f" {description}", "", target)
     return line

@@ -75,9 +75,8 @@ class StageState:
         if self.elapsed_s is None:
             return None
         beat = self.view.beat
-        return (self.elapsed_s - timer_animation_seconds(beat)) / max(
-            WAVE_S, message_travel_seconds(beat)
-        )
+        traveled_s = self.elapsed_s - timer_animation_seconds(beat)
+        return traveled_s / max(WAVE_S, message_travel_seconds(beat))
 
     @property
     def frame(self) -> Frame:
@@ -89,14 +88,11 @@ class StageState:
         if time < 0:
             done = self.elapsed_s / timer_animation_seconds(beat)
             pairs = zip(beat.before.members, beat.ready.members, strict=True)
-            return replace(
-                beat.before, members=tuple(_interpolate_timer(*pair, done) for pair in pairs)
-            )
-        arrivals = [
-            flight.arrives
-            for flight in beat.flights
-            if flight.fate == "arrives" and beat.kind != "timeout"
-        ]
+            members = tuple(_interpolate_timer(before, ready, done) for before, ready in pairs)
+            return replace(beat.before, members=members)
+        if beat.kind == "timeout":
+            return beat.after
+        arrivals = [flight.arrives for flight in beat.flights if flight.fate == "arrives"]
         return beat.ready if time < min(arrivals, default=0) else beat.after
 
 
@@ -116,9 +112,9 @@ def message_travel_seconds(beat: Beat) -> float:
 def duration_s(beat: Beat) -> float:
     """The length of a beat's animation."""
     if beat.board:
-        return ARROW_S * sum(
-            map(bool, group_new_arrows(beat.board_before or beat.board, beat.board))
-        )
+        groups = group_new_arrows(beat.board_before or beat.board, beat.board)
+        waves = [arrows for arrows in groups if arrows]
+        return ARROW_S * len(waves)
     return timer_animation_seconds(beat) + message_travel_seconds(beat)
 
 

@@ -52,5 +52,9 @@ def _is_replicating_no_op(frame: Frame, leader: Member) -> bool:
     """Whether the leader's last entry is a no-op that a running member has yet to commit."""
     if not leader.log or leader.log[-1].text != "no-op":
         return False
-    running = [one for one in frame.members if one.up and not one.paused and not one.membership]
+    running = [
+        member
+        for member in frame.members
+        if member.up and not member.paused and not member.membership
+    ]
     return any(member.commit_index < leader.last_index for member in running)
