@@ -39,6 +39,11 @@ class PredictionCard:
     score: str
 
     @property
+    def is_correct(self) -> bool:
+        """Whether the question has been answered correctly."""
+        return self.verdict.startswith("Correct")
+
+    @property
     def answer_keys(self) -> tuple[str, ...]:
         """The keys that answer the question while it is open: A, B, ..."""
         return () if self.verdict else tuple(ascii_uppercase[: len(self.options)])

@@ -10,6 +10,7 @@ from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
 from learnetcd_tui.app import Application
+from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.saved_score import SavedScore
 
 
@@ -117,3 +118,12 @@ def test_n_suggests_an_action_when_nothing_changes():
     screen = press_keys(new_app(), "n " * 12, size=(120, 40))
     assert "only sends heartbeats" in screen
     assert "Try a write" in screen.replace("\n", " ")
+
+
+@pytest.mark.parametrize("pane", ["quiz", "stage"])
+@pytest.mark.parametrize(("letter", "style"), [("b", "good"), ("c", "wall")])
+def test_only_a_wrong_answer_has_the_color_of_a_fault(pane: str, letter: str, style: str):
+    app = Application(new_app().controller, stage=pane == "stage", animates=False)
+    press_keys(app, f"A {letter}")
+    spans = [span for line in CONTENTS[pane].draw(app.ui.picture, 80, 24) for span in line.spans]
+    assert [span.style for span in spans if "correct: s2" in span.text.lower()] == [style]

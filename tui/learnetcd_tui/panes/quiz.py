@@ -28,7 +28,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         symbol = "▸" if index == card.answer else " "
         line = Line(f" {symbol} ", "key", target).add(f"{ascii_uppercase[index]}  ", "key", target)
         lines.append(line.add(option, "", target))
-    style = "good" if card.verdict.startswith("Right") else "wall"
+    style = "good" if card.is_correct else "wall"
     verdict = paragraph(card.verdict, width, style)
     keys = DONE_KEYS if card.verdict else OPEN_KEYS
     foot = Line(f" {keys}", "dim")

@@ -271,7 +271,7 @@ def _draw_question(picture: Picture, width: int) -> list[Line]:
     assert card is not None
     lines = _rows(card.question, width, "title")
     if card.verdict:
-        style = "good" if card.verdict.startswith("Right") else "wall"
+        style = "good" if card.is_correct else "wall"
         return lines + _rows(f"{card.verdict} ({card.score})", width, style)
     lines.append(Line())
     for letter, option in zip(ascii_uppercase, card.options, strict=False):
