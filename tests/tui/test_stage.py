@@ -394,3 +394,12 @@ def test_why_leads_on_to_the_code_of_each_beat():
     assert "handle_vote_request" in screen
     assert "✓ one vote per term" in screen
     assert "handle_vote_request" not in press(on_stage(), "right ? ? right escape")
+
+
+@pytest.mark.parametrize("switch", ["", "tab"])
+def test_the_scrubber_tells_a_rewound_crash_from_one_that_has_happened(switch: str):
+    crash = f"{ELECTION} P enter right right right K"
+    labels = press(on_stage(), f"{crash} {switch}").splitlines()[-2]
+    assert " S2 crashes" in labels
+    labels = press(on_stage(), f"{crash} left {switch}").splitlines()[-2]
+    assert "(S2 crashes)" in labels

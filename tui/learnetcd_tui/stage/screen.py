@@ -307,9 +307,13 @@ def _draw_progress_track(view: StageView, width: int, *, hides_future: bool) -> 
         grid.put(columns[number], 0, mark, "link", target)
         x = max(0, min(columns[number] - width_of(label) // 2, width - width_of(label)))
         cells = range(x - 1, x + width_of(label) + 1)
-        if not any(cells.start < other.stop and other.start < cells.stop for other in taken):
-            taken.append(cells)
-            grid.put(x, 1, label, "dim", target)
+        if any(cells.start < other.stop and other.start < cells.stop for other in taken):
+            continue
+        taken.append(cells)
+        if number > view.number:  # a bare "S1 crashes" would read as if S1 were down
+            label = f"({label})"
+            x = max(0, min(cells.start, width - len(cells)))
+        grid.put(x, 1, label, "dim", target)
     grid.put(columns[view.number], 0, "◉", "key")
     grid.put(length, 0, count, "dim")
     return grid.lines()
