@@ -21,7 +21,8 @@ class Browser:
 
     def __init__(self, files: DataFiles, redaction: Redaction) -> None:
         """Start at the end of each picture, or at the first damage in the WAL."""
-        self.files, self.redaction = files, redaction
+        self.files = files
+        self.redaction = redaction
         self._disk = DiskPicture(files, redaction)
         self._store = StorePicture(files.keys, redaction) if files.keys else None
         self.pictures: list[DiskPicture | StorePicture] = [
@@ -30,7 +31,7 @@ class Browser:
         """Those that have something to show, the selected one first."""
         self._steps = {picture.name: len(picture.steps) - 1 for picture in self.pictures}
         if files.wal.damage:
-            self._steps["disk"] = self._disk.steps.index(~0)
+            self._steps["disk"] = self._disk.first_damaged_step()
         self.filter = ""
         """The store picture shows only the keys that match this text."""
 
@@ -69,7 +70,8 @@ class Browser:
     def go_to(self, number: int) -> None:
         """Select a log index or a revision, or the next one that the files have."""
         picture = self.picture
-        first, last = picture.number_of(picture.steps[0]), picture.number_of(picture.steps[-1])
+        first = picture.number_of(picture.steps[0])
+        last = picture.number_of(picture.steps[-1])
         if not first <= number <= last:
             raise UserError(f"There is no {picture.unit} {number} here, only {first} to {last}.")
         self.seek(bisect_left(picture.steps, number, key=picture.number_of))
@@ -77,15 +79,22 @@ class Browser:
     def jump(self, direction: int) -> None:
         """Move to the next or previous event in the log, or version of the selected key."""
         if self.picture is self._disk:
-            steps, what = self._disk.landmarks(), "term, membership change, snapshot or damage"
+            steps = self._disk.landmarks()
+            target = "term, membership change, snapshot or damage"
         else:
             assert self.files.keys is not None
-            keys, what = self.files.keys.keys, "version of this key"
+            keys = self.files.keys.keys
             key = keys[self.item]
             steps = [step for step, item in enumerate(self.picture.steps) if keys[item] is key]
-        ahead = [step for step in steps[::direction] if (step - self.step) * direction > 0]
+            target = "version of this key"
+        if direction > 0:
+            side = "later"
+            ahead = [step for step in steps if step > self.step]
+        else:
+            side = "earlier"
+            ahead = [step for step in reversed(steps) if step < self.step]
         if not ahead:
-            raise UserError(f"There is no {'later' if direction > 0 else 'earlier'} {what}.")
+            raise UserError(f"There is no {side} {target}.")
         self.seek(ahead[0])
 
     def switch_picture(self) -> None:
@@ -104,8 +113,12 @@ class Browser:
         if self.picture is not self._store:
             self.switch_picture()
         item = self.item
-        self._store.steps, self.filter = steps, text
-        self.seek(len(steps) if text else item)
+        self._store.steps = steps
+        self.filter = text
+        if text:
+            self.seek(len(steps) - 1)
+        else:
+            self.seek(item)  # without a filter, a version's position is also its step
 
     def _missing_picture_error(self) -> UserError:
         if self._store is not None:

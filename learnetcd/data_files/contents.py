@@ -73,7 +73,9 @@ class DataFiles:
     @property
     def keys(self) -> KeyIndex | None:
         """The v3 store or, if that is empty, the v2 store. None if neither has a key."""
-        return (self.database.keys if self.database else None) or self.v2_keys or None
+        if self.database and self.database.keys:
+            return self.database.keys
+        return self.v2_keys or None
 
     @property
     def applied_index(self) -> int:
@@ -117,8 +119,12 @@ class DataFiles:
     def alarmed(self, kind: str) -> str:
         """The names of the members that have an alarm, such as `NOSPACE`."""
         alarms = self.database.alarms if self.database else []
-        found = (alarm for alarm in alarms if getattr(alarm.alarm, "name", "") == kind)
-        return ", ".join(self.name_of(a.memberID) if a.memberID else "a member" for a in found)
+        names = []
+        for alarm in alarms:
+            if getattr(alarm.alarm, "name", "") == kind:
+                name = self.name_of(alarm.memberID) if alarm.memberID else "a member"
+                names.append(name)
+        return ", ".join(names)
 
     def name_of(self, member_id: int) -> str:
         """A member's name if the files have it, or else its ID."""
@@ -133,14 +139,17 @@ class DataFiles:
         if database := self.database:
             database.read(progress)
             self.damage += database.damage
-        has_v3_keys = bool(self.database and self.database.keys)
-        self.wal.read(progress, (lambda _: None) if has_v3_keys else self._count_writes)
+        if self.database and self.database.keys:
+            self.wal.read(progress, on_entry=lambda _: None)
+        else:
+            self.wal.read(progress, on_entry=self._count_writes)
         if self.paths.wal and self.paths.given.is_dir():
             self.wal.check_last_file()
         self._find_release()
         if self.paths.is_data_directory:
             self._read_received_database(progress)
         self._collect_members()
+        self.is_removed = self._was_removed()
         if self.paths.is_data_directory:
             self._check_folders()
             self.damage = list(map(self._recognize_harmless_snapshot, self.damage))
@@ -170,15 +179,19 @@ class DataFiles:
         def as_unknown(damage: Damage) -> Damage:
             return replace(damage, kind="unknown format", advice=KEEP_FILES, symptom="")
 
-        self.damage = [as_unknown(one) for one in self.damage if one.kind != "missing data"]
-        self.wal.damage = [(position, as_unknown(one)) for position, one in self.wal.damage]
+        self.damage = [
+            as_unknown(damage) for damage in self.damage if damage.kind != "missing data"
+        ]
+        self.wal.damage = [(position, as_unknown(damage)) for position, damage in self.wal.damage]
 
     def _read_snapshot(self, path: Path) -> None:
         try:
             snapshot = snapshots.decode(path.read_bytes())
             if not self.snapshots:
                 store = decode_store(snapshot.data or b"")
-                self.v2_keys, self.members = index_v2_store(store), list(cluster.members(store))
+                v2_keys = index_v2_store(store)
+                self.members = list(cluster.members(store))
+                self.v2_keys = v2_keys
                 self.members_source = f"the snapshot at index {snapshot.metadata.index:,}"
                 self.names = {member.id: member.name for member in self.members if member.name}
                 self.release = versions.decode_release(text_to_bytes(cluster.version(store)))
@@ -190,7 +203,7 @@ class DataFiles:
             self.snapshots.append(snapshot.metadata)
 
     def _read_received_database(self, progress: Progress) -> None:
-        """Etcd opens `db`, and then replaces it with a newer one that came with a snapshot."""
+        """Like etcd, switch from `db` to a newer database that came with a snapshot."""
         index = self._recovery_index
         if index <= self.applied_index:
             return
@@ -212,28 +225,40 @@ class DataFiles:
                 self.largest_writes[key] = max(len(value), self.largest_writes.get(key, 0))
 
     def _collect_members(self) -> None:
-        wal, database = self.wal, self.database
+        wal = self.wal
+        database = self.database
         stored = database.members if database else []
         changes = decode_changes(wal.membership_changes)
         added = [parse_member(change.node_id, change.context or b"") for change in changes]
         self.names |= {member.id: member.name for member in added + stored if member.name}
-        start, commit = self.snapshots[0].index if self.snapshots else 0, self.known_commit_index
-        committed = [entry for entry in wal.membership_changes if entry.index <= commit]
-        if wal.metadata and not self._count_absent(start, commit):
-            later = [entry for entry in committed if entry.index > start]
+        start = self.snapshots[0].index if self.snapshots else 0
+        if wal.metadata and not self._count_absent(start, self.known_commit_index):
+            later = [entry for entry in self._committed_changes() if entry.index > start]
             self.members = apply_changes(self.members, later, {member.id for member in stored})
-            self.members_source = "the log" if later else self.members_source
+            if later:
+                self.members_source = "the log"
         elif database and stored:
-            self.members, self.members_source = stored, "the database"
+            self.members = stored
+            self.members_source = "the database"
             if database.cluster_version.startswith("3.4") and len(stored) > 1:
                 self.members_source += " (a restore leaves the old ones in it)"
+
+    def _committed_changes(self) -> list[raftpb.Entry]:
+        commit_index = self.known_commit_index
+        return [entry for entry in self.wal.membership_changes if entry.index <= commit_index]
+
+    def _was_removed(self) -> bool:
+        if not self.wal.metadata:
+            return False
         removed = {
             change.node_id
-            for change in decode_changes(committed)
+            for change in decode_changes(self._committed_changes())
             if change.type == raftpb.ConfChangeType.REMOVE_NODE
-        } | (database.removed_ids if database else set())
-        own = wal.metadata.node_id if wal.metadata else None
-        self.is_removed = own in removed and all(member.id != own for member in self.members)
+        }
+        if self.database:
+            removed |= self.database.removed_ids
+        own_id = self.wal.metadata.node_id
+        return own_id in removed and all(member.id != own_id for member in self.members)
 
     def _count_absent(self, after: int, last: int) -> int:
         """How many of the entries after one index, up to another, are not in the WAL."""
@@ -245,7 +270,7 @@ class DataFiles:
         """The index of the snapshot that the member would start from."""
         marked = {(marker.index, marker.term) for marker in self.wal.markers}
         if self._needs_snapshot_files:
-            marked &= {(found.index, found.term) for found in self.snapshots}
+            marked &= {(snapshot.index, snapshot.term) for snapshot in self.snapshots}
         return max((index for index, _ in marked if index <= self.wal.state.commit), default=0)
 
     @property
@@ -260,8 +285,8 @@ class DataFiles:
             return replace(damage, kind="unused file", advice=IGNORE_SNAPSHOT)
         # The WAL gets a snapshot's marker only once the file is complete.
         marked = max((marker.index for marker in self.wal.markers), default=0)
-        is_unmarked = numbers_in_name(damage.path)[1] > marked
-        if not is_unmarked or not self.wal or self.wal.damage:
+        _, snapshot_index = numbers_in_name(damage.path)
+        if snapshot_index <= marked or not self.wal or self.wal.damage:
             return damage
         reason = "the snapshot is incomplete, and the WAL does not refer to it"
         return Damage("torn write", damage.path, None, reason, DISCARD_TORN_WRITE)
@@ -269,12 +294,14 @@ class DataFiles:
     def _check_folders(self) -> None:
         member = self.paths.member
         if member.name == "member" and member.with_name("proxy").exists():
-            reason, advice = "it has both member/ and proxy/", "Move proxy/ away."
+            reason = "it has both member/ and proxy/"
+            advice = "Move proxy/ away."
             self.damage.append(Damage("corruption", member.parent, None, reason, advice, NOT_BOTH))
         for path in (member / "snap/db", *member.glob("wal/*-*.wal")):
             if path.is_dir() or (path.is_symlink() and not path.exists()):
                 self.damage.append(Damage("corruption", path, None, "it is not a file"))
-        if ((snap := member / "snap").exists() or snap.is_symlink()) and not snap.is_dir():
+        snap = member / "snap"
+        if (snap.exists() or snap.is_symlink()) and not snap.is_dir():
             self.damage.append(Damage("corruption", snap, None, "it is not a folder"))
 
     def _check_unapplied_entries(self) -> None:
@@ -293,17 +320,19 @@ class DataFiles:
                 return
 
     def _check_database(self) -> None:
-        index, database = self._recovery_index, self.database
+        index = self._recovery_index
+        database = self.database
         if database and not database.has_header:
             return
         if index and database is None:
             reason = "there is a snapshot, but no snap/db, which etcd 3 needs"
             self._report_missing(reason, symptom=NO_DATABASE)
         elif self.applied_index < index:
+            symptom = NO_DATABASE if database and database.path.name == "db" else ""
             self._report_missing(
                 f"the database ends at entry {self.applied_index:,}, before the snapshot at "
                 f"{index:,}",
-                symptom=NO_DATABASE if database and database.path.name == "db" else "",
+                symptom=symptom,
             )
         elif not self.applied_index and any(
             marker.index <= self.wal.state.commit for marker in self.wal.markers
@@ -316,10 +345,13 @@ class DataFiles:
 
     def _is_foreign(self, database: DatabaseIndex) -> bool:
         """A restored database lists only the old members until etcd applies a later term."""
-        stored, logged = ({m.id for m in members} for members in (database.members, self.members))
+        stored = {member.id for member in database.members}
+        logged = {member.id for member in self.members}
+        if not stored or not logged:
+            return False
         position = self.wal.position_of(self.applied_index)
         has_started = position < len(self.wal) and self.wal.terms[position] > 1
-        return has_started and bool(stored and logged) and stored.isdisjoint(logged)
+        return has_started and stored.isdisjoint(logged)
 
     def _check_log(self) -> None:
         wal = self.wal
@@ -329,38 +361,52 @@ class DataFiles:
             )
             self._report_missing("there are no WAL files", advice)
             return
-        first = numbers_in_name(wal.paths[0])[1]
         if any(damage.kind != "torn write" for _, damage in wal.damage):
             return  # that explains whatever else is missing
-        start, last_entry = self._recovery_index, max(wal.indexes[-1:], default=0)
-        replayed = {entry.type for entry in wal.membership_changes if entry.index > start}
+        self._check_joint_changes()
+        self._check_log_gaps()
+        self._check_log_end()
+
+    def _check_joint_changes(self) -> None:
+        start = self._recovery_index
+        replayed = {entry.type for entry in self.wal.membership_changes if entry.index > start}
         if raftpb.EntryType.CONF_CHANGE_V2 in replayed:
             reason = "the log has a joint membership change, which etcd cannot apply"
             self.damage.append(Damage("corruption", self.paths.given, None, reason))
+
+    def _check_log_gaps(self) -> None:
+        """The log must continue where the snapshot ends."""
+        wal = self.wal
+        _, first = numbers_in_name(wal.paths[0])
+        start = self._recovery_index
+        end = max(wal.last_entry_index, min(wal.state.commit, wal.last_index))
         if wal.metadata is None:
             self._report_missing("the WAL does not say which member it belongs to")
         elif first > start:
             reason = f"the WAL starts at entry {first:,}, and no snapshot reaches it"
             self._report_missing(reason, symptom="wal: file not found")
-        elif absent := self._count_absent(
-            start, max(last_entry, min(wal.state.commit, wal.last_index))
-        ):
+        elif absent := self._count_absent(start, end):
             self._report_missing(
                 f"the log lacks {absent:,} of its entries, and no snapshot has them"
             )
-        # The database that comes with a snapshot from the leader may be ahead of the log.
-        has_received_snapshot = wal.last_index > last_entry and wal.state.commit <= wal.last_index
-        if self.known_commit_index > wal.last_index and not has_received_snapshot:
-            reason = (
-                f"the log ends at entry {wal.last_index:,}, although entry "
-                f"{self.known_commit_index:,} was committed"
-            )
-            if not wal.damage:
-                self._report_missing(reason)
-                return
-            position, torn = wal.damage.pop()
-            reason = f"it looks like a torn write, but {reason}"
-            wal.damage.append((position, Damage("corruption", torn.path, torn.offset, reason)))
+
+    def _check_log_end(self) -> None:
+        """The log must reach the commit index."""
+        wal = self.wal
+        if self.known_commit_index <= wal.last_index:
+            return
+        if wal.last_index > wal.last_entry_index and wal.state.commit <= wal.last_index:
+            return  # the database that comes with a leader's snapshot may be ahead of the log
+        reason = (
+            f"the log ends at entry {wal.last_index:,}, although entry "
+            f"{self.known_commit_index:,} was committed"
+        )
+        if not wal.damage:
+            self._report_missing(reason)
+            return
+        position, torn = wal.damage.pop()
+        reason = f"it looks like a torn write, but {reason}"
+        wal.damage.append((position, Damage("corruption", torn.path, torn.offset, reason)))
 
     def _report_missing(self, reason: str, advice: str = REPLACE_MEMBER, symptom: str = "") -> None:
         self.damage.append(Damage("missing data", self.paths.given, None, reason, advice, symptom))

@@ -7,6 +7,7 @@ so the batches fit together, except that a compaction may remove versions in bet
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
@@ -36,6 +37,9 @@ Result = TypeVar("Result")
 
 BATCH_BYTES = 128 * 1024
 MAX_ATTEMPTS = 1000
+HASH_CHUNK_BYTES = 1024 * 1024
+SECTOR_BYTES = 512
+"""Every page size is a multiple of this."""
 CHECKSUM_BYTES = 32
 """`etcdctl snapshot save` appends a SHA-256 checksum to the pages."""
 
@@ -57,11 +61,12 @@ class ReadOnlyFile:
 
     def __init__(self, path: Path, file: BinaryIO) -> None:
         """The file must be unbuffered, so that each read sees its current contents."""
-        self.path, self._file = str(path), file
+        self.path = str(path)
+        self._file = file
 
     def size(self) -> int:
         """The size in bytes."""
-        return self._file.seek(0, 2)
+        return self._file.seek(0, os.SEEK_END)
 
     def read(self, offset: int, size: int) -> bytes:
         """Read `size` bytes at `offset`, or fewer if the file ends first."""
@@ -76,7 +81,11 @@ class DatabaseIndex:
         """Start empty; `read` fills it."""
         self.path = path
         self.keys = KeyIndex("revision", self._load)
-        self.size = self.revision = self.applied_index = self.leases = self.users = 0
+        self.size = 0
+        self.revision = 0
+        self.applied_index = 0
+        self.leases = 0
+        self.users = 0
         self.used_bytes = self.free_bytes = 0
         """Both stay 0 if a running member kept the pages from being counted."""
         self.is_auth_enabled = False
@@ -114,17 +123,15 @@ class DatabaseIndex:
 
     def _verify_checksum(self, file: ReadOnlyFile, progress: Progress) -> None:
         self.size = file.size()
-        self.has_checksum = self.size % 512 == CHECKSUM_BYTES
-        end, checksum, step = self.size - CHECKSUM_BYTES, sha256(), 1 << 20
+        trailing_bytes = self.size % SECTOR_BYTES
+        self.has_checksum = trailing_bytes == CHECKSUM_BYTES
         if self.has_checksum:
             progress.task = "Verifying the checksum"
-            for offset in range(0, end, step):
-                checksum.update(file.read(offset, min(step, end - offset)))
-                progress.fraction = offset / end
-            if checksum.digest() != file.read(end, CHECKSUM_BYTES):
+            end = self.size - CHECKSUM_BYTES
+            if _hash_up_to(file, end, progress) != file.read(end, CHECKSUM_BYTES):
                 reason = "its SHA-256 checksum does not match its contents"
                 self.damage.append(Damage("corruption", self.path, None, reason))
-        elif self.size % 512:
+        elif trailing_bytes:
             reason = "the file ends in the middle of a page or of its checksum"
             self.damage.append(Damage("corruption", self.path, self.size, reason))
 
@@ -145,18 +152,24 @@ class DatabaseIndex:
         self.users = sum(1 for _ in tx.bucket(buckets.USERS).items())
         self.is_auth_enabled = tx.bucket(buckets.AUTH).get(buckets.AUTH_ENABLED) == b"\1"
         self.alarms = [AlarmMember.decode(key) for key, _ in tx.bucket(buckets.ALARM).items()]
+        self._read_cluster(tx)
+        last_key = _last_key(tx)
+        last_revision = _main_revision(last_key) if last_key else 0
+        self.revision = max(1, self.keys.compacted, last_revision)
+        return last_key
+
+    def _read_cluster(self, tx: ReadTransaction) -> None:
         version = tx.bucket(backend.CLUSTER).get(b"clusterVersion") or b""
         self.cluster_version = version.decode(errors="replace")
         self.members = [
             parse_member(int(key, 16), value) for key, value in tx.bucket(backend.MEMBERS).items()
         ]
         self.removed_ids = {int(key, 16) for key, _ in tx.bucket(backend.REMOVED).items()}
-        last_key = _last_key(tx)
-        self.revision = max(1, self.keys.compacted, _main_revision(last_key) if last_key else 0)
-        return last_key
 
     def _read_versions(self, file: ReadOnlyFile, last_key: bytes, progress: Progress) -> None:
-        progress.task, previous, done = "Reading the database", b"", 0
+        progress.task = "Reading the database"
+        previous = b""
+        bytes_read = 0
         while batch := _read_consistently(file, partial(_read_batch, previous, last_key)):
             for key, value in batch:
                 if key <= previous:
@@ -164,10 +177,12 @@ class DatabaseIndex:
                 (main, sub), is_tombstone = read_revision(key)
                 kv = decode_version(key, value)
                 if kv.key:  # `etcdutl snapshot restore --bump-revision` adds an empty record
-                    self.keys.add(main, sub, kv.key, None if is_tombstone else len(kv.value))
-                previous, done = key, done + len(key) + len(value)
+                    size = None if is_tombstone else len(kv.value)
+                    self.keys.add(main, sub, kv.key, size)
+                previous = key
+                bytes_read += len(key) + len(value)
             by_revision = (main - self.keys.compacted) / max(1, self.revision - self.keys.compacted)
-            progress.fraction = max(done / self.size, by_revision)
+            progress.fraction = max(bytes_read / self.size, by_revision)
 
     def _check_pages(self, file: ReadOnlyFile, progress: Progress) -> None:
         """Walk every tree, as etcd does when it starts, and count the pages that none reaches."""
@@ -186,12 +201,24 @@ class DatabaseIndex:
         key = Revision(main, sub).encode()
 
         def find(tx: ReadTransaction) -> KeyValue | None:
-            found = next(tx.bucket(buckets.KEY).items(key, key + b"\xff"), None)
-            return KeyValue.decode(found[1]) if found else None
+            for _, value in tx.bucket(buckets.KEY).items(key, key + b"\xff"):
+                return KeyValue.decode(value)
+            return None
 
-        with suppress(OSError, UserError, *INVALID_CONTENT), self.path.open("rb", 0) as stream:
+        with (
+            suppress(OSError, UserError, *INVALID_CONTENT),
+            self.path.open("rb", buffering=0) as stream,
+        ):
             return _read_consistently(ReadOnlyFile(self.path, stream), find)
         return None
+
+
+def _hash_up_to(file: ReadOnlyFile, end: int, progress: Progress) -> bytes:
+    checksum = sha256()
+    for offset in range(0, end, HASH_CHUNK_BYTES):
+        checksum.update(file.read(offset, min(HASH_CHUNK_BYTES, end - offset)))
+        progress.fraction = offset / end
+    return checksum.digest()
 
 
 def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
@@ -199,8 +226,10 @@ def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
     if error.offset == 0:
         return CANNOT_OPEN
     header = file.read(error.offset, HEADER.size) if error.offset else b""
-    is_invalid = len(header) == HEADER.size and not HEADER.unpack(header)[1] & PAGE_TYPES
-    return "freepages: failed to get all reachable pages" if is_invalid else ""
+    if len(header) != HEADER.size:
+        return ""
+    _, flags, *_ = HEADER.unpack(header)
+    return "" if flags & PAGE_TYPES else "freepages: failed to get all reachable pages"
 
 
 def _read_consistently(
@@ -228,18 +257,20 @@ def _measure(tx: ReadTransaction) -> tuple[int, int]:
 
 
 def _read_batch(after: bytes, last: bytes, tx: ReadTransaction) -> list[tuple[bytes, bytes]]:
-    batch, size = [], 0
+    batch = []
+    size = 0
     for key, value in tx.bucket(buckets.KEY).items(after + b"\0"):
         if size >= BATCH_BYTES or (key > last and after >= last):
             break
         batch.append((key, value))
-        after, size = key, size + len(key) + len(value)
+        after = key
+        size += len(key) + len(value)
     return batch
 
 
 def _last_key(tx: ReadTransaction) -> bytes:
     """The last key in the bucket of versions, so that reading ends even while etcd writes."""
-    page = tx.root.find(buckets.KEY)[1]
+    _, page = tx.root.find(buckets.KEY)
     for _ in range(MAX_DEPTH):
         last = next(page.elements(page.count - 1), None) if page.count else None
         if not isinstance(last, Child):
@@ -249,4 +280,5 @@ def _last_key(tx: ReadTransaction) -> bytes:
 
 
 def _main_revision(key: bytes) -> int:
-    return read_revision(key)[0].main
+    revision, _ = read_revision(key)
+    return revision.main

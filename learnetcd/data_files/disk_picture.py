@@ -12,6 +12,7 @@ from __future__ import annotations
 from array import array
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import groupby
 
 from learnetcd.ctl.v3.commands.cluster import format_size
@@ -22,6 +23,7 @@ from learnetcd.data_files.entries import (
     describe_entry,
     requested_writes,
 )
+from learnetcd.data_files.findings import Damage
 from learnetcd.data_files.redaction import Redaction
 from learnetcd.data_files.report import describe_vote, format_key
 from learnetcd.data_files.store_picture import end_sentence, value_lines
@@ -38,22 +40,29 @@ class DiskPicture:
     unit = "log index"
 
     def __init__(self, files: DataFiles, redaction: Redaction) -> None:
-        self._files, self._wal, self._redaction = files, files.wal, redaction
-        self.steps: Sequence[int]
-        """The position of an entry or, if negative, `~number` of an item in the WAL's damage."""
-        self.steps = steps = array("q", range(len(self._wal)))
+        self._files = files
+        self._wal = files.wal
+        self._redaction = redaction
+        steps = array("q", range(len(self._wal)))
         for number, (position, _) in reversed(list(enumerate(self._wal.damage))):
             steps.insert(position, ~number)
+        self.steps: Sequence[int] = steps
+        """The position of an entry or, if negative, `~number` of an item in the WAL's damage."""
+
+    def first_damaged_step(self) -> int:
+        """The step of the first item in the WAL's damage."""
+        return self.steps.index(~0)
 
     def number_of(self, item: int) -> int:
         """The log index of an item of `steps`. Damage has that of the first entry that it hides."""
         if item >= 0:
             return self._wal.indexes[item]
-        position = min(self._wal.damage[~item][0], len(self._wal))
+        position, _ = self._wal.damage[~item]
+        position = min(position, len(self._wal))
         return self._wal.indexes[position - 1] + 1 if position else 0
 
     def landmarks(self) -> list[int]:
-        """The steps at which a term starts, the members change, or a snapshot or damage is."""
+        """The steps that have a new term, a membership change, a snapshot or damage."""
         wal = self._wal
         indexes = [wal.indexes[term.positions[0]] for term in wal.list_terms() if term.positions]
         indexes += [entry.index for entry in wal.membership_changes]
@@ -65,16 +74,19 @@ class DiskPicture:
     def caption(self, item: int) -> str:
         """One sentence about an item."""
         if item < 0:
-            return str(self._wal.damage[~item][1])
-        index, term = self._wal.indexes[item], self._wal.terms[item]
+            return str(self._damage(item))
+        index = self._wal.indexes[item]
+        term = self._wal.terms[item]
         return end_sentence(f"Entry {index:,} (term {term:,}): {self._describe(item).text}")
 
     def note(self, item: int) -> str:
         """What else the files say about an item."""
         wal = self._wal
         if item < 0:
-            return f"What to do: {wal.damage[~item][1].advice}"
-        index, term, notes = wal.indexes[item], wal.terms[item], []
+            return f"What to do: {self._damage(item).advice}"
+        index = wal.indexes[item]
+        term = wal.terms[item]
+        notes = []
         if item and wal.terms[item - 1] != term:
             vote = describe_vote(self._files, wal.votes.get(term, 0))
             notes.append(f"This is the log's first entry of term {term:,}; this member {vote}.")
@@ -95,41 +107,25 @@ class DiskPicture:
             yield f"{format_size(len(entry.data or b''))} at byte {offset:,} of {path.name}"
             for key, value in requested_writes(decode_request(entry)):
                 if value is not None:
-                    yield from ("", format_key(self._redaction.key(key)))
+                    yield ""
+                    yield format_key(self._redaction.key(key))
                     yield from value_lines(self._redaction.value(key, value))
 
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, with a frame around one column."""
-        files, wal = self._files, self._wal
         rows = [Row("term", "term", group="WAL"), Row("entries", "entries", group="WAL")]
         tiles = [self._entry_tile(column, item) for column, item in enumerate(items)]
-        terms = [wal.terms[item] if item >= 0 else None for item in items]
-        for term, group in groupby(range(len(items)), terms.__getitem__):
-            if term is not None:
-                first, last = (columns := list(group))[0], columns[-1]
-                tiles.append(Tile(f"term {first}", "term", first, last, f"term {term}", "plain"))
-
-        def last_column(index: int) -> int:
-            covered = (
-                n for n, item in enumerate(items) if item >= 0 and wal.indexes[item] <= index
-            )
-            return max(covered, default=-1)
-
-        def add_row(name: str, group: str, index: int) -> None:
-            text, last = f"up to {index:,}", last_column(index)
-            notes = (Text(text, "muted"),) if last < 0 else ()
-            rows.append(Row(name, name, group=group, notes=notes))
-            if last >= 0:
-                tiles.append(Tile(f"{name} tile", name, 0, last, text))
-
-        add_row("committed", "WAL", files.known_commit_index)
-        if files.snapshots:
-            add_row("snapshot", "snap", files.snapshots[0].index)
-        if files.database and files.database.has_header:
-            add_row("db", "snap", files.applied_index)
+        tiles += self._term_tiles(items)
+        for name, group, index in self._extents():
+            text = f"up to {index:,}"
+            if columns := self._columns_up_to(index, items):
+                rows.append(Row(name, name, group=group))
+                tiles.append(Tile(f"{name} tile", name, 0, columns[-1], text))
+            else:
+                rows.append(Row(name, name, group=group, notes=(Text(text, "muted"),)))
         return Board(
             self.unit,
-            tuple(str(wal.indexes[item]) if item >= 0 else "?" for item in items),
+            tuple(self._column_label(item) for item in items),
             tuple(rows),
             tuple(tiles),
             (Line("log", "entries", 0, len(items) - 1, "muted"),),
@@ -139,15 +135,47 @@ class DiskPicture:
             ),
         )
 
+    def _extents(self) -> Iterator[tuple[str, str, int]]:
+        """The name, group and last index of each row that covers a prefix of the log."""
+        files = self._files
+        yield "committed", "WAL", files.known_commit_index
+        if files.snapshots:
+            yield "snapshot", "snap", files.snapshots[0].index
+        if files.database and files.database.has_header:
+            yield "db", "snap", files.applied_index
+
+    def _columns_up_to(self, index: int, items: Sequence[int]) -> list[int]:
+        indexes = self._wal.indexes
+        return [column for column, item in enumerate(items) if item >= 0 and indexes[item] <= index]
+
+    def _column_label(self, item: int) -> str:
+        return str(self._wal.indexes[item]) if item >= 0 else "?"
+
+    def _term_tiles(self, items: Sequence[int]) -> Iterator[Tile]:
+        first = 0
+        for term, group in groupby(items, self._term):
+            last = first + len(list(group)) - 1
+            if term is not None:
+                yield Tile(f"term {first}", "term", first, last, f"term {term}", "plain")
+            first = last + 1
+
+    def _term(self, item: int) -> int | None:
+        return self._wal.terms[item] if item >= 0 else None
+
+    def _damage(self, item: int) -> Damage:
+        _, damage = self._wal.damage[~item]
+        return damage
+
     def _describe(self, item: int) -> Description:
         return describe_entry(self._wal.entry(item), self._files.name_of, self._redaction)
 
     def _entry_tile(self, column: int, item: int) -> Tile:
-        place = f"entry {item}", "entries", column, column
+        tile = partial(Tile, f"entry {item}", "entries", column, column)
         if item < 0:
-            kind = self._wal.damage[~item][1].kind
-            return Tile(*place, kind.split()[0].removesuffix("ion"), "bad", "dashed")
+            kind = self._damage(item).kind
+            label = "corrupt" if kind == "corruption" else kind.split()[0]
+            return tile(label, "bad", "dashed")
         label = shorten(self._describe(item).label, LABEL_WIDTH)
         if self._wal.indexes[item] > self._files.known_commit_index:
-            return Tile(*place, label, "active")
-        return Tile(*place, label, "good", "filled")
+            return tile(label, "active")
+        return tile(label, "good", "filled")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 from typing import NamedTuple
 
 from learnetcd.core.kubernetes.values import iter_fields
@@ -39,6 +38,8 @@ NEWER_REQUESTS = {
     1302: Description("downgrade", "change the downgrade status"),
 }
 """The requests that etcd 3.5 added, by their field number in `InternalRaftRequest`."""
+
+V2_METHOD_FIELD = 2
 
 UNKNOWN = Description("?", "a request that this version cannot decode")
 
@@ -97,11 +98,7 @@ def describe_entry(
     request = decode_request(entry)
     match request:
         case KeyRequest():
-            path = redaction.key(text_to_bytes(request.path))
-            text = f"{request.method.value.lower()} {format_bytes(path)}"
-            for key, value in requested_writes(request):
-                text += f"={format_bytes(redaction.value(key, value))}" if value else ""
-            return Description(_label(request, text, redaction), f"{text} (v2)")
+            return _describe_key_request(request, redaction)
         case AuthRequest():
             return Description("auth", "a request about v2 users or roles")
         case ClusterRequest() if request.path.endswith("/version"):
@@ -115,11 +112,29 @@ def describe_entry(
     if isinstance(command, V3Command):
         text = describe_request(redaction.request(command.request.message))
         return Description(_label(request, text, redaction), text)
-    with suppress(ValueError):
-        fields = dict(iter_fields(entry.data))
-        if fields.get(2) == b"QGET":
-            return Description("health", "a health check, which reads through the log")
-        return next((NEWER_REQUESTS[key] for key in fields if key in NEWER_REQUESTS), UNKNOWN)
+    return _describe_raw_fields(entry.data)
+
+
+def _describe_key_request(request: KeyRequest, redaction: Redaction) -> Description:
+    path = redaction.key(text_to_bytes(request.path))
+    text = f"{request.method.value.lower()} {format_bytes(path)}"
+    for key, value in requested_writes(request):
+        if value:
+            text += f"={format_bytes(redaction.value(key, value))}"
+    return Description(_label(request, text, redaction), f"{text} (v2)")
+
+
+def _describe_raw_fields(data: bytes) -> Description:
+    """Recognize a request that we have no message type for."""
+    try:
+        fields = dict(iter_fields(data))
+    except ValueError:
+        return UNKNOWN
+    if fields.get(V2_METHOD_FIELD) == b"QGET":
+        return Description("health", "a health check, which reads through the log")
+    for number in fields:
+        if number in NEWER_REQUESTS:
+            return NEWER_REQUESTS[number]
     return UNKNOWN
 
 
@@ -133,7 +148,8 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
         change = raftpb.ConfChange.decode(entry.data or b"")
     except MalformedMessageError:
         return UNKNOWN
-    name, context = name_of(change.node_id), change.context or b""
+    name = name_of(change.node_id)
+    context = change.context or b""
     if b'"isPromote":true' in context:
         return Description("promote", f"promote the learner {name}")
     symbol, verb = {
@@ -143,8 +159,12 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
         raftpb.ConfChangeType.UPDATE_NODE: ("~", "update the peer URLs of"),
     }[change.type]
     urls = ", ".join(map(without_credentials, parse_member(change.node_id, context).peer_urls))
-    remark = "--force-new-cluster" if is_forced(entry) else urls
-    return Description(f"{symbol}{name}", f"{verb} {name}" + (f" ({remark})" if remark else ""))
+    text = f"{verb} {name}"
+    if is_forced(entry):
+        text += " (--force-new-cluster)"
+    elif urls:
+        text += f" ({urls})"
+    return Description(f"{symbol}{name}", text)
 
 
 def _label(request: object, text: str, redaction: Redaction) -> str:
@@ -154,6 +174,6 @@ def _label(request: object, text: str, redaction: Redaction) -> str:
     verb = text.split(maxsplit=1)[0]
     if verb == "put":
         for key, value in requested_writes(request):
-            name = format_bytes(redaction.key(key).rstrip(b"/").rpartition(b"/")[2])
-            return f"{name}={value_text(redaction.value(key, value or b''))}"
+            _, _, name = redaction.key(key).rstrip(b"/").rpartition(b"/")
+            return f"{format_bytes(name)}={value_text(redaction.value(key, value or b''))}"
     return "txn" if verb in ("if", "atomically") else verb

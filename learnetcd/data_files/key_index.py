@@ -41,7 +41,8 @@ class KeyIndex:
         self.compacted = 0
         self.totals: dict[bytes, KeyTotals] = {}
         self.keys: list[KeyTotals] = []
-        self.revisions, self._sub_revisions = array("Q"), array("Q")
+        self.revisions = array("Q")
+        self._sub_revisions = array("Q")
         self.previous = array("q")
         """For each version, the position of the same key's version before it."""
 
@@ -51,11 +52,14 @@ class KeyIndex:
 
     def add(self, main: int, sub: int, key: bytes, size: int | None) -> None:
         """Append a version. A tombstone has no size."""
-        totals = self.totals.get(key) or self.totals.setdefault(key, KeyTotals(key))
+        totals = self.totals.get(key)
+        if totals is None:
+            totals = self.totals[key] = KeyTotals(key)
         self.previous.append(totals.latest)
         totals.versions += 1
         totals.total_bytes += size or 0
-        totals.size, totals.latest = size, len(self.keys)
+        totals.size = size
+        totals.latest = len(self.keys)
         self.keys.append(totals)
         self.revisions.append(main)
         self._sub_revisions.append(sub)
@@ -68,7 +72,9 @@ class KeyIndex:
 def index_v2_store(store: Store) -> KeyIndex:
     """Index the clients' keys in a v2 store, which has only their latest versions."""
     root = find(store.root, CLIENTS)
-    nodes = [node for node in walk_nodes(root) if not node.is_dir] if root is not None else []
+    nodes = []
+    if root is not None:
+        nodes = [node for node in walk_nodes(root) if not node.is_dir]
     versions = [
         KeyValue(
             text_to_bytes(to_client_path(node.key)),

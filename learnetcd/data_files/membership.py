@@ -1,4 +1,4 @@
-"""The cluster's members, as etcd works them out: a snapshot's, changed by the entries after it.
+"""The cluster's members, derived as in etcd: from a snapshot and the log entries after it.
 
 The database has a list too, but after a restore by etcd 3.4, it includes the old cluster's members.
 """
@@ -19,11 +19,12 @@ from learnetcd.core.wire.raftpb import ConfChangeType
 def parse_member(member_id: int, text: bytes) -> ClusterMember:
     """Read a member's JSON, as it is in the database and in a membership change."""
     try:
-        found = json.loads(text)
-        name, urls = str(found.get("name", "")), tuple(map(str, found.get("peerURLs") or ()))
+        fields = json.loads(text)
+        name = str(fields.get("name", ""))
+        urls = tuple(map(str, fields.get("peerURLs") or ()))
     except (ValueError, AttributeError, TypeError, RecursionError):
         return ClusterMember(member_id)
-    return ClusterMember(member_id, name, urls, is_learner=found.get("isLearner") is True)
+    return ClusterMember(member_id, name, urls, is_learner=fields.get("isLearner") is True)
 
 
 def decode_changes(entries: Iterable[raftpb.Entry]) -> Iterator[raftpb.ConfChange]:
@@ -49,17 +50,19 @@ def apply_changes(
     """
     members = {member.id: member for member in start}
     for change in decode_changes(entries):
-        new, old = parse_member(change.node_id, change.context or b""), members.get(change.node_id)
-        taken = {url for other in members.values() if other is not old for url in other.peer_urls}
+        context = change.context or b""
+        new = parse_member(change.node_id, context)
+        old = members.get(change.node_id)
+        others = [member for member in members.values() if member is not old]
         has_learner = any(member.is_learner for member in members.values())
         if change.type == ConfChangeType.REMOVE_NODE:
             members.pop(new.id, None)
-        elif taken.intersection(new.peer_urls):
+        elif any(set(other.peer_urls) & set(new.peer_urls) for other in others):
             continue
         elif change.type == ConfChangeType.UPDATE_NODE:
             if old:
                 members[new.id] = replace(old, peer_urls=new.peer_urls)
-        elif b'"isPromote":true' in (change.context or b""):
+        elif b'"isPromote":true' in context:
             if old:
                 members[new.id] = replace(old, is_learner=False)
         elif not (new.is_learner and has_learner) or new.id in stored_ids:

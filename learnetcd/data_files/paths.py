@@ -15,8 +15,14 @@ EXPECTED = (
 )
 
 ARCHIVE_SUFFIXES = (".zip", ".gz", ".tgz", ".xz", ".zst", ".tar")
+ARCHIVE_MAGICS = (b"\x1f\x8b", b"PK", b"\xfd7zXZ")  # gzip, zip and xz
+TAR_MAGIC = b"ustar"
+TAR_MAGIC_END = 262
 START_BYTES = 8192
 BOLT_MAGIC = bytes.fromhex("edda0ced")
+BOLT_MAGIC_OFFSETS = (16, 4096 + 16)
+"""The magic number follows the header of each of the first two pages."""
+WAL_START_OFFSET = 8
 WAL_START = bytes.fromhex("080410")
 """The start of a crc record, which follows the first length field of every WAL file."""
 
@@ -47,15 +53,20 @@ def locate(source: str) -> DataPaths | None:
     """Find etcd's files at a path. Return None for anything that may be a recording."""
     path = user_path(source)
     try:
-        is_folder, is_file = bool(source) and path.is_dir(), path.is_file()
+        is_folder = bool(source) and path.is_dir()
+        is_file = path.is_file()
     except PermissionError as error:
         raise read_error(error) from None
     except OSError:  # a share code is too long for a file name
         return None
     try:
-        return _locate_in_folder(path) if is_folder else _identify_file(path) if is_file else None
+        if is_folder:
+            return _locate_in_folder(path)
+        if is_file:
+            return _identify_file(path)
     except OSError as error:
         raise read_error(error) from None
+    return None
 
 
 def numbers_in_name(path: Path) -> tuple[int, int]:
@@ -78,7 +89,8 @@ def _member_folder(folder: Path) -> Path:
 
 def _locate_in_folder(folder: Path) -> DataPaths:
     member = _member_folder(folder)
-    wal, snap = member / "wal", member / "snap"
+    wal = member / "wal"
+    snap = member / "snap"
     candidates = (
         DataPaths(folder, "data directory", _list(wal, ".wal"), _list(snap, ".snap"), _db(snap)),
         DataPaths(folder, "WAL folder", _list(folder, ".wal")),
@@ -87,17 +99,23 @@ def _locate_in_folder(folder: Path) -> DataPaths:
     for paths in candidates:
         if paths.wal or paths.snapshots or paths.database:
             return paths
+    raise _wrong_folder_error(folder)
+
+
+def _wrong_folder_error(folder: Path) -> UserError:
+    """Suggest what the user may have meant."""
     if backups := [path for path in sorted(folder.iterdir()) if _is_database(path)]:
         newest = max(backups, key=lambda path: path.stat().st_mtime)
-        raise UserError(
+        return UserError(
             f"{folder} is a folder with {count(len(backups), 'snapshot')}. Name one of them, such "
             f"as the newest: {newest}"
         )
-    nearby = sorted(folder.glob("*/member"))
-    hint = f" Did you mean {nearby[0].parent}?" if nearby else ""
-    if not nearby and any(path.suffix in ARCHIVE_SUFFIXES for path in folder.iterdir()):
+    hint = ""
+    if nearby := sorted(folder.glob("*/member")):
+        hint = f" Did you mean {nearby[0].parent}?"
+    elif any(path.suffix in ARCHIVE_SUFFIXES for path in folder.iterdir()):
         hint = " If its archives are backups, unpack one first."
-    raise UserError(f"{folder} is a folder without etcd's files.{hint} {EXPECTED}")
+    return UserError(f"{folder} is a folder without etcd's files.{hint} {EXPECTED}")
 
 
 def _is_database(path: Path) -> bool:
@@ -106,15 +124,15 @@ def _is_database(path: Path) -> bool:
         return False
     with path.open("rb") as file:
         start = file.read(START_BYTES)
-    return BOLT_MAGIC in (start[16:20], start[4112:4116])
+    return any(start.startswith(BOLT_MAGIC, offset) for offset in BOLT_MAGIC_OFFSETS)
 
 
 def _list(folder: Path, suffix: str) -> tuple[Path, ...]:
     """The files whose name is two hexadecimal numbers and a suffix, oldest first."""
     number = "[0-9a-f]" * 16
-    found = sorted(folder.iterdir()) if folder.is_dir() else []  # `glob` would hide an error
+    paths = sorted(folder.iterdir()) if folder.is_dir() else []  # `glob` would hide an error
     return tuple(
-        path for path in found if path.match(f"{number}-{number}{suffix}") and path.is_file()
+        path for path in paths if path.match(f"{number}-{number}{suffix}") and path.is_file()
     )
 
 
@@ -129,7 +147,7 @@ def _identify_file(path: Path) -> DataPaths | None:
     suffix = Path(path.name.removesuffix(".broken")).suffix
     if _is_database(path):
         return DataPaths(path, "database", database=path)
-    if start[8:11] == WAL_START:
+    if start.startswith(WAL_START, WAL_START_OFFSET):
         return DataPaths(path, "WAL file", wal=(path,))
     if not start and (suffix in (".wal", ".snap", ".db") or path.name == "db"):
         raise UserError(f"{path} is empty. If it is a copy or a backup, make it again.")
@@ -138,7 +156,7 @@ def _identify_file(path: Path) -> DataPaths | None:
     if suffix == ".wal" and b"\0" in start:
         return DataPaths(path, "WAL file", wal=(path,))
     if all(is_binary(start[: START_BYTES - cut]) for cut in range(4)):  # may end inside a character
-        is_archive = start.startswith((b"\x1f\x8b", b"PK", b"\xfd7zXZ")) or b"ustar" in start[:262]
+        is_archive = start.startswith(ARCHIVE_MAGICS) or TAR_MAGIC in start[:TAR_MAGIC_END]
         advice = " It looks like an archive, so unpack it first." if is_archive else ""
         raise UserError(f"{path} is a binary file, but not one of etcd's.{advice} {EXPECTED}")
     return None

@@ -31,7 +31,13 @@ Record = TypeVar("Record", bound=Message)
 
 INVALID_CONTENT = (ValueError, struct.error)
 
-REVISION, NUMBER, VERSION, ID = rb".{8}_.{8}", rb".{8}", rb"\d+\.\d+\.\d+", rb"[0-9a-f]{1,16}"
+REVISION = rb".{8}_.{8}"
+NUMBER = rb".{8}"
+VERSION = rb"\d+\.\d+\.\d+"
+ID = rb"[0-9a-f]{1,16}"
+VERSION_KEY = re.compile(REVISION + rb"t?", re.DOTALL)
+"""A revision, followed by `t` for a tombstone."""
+
 SETTINGS = {
     buckets.CONSISTENT_INDEX: NUMBER,
     buckets.SCHEDULED_COMPACTION: REVISION,
@@ -50,7 +56,8 @@ def decode_version(key: bytes, value: bytes) -> KeyValue:
     revision, is_tombstone = read_revision(key)
     kv = _decode(KeyValue, value)
     # A tombstone has no revision, and neither has the empty record of `--bump-revision`.
-    if kv.mod_revision != (0 if is_tombstone or not value else revision.main):
+    expected = 0 if is_tombstone or not value else revision.main
+    if kv.mod_revision != expected:
         raise ValueError("the revisions differ")
     return kv
 
@@ -60,7 +67,8 @@ def check_trees(tx: ReadTransaction) -> None:
     for parent, (name, value, is_bucket) in _walk(tx, tx.root_page):
         if not is_bucket or name not in VALIDATORS:
             raise parent.error("the list of buckets has an entry that etcd does not write")
-        for page, pair in _walk(tx, decode_bucket_root(tx, value, parent)[1]):
+        _, root = decode_bucket_root(tx, value, parent)
+        for page, pair in _walk(tx, root):
             if not _is_valid(name, pair):
                 raise page.error(f"the bucket `{name.decode()}` has an invalid record")
 
@@ -117,7 +125,7 @@ def _is_member(key: bytes, value: bytes) -> bool:
 
 
 VALIDATORS: dict[bytes, Callable[[bytes, bytes], bool]] = {
-    buckets.KEY: lambda key, _: key[8:9] == b"_" and len(key) >= 17 and key[17:] in (b"", b"t"),
+    buckets.KEY: lambda key, _: VERSION_KEY.fullmatch(key) is not None,
     buckets.LEASE: lambda key, value: buckets.SIGNED.pack(_decode(Lease, value).ID) == key,
     buckets.ALARM: lambda key, value: bool(_decode(AlarmMember, key)) and not value,
     buckets.USERS: lambda key, value: _decode(User, value).name == key,

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from learnetcd.core.kubernetes import objects
 from learnetcd.core.kubernetes.values import Encrypted, decode
@@ -23,6 +24,7 @@ from learnetcd.stage.pictures.keys.versions import value_text
 from learnetcd.text import count, format_lease_id, text_to_bytes
 
 LABEL_WIDTH_PER_COLUMN = 5
+MIN_LABEL_WIDTH = 25
 MAX_SHOWN_BYTES = 64 * 1024
 
 
@@ -32,13 +34,16 @@ class StorePicture:
     name = "store"
 
     def __init__(self, index: KeyIndex, redaction: Redaction) -> None:
-        self._index, self._redaction, self.unit = index, redaction, index.unit
+        self._index = index
+        self._redaction = redaction
+        self.unit = index.unit
         self.steps: Sequence[int] = range(len(index))
         """The positions of the versions that are shown."""
 
     def matching(self, text: str) -> Sequence[int]:
         """The positions of all versions of one key, or else of the keys that contain a text."""
-        wanted, keys = text_to_bytes(text), self._index.keys
+        wanted = text_to_bytes(text)
+        keys = self._index.keys
         if exact := self._index.totals.get(wanted):
             return [position for position, key in enumerate(keys) if key is exact]
         return [position for position, key in enumerate(keys) if wanted in key.key]
@@ -49,7 +54,8 @@ class StorePicture:
 
     def caption(self, item: int) -> str:
         """One sentence about a version."""
-        key, kv = self._redaction.key(self._index.keys[item].key), self._index.load(item)
+        key = self._redaction.key(self._index.keys[item].key)
+        kv = self._index.load(item)
         start = f"{self.unit.capitalize()} {self.number_of(item):,}"
         if kv is None:
             return f"{start} of {format_key(key)} has left the file since it was read."
@@ -61,15 +67,20 @@ class StorePicture:
             return end_sentence(f"{start} {verb} {format_key(key)}={format_bytes(value)}")
         name = objects.format_object_name(key, value) or format_key(key)
         before = self._previous_value(item) if verb == "updates" else b""
-        summary = objects.summarize(value, before if before != value else b"")
+        if before == value:
+            before = b""
+        summary = objects.summarize(value, before)
         if summary:
             return end_sentence(f"{start} {verb} {name}: {summary}")
         return end_sentence(f"{start} {verb} {name}")
 
     def note(self, item: int) -> str:
         """What else the file says about a version."""
-        totals, kv = self._index.keys[item], self._index.load(item)
-        facts = [format_size(len(kv.value))] if kv and kv.version else []
+        totals = self._index.keys[item]
+        kv = self._index.load(item)
+        facts = []
+        if kv and kv.version:
+            facts.append(format_size(len(kv.value)))
         if kv and kv.lease:
             facts.append(f"lease {format_lease_id(kv.lease)}")
         if self.unit == "revision":
@@ -81,7 +92,8 @@ class StorePicture:
 
     def details(self, item: int) -> Iterator[str]:
         """A version's key and its whole value."""
-        if (kv := self._index.load(item)) and kv.version:
+        kv = self._index.load(item)
+        if kv and kv.version:
             yield format_key(self._redaction.key(kv.key))
             yield from value_lines(self._redaction.value(kv.key, kv.value))
 
@@ -89,36 +101,38 @@ class StorePicture:
         """Draw some consecutive steps, and highlight one of them."""
         index = self._index
         revisions = list(dict.fromkeys(map(self.number_of, items)))
+        columns = {item: revisions.index(self.number_of(item)) for item in items}
+        replaced_at = {index.previous[item]: columns[item] for item in items}
+        label_width = max(MIN_LABEL_WIDTH, LABEL_WIDTH_PER_COLUMN * len(items))
         rows: dict[bytes, Row] = {}
         tiles: dict[tuple[str, int], Tile] = {}
         lines = []
-        for item in items:
-            key, column = index.keys[item].key, revisions.index(self.number_of(item))
-            label = _row_label(
-                self._redaction.key(key), LABEL_WIDTH_PER_COLUMN * max(5, len(items))
-            )
+        for item, column in columns.items():
+            key = index.keys[item].key
+            label = _row_label(self._redaction.key(key), label_width)
             row = rows.setdefault(key, Row(f"key {len(rows)}", label, is_code=True))
-            tile = self._tile(item, row.id, column, is_selected=item == items[selected])
-            if item == items[selected] or (row.id, column) not in tiles:
-                tiles[row.id, column] = tile
-            later = (other for other in items if index.previous[other] == item)
-            end = next((revisions.index(self.number_of(other)) for other in later), None)
-            if (kv := index.load(item)) and kv.version:
-                last = len(revisions) - 1 if end is None else end
+            is_selected = item == items[selected]
+            if is_selected or (row.id, column) not in tiles:
+                tiles[row.id, column] = self._tile(item, row.id, column, is_selected=is_selected)
+            kv = index.load(item)
+            if kv and kv.version:
+                last = replaced_at.get(item, len(revisions) - 1)
                 lines.append(Line(f"life {item}", row.id, column, last))
-        column = revisions.index(self.number_of(items[selected]))
-        bands = [ColumnBand("selected", column, column, "tinted")]
-        if old := sum(revision < index.compacted for revision in revisions):
-            label = f"compacted at {index.compacted:,}"
-            bands.insert(0, ColumnBand("compacted", 0, old - 1, "hatched", label))
         return Board(
             self.unit,
             tuple(map(str, revisions)),
             tuple(rows.values()),
             tuple(tiles.values()),
             tuple(lines),
-            tuple(bands),
+            tuple(self._bands(revisions, columns[items[selected]])),
         )
+
+    def _bands(self, revisions: list[int], selected_column: int) -> Iterator[ColumnBand]:
+        compacted = self._index.compacted
+        if older := [revision for revision in revisions if revision < compacted]:
+            label = f"compacted at {compacted:,}"
+            yield ColumnBand("compacted", 0, len(older) - 1, "hatched", label)
+        yield ColumnBand("selected", selected_column, selected_column, "tinted")
 
     def _previous_value(self, item: int) -> bytes:
         position = self._index.previous[item]
@@ -126,18 +140,23 @@ class StorePicture:
         return self._redaction.value(kv.key, kv.value) if kv else b""
 
     def _tile(self, item: int, row: str, column: int, *, is_selected: bool) -> Tile:
-        kv, place = self._index.load(item), (f"version {item}", row, column, column)
-        if kv is None or not kv.version:
-            tile = Tile(*place, "deleted", "active" if is_selected else "muted")
-            return tile if kv else replace(tile, text="gone", style="dashed")
-        obj = decode(kv.value)
-        text = (
-            value_text(self._redaction.value(kv.key, kv.value)) if obj is None else f"v{kv.version}"
-        )
-        is_latest = self._index.keys[item].latest == item
-        return Tile(
-            *place, text, "active" if is_selected else "good", "filled" if is_latest else "outline"
-        )
+        tile = self._unselected_tile(item, row, column)
+        return replace(tile, tone="active") if is_selected else tile
+
+    def _unselected_tile(self, item: int, row: str, column: int) -> Tile:
+        tile = partial(Tile, f"version {item}", row, column, column)
+        kv = self._index.load(item)
+        if kv is None:
+            return tile("gone", "muted", "dashed")
+        if not kv.version:
+            return tile("deleted", "muted")
+        if decode(kv.value) is None:
+            text = value_text(self._redaction.value(kv.key, kv.value))
+        else:
+            text = f"v{kv.version}"
+        if self._index.keys[item].latest == item:
+            return tile(text, "good", "filled")
+        return tile(text, "good", "outline")
 
 
 def end_sentence(text: str) -> str:
@@ -153,13 +172,17 @@ def value_lines(value: bytes) -> list[str]:
     if obj is not None:
         return [f"  {path}: {text}" for path, text in objects.flatten(objects.to_readable(obj))]
     text = value[:MAX_SHOWN_BYTES].decode(errors="backslashreplace") or '""'
-    rest = len(value) - MAX_SHOWN_BYTES
-    more = [f"  ... and {format_size(rest)} more"] if rest > 0 else []
-    return [f"  {line}" for line in text.split("\n")] + more
+    lines = [f"  {line}" for line in text.split("\n")]
+    if len(value) > MAX_SHOWN_BYTES:
+        lines.append(f"  ... and {format_size(len(value) - MAX_SHOWN_BYTES)} more")
+    return lines
 
 
 def _row_label(key: bytes, width: int) -> str:
     """An object's name or a key. A long one loses its middle."""
     text = object_name_from_key(key) or format_key(key)
-    start = width // 3
-    return text if len(text) <= width else f"{text[:start]}…{text[start + 1 - width :]}"
+    if len(text) <= width:
+        return text
+    head = width // 3
+    tail = width - head - 1
+    return f"{text[:head]}…{text[-tail:]}"

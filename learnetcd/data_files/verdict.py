@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import groupby
+from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.ctl.v3.commands.cluster import format_size
@@ -20,7 +21,7 @@ from learnetcd.etcd.disk.versions import NEWEST, release_name
 from learnetcd.text import count
 
 NOTABLE_BYTES = 1_000_000
-"""Less wasted space than this is not worth a word."""
+"""Less wasted space than this is not reported."""
 DEFAULT_QUOTA = 2 << 30
 BEFORE_UPGRADE = (
     "Before an upgrade to 3.6, copy the v2 keys that you need to v3, delete all v2 keys, turn "
@@ -37,7 +38,6 @@ class Finding(NamedTuple):
 
 def headline(files: DataFiles) -> str:
     """The verdict in a sentence or two."""
-    database, is_whole = files.database, files.paths.is_data_directory
     etcd = release_name(files.release)
     if files.release > NEWEST:
         return (
@@ -46,13 +46,7 @@ def headline(files: DataFiles) -> str:
     if not files.is_understood:
         return "Cannot tell. Some of this data is in a format that learnetcd does not know."
     if not files.is_intact:
-        if not is_whole:
-            return "Damaged."
-        if any(damage.symptom for damage in files.damage):
-            return "Damaged. etcd will not start."
-        if not files.paths.wal and len(files.damage) == 1:
-            return "Incomplete. The WAL is lost, or is in another folder."
-        return "Damaged. etcd may fail to start, or may start with data missing."
+        return _damaged_headline(files)
     if files.alarmed("CORRUPT"):
         return "Do not trust this data: etcd has raised a CORRUPT alarm."
     if files.count_rejected_entries(files.release):
@@ -61,6 +55,22 @@ def headline(files: DataFiles) -> str:
         return "No damage found, but this member was removed from its cluster."
     if files.alarmed("NOSPACE"):
         return "No damage found, but etcd rejects writes: it ran out of space."
+    return _intact_headline(files)
+
+
+def _damaged_headline(files: DataFiles) -> str:
+    if not files.paths.is_data_directory:
+        return "Damaged."
+    if any(damage.symptom for damage in files.damage):
+        return "Damaged. etcd will not start."
+    if not files.paths.wal and len(files.damage) == 1:
+        return "Incomplete. The WAL is lost, or is in another folder."
+    return "Damaged. etcd may fail to start, or may start with data missing."
+
+
+def _intact_headline(files: DataFiles) -> str:
+    database = files.database
+    is_whole = files.paths.is_data_directory
     if is_whole and not files.members:
         return "No damage found, but the log is empty. etcd will wait for a leader to send it."
     if is_whole and (database is None or database.is_checked):
@@ -169,7 +179,8 @@ def _wasted_space(files: DataFiles) -> Iterator[Finding]:
     database = files.database
     if database is None:
         return
-    used, free = database.used_bytes, database.free_bytes
+    used = database.used_bytes
+    free = database.free_bytes
     old = sum(key.total_bytes - (key.size or 0) for key in database.keys.totals.values())
     if used + free > 0.8 * DEFAULT_QUOTA:
         yield Finding("etcd stops accepting writes at its quota, which is 2.1 GB by default.")
@@ -185,9 +196,14 @@ def _wasted_space(files: DataFiles) -> Iterator[Finding]:
             "shrinks the file by itself.",
             "Run `etcdctl defrag` on one member at a time, because it blocks that member.",
         )
+    if files.paths.is_data_directory:
+        yield from _temporary_files(database.path.parent)
+
+
+def _temporary_files(folder: Path) -> Iterator[Finding]:
     with suppress(OSError):  # a running etcd renames these files
-        leftovers = [*database.path.parent.glob("db.tmp*"), *database.path.parent.glob("tmp*")]
-        size = sum(path.stat().st_size for path in leftovers if files.paths.is_data_directory)
+        leftovers = [*folder.glob("db.tmp*"), *folder.glob("tmp*")]
+        size = sum(path.stat().st_size for path in leftovers)
         if size > NOTABLE_BYTES:
             yield Finding(
                 f"An unfinished defragmentation or snapshot transfer has left {format_size(size)} "

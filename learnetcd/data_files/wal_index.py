@@ -66,8 +66,10 @@ class WalIndex:
         self.metadata: etcdserverpb.Metadata | None = None
         self.state = raftpb.HardState()
         """The last term, vote and commit index."""
-        self.indexes, self.terms = array("Q"), array("Q")
-        self._files, self._offsets = array("I"), array("Q")
+        self.indexes = array("Q")
+        self.terms = array("Q")
+        self._files = array("I")
+        self._offsets = array("Q")
         self.votes: dict[int, int] = {}
         self.membership_changes: list[raftpb.Entry] = []
         self.markers: list[walpb.Snapshot] = []
@@ -84,9 +86,15 @@ class WalIndex:
         return len(self.indexes)
 
     @property
+    def last_entry_index(self) -> int:
+        """The index of the last entry, or 0 if there is none."""
+        return self.indexes[-1] if self.indexes else 0
+
+    @property
     def last_index(self) -> int:
         """The last index that an entry or a snapshot marker covers."""
-        return max([*self.indexes[-1:], *(marker.index for marker in self.markers)], default=0)
+        last_marker = max((marker.index for marker in self.markers), default=0)
+        return max(self.last_entry_index, last_marker)
 
     def position_of(self, index: int) -> int:
         """The position of the first entry at or after an index."""
@@ -110,9 +118,11 @@ class WalIndex:
         with suppress(OSError, CorruptRecordError, MalformedMessageError), path.open("rb") as file:
             file.seek(offset)
             length = file.read(LENGTH_BYTES)
+            # The last byte of the length field describes the padding.
             size = min(int.from_bytes(length[:7], "little"), MAX_BYTES)
-            if found := unpack_record(length + file.read(size + -size % 8), 0):
-                return raftpb.Entry.decode(found.record.data or b"")
+            padding = -size % LENGTH_BYTES
+            if decoded := unpack_record(length + file.read(size + padding), 0):
+                return raftpb.Entry.decode(decoded.record.data or b"")
         return None
 
     # --- reading --------------------------------------------------------------------------------
@@ -121,10 +131,7 @@ class WalIndex:
         """Read all files, and pass each entry to `on_entry`."""
         progress.task = "Reading the WAL"
         for number, path in enumerate(self.paths):
-            if (
-                number
-                and numbers_in_name(path)[0] != numbers_in_name(self.paths[number - 1])[0] + 1
-            ):
+            if number and _sequence_number(path) != _sequence_number(self.paths[number - 1]) + 1:
                 self._checksum = 0
                 self._add(Damage("missing data", path, None, "the WAL file before it is missing"))
             try:
@@ -151,15 +158,15 @@ class WalIndex:
         self, number: int, data: bytes, progress: Progress, on_entry: Callable[[raftpb.Entry], None]
     ) -> None:
         end = 0
-        while (found := unpack_record(data, end)) is not None:
-            self._checksum = verify_checksum(found, self._checksum)
+        while (decoded := unpack_record(data, end)) is not None:
+            self._checksum = verify_checksum(decoded, self._checksum)
             try:
-                self._read_record(number, found, on_entry)
+                self._read_record(number, decoded, on_entry)
             except MalformedMessageError:
                 self._add(Damage.undecodable(self.paths[number], end, "a record"))
                 self._checksum = 0
                 return
-            end = found.end
+            end = decoded.end
             progress.fraction = (number + end / len(data)) / len(self.paths)
         if data.count(0, end) < len(data) - end:
             raise CorruptRecordError(end, "a record is missing here, but more data follows")
@@ -167,13 +174,13 @@ class WalIndex:
             raise CorruptRecordError(0, "the file has no records")
 
     def _read_record(
-        self, number: int, found: DecodedRecord, on_entry: Callable[[raftpb.Entry], None]
+        self, number: int, decoded: DecodedRecord, on_entry: Callable[[raftpb.Entry], None]
     ) -> None:
-        data = found.record.data or b""
-        match found.type:
+        data = decoded.record.data or b""
+        match decoded.type:
             case RecordType.ENTRY:
                 entry = raftpb.Entry.decode(data)
-                self._append(entry, number, found.offset)
+                self._append(entry, number, decoded.offset)
                 self.format.add(entry, data)
                 on_entry(entry)
             case RecordType.STATE:
@@ -184,7 +191,7 @@ class WalIndex:
             case RecordType.METADATA:
                 metadata = etcdserverpb.Metadata.decode(data)
                 if self.metadata not in (None, metadata):
-                    raise CorruptRecordError(found.offset, "this file belongs to another member")
+                    raise CorruptRecordError(decoded.offset, "this file belongs to another member")
                 self.metadata = metadata
             case RecordType.CRC:
                 pass
@@ -250,9 +257,14 @@ class WalIndex:
         with path.open("rb") as file:
             file.seek(max(0, size - LENGTH_BYTES))
             is_full = size >= SEGMENT_BYTES and any(file.read(LENGTH_BYTES))
-        following = f"{numbers_in_name(path)[0] + 1:016x}-*.wal"
+        following = f"{_sequence_number(path) + 1:016x}-*.wal"
         if is_full and not any(path.parent.glob(following)):
             self._add(Damage("missing data", path, None, "it is full, but no WAL file follows it"))
 
     def _add(self, damage: Damage) -> None:
         self.damage.append((len(self), damage))
+
+
+def _sequence_number(path: Path) -> int:
+    sequence_number, _ = numbers_in_name(path)
+    return sequence_number
