@@ -29,7 +29,9 @@ from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import CommandEnded, NotEtcdServerError, RequestError, plain_error
 
 AUTH = "/v2/auth"
-USERS, ROLES, ENABLE = f"{AUTH}/users", f"{AUTH}/roles", f"{AUTH}/enable"
+USERS = f"{AUTH}/users"
+ROLES = f"{AUTH}/roles"
+ENABLE = f"{AUTH}/enable"
 
 JsonObject = Mapping[str, Any]  # Any: it is JSON
 
@@ -54,7 +56,9 @@ def user_get(call: Call) -> None:
 def user_add(call: Call) -> None:
     """Create a user from `alice:secret`, or from `alice` after prompting for the password."""
     name, colon, password = call.arguments[0].partition(":")
-    change_user(call, name, password=password if colon else prompt_password("New password: "))
+    if not colon:
+        password = prompt_password("New password: ")
+    change_user(call, name, password=password)
     print(f"User {name} created")
 
 
@@ -113,7 +117,9 @@ def role_get(call: Call) -> None:
     patterns = message["permissions"]["kv"]
     print(f"Role: {message['role']}")
     for title, kind in (("KV Read:", "read"), ("KV Write:", "write")):
-        print(title, *(f"\t{pattern}" for pattern in patterns[kind] or []), sep="\n")
+        print(title)
+        for pattern in patterns[kind] or []:
+            print(f"\t{pattern}")
 
 
 def role_add(call: Call) -> None:
@@ -156,10 +162,10 @@ def change_patterns(call: Call, verb: str) -> None:
     if sum(map(call.bool_flag, ("read", "write", "readwrite"))) != 1:
         raise plain_error("Please specify exactly one of --read, --write or --readwrite")
     name = require_single_argument(call, "Please provide a role name")
-    patterns = {
-        kind: [pattern] if call.bool_flag(kind) or call.bool_flag("readwrite") else []
-        for kind in ("read", "write")
-    }
+    patterns: dict[str, list[str]] = {"read": [], "write": []}
+    for kind in ("read", "write"):
+        if call.bool_flag(kind) or call.bool_flag("readwrite"):
+            patterns[kind].append(pattern)
     send_request(call, "PUT", f"{ROLES}/{name}", {"role": name, verb: {"kv": patterns}})
     print(f"Role {name} updated")
 
@@ -207,10 +213,10 @@ def send_request(
     )
     try:
         response = call.client.send_request(request)
-        text: JsonObject = json.loads(response.body or "{}")
+        result: JsonObject = json.loads(response.body or "{}")
         if response.status not in (200, 201):
-            raise plain_error(text["message"])
-        return text
+            raise plain_error(result["message"])
+        return result
     except RequestError as error:
         raise plain_error(error) from None
     except (ValueError, LookupError, TypeError):

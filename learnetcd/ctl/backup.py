@@ -54,8 +54,9 @@ from learnetcd.etcd.disk.storage import create
 
 ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
 """Where a member publishes its name and client URLs."""
-TRIES, PAUSE_S = 5, 0.3
-"""How many times to reread the log while its commit index lags, and the delay between attempts."""
+TRIES = 5
+"""How many times to reread the log while its commit index lags."""
+PAUSE_S = 0.3
 
 
 def backup(call: Call) -> None:
@@ -80,7 +81,7 @@ def backup(call: Call) -> None:
 def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:
     """Read a member's data and database, keeping only the v2 keys if the v3 history has gaps."""
     try:
-        # First: the database may be ahead.
+        # Read the log first, because the database is allowed to be ahead of it.
         recovered = read_when_committed(files, source, with_v3=True)
         return recovered.stored, v3_recovery.copy(files, source, recovered.v3)
     except V3DataLostError:
@@ -135,15 +136,15 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
             storage.write([], replace(stored.hard_state, commit_index=stored.snapshot.index))
         kept = list(entries_without_membership(stored.entries))
         commit = stored.hard_state.commit_index
-        left_out = sum(entry.index <= commit for entry in stored.entries) - sum(
-            entry.index <= commit for entry in kept
-        )
+        committed = [entry for entry in stored.entries if entry.index <= commit]
+        kept_committed = [entry for entry in kept if entry.index <= commit]
+        left_out = len(committed) - len(kept_committed)
         state = replace(stored.hard_state, commit_index=commit - left_out)
         storage.write(renumber(kept, stored.snapshot.index + 1), state)
         storage.sync()
         if database:
             v3 = storage.backend.hold_received_database(state.commit_index, database).fork()
-            v3_recovery.apply(v3, [entry for entry in stored.entries if entry.index <= commit])
+            v3_recovery.apply(v3, committed)
             v3.consistent_index = state.commit_index
             storage.save_v3(replace(stored.snapshot, index=state.commit_index, v3=v3))
     finally:

@@ -82,16 +82,14 @@ class EndpointClient:
                 if error.may_have_been_received and is_create_or_delete(request):
                     raise
                 errors.append(error)
-                if error.may_have_been_received and not (
-                    request.method == "GET" or request.is_repeatable
-                ):
+                is_safe_to_retry = request.method == "GET" or request.is_repeatable
+                if error.may_have_been_received and not is_safe_to_retry:
                     break
             else:
                 self._first = number
                 self.on_response(request, response)
-                if is_v2_endpoint_missing(request, response) and self._is_etcd_without_v2(
-                    endpoint, deadline
-                ):
+                is_missing = is_v2_endpoint_missing(request, response)
+                if is_missing and self._is_etcd_without_v2(endpoint, deadline):
                     raise V2ApiUnavailableError(str(endpoint))
                 return response
         raise AllEndpointsFailedError(errors)
@@ -104,10 +102,8 @@ class EndpointClient:
     def _is_etcd_without_v2(self, endpoint: Endpoint, deadline: float | None) -> bool:
         """Whether this is an etcd without the v2 API, rather than another kind of server."""
         try:
-            members, version = (
-                self._send_to(endpoint, Request("GET", path), deadline)
-                for path in (MEMBERS, "/version")
-            )
+            members = self._send_to(endpoint, Request("GET", MEMBERS), deadline)
+            version = self._send_to(endpoint, Request("GET", "/version"), deadline)
         except RequestError:
             return False
         return members.status == 404 and b'"etcdserver"' in version.body

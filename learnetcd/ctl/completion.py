@@ -22,7 +22,7 @@ from learnetcd.ctl import keys
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, RequestError
-from learnetcd.ctl.flags import Flag, UsageError, Value, parse
+from learnetcd.ctl.flags import Flag, UsageError, Value, parse, with_dashes
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import GROUPS, find, verbs_in_group
 
@@ -93,8 +93,10 @@ def run_completion(call: Call, find: FindCandidates) -> None:
     """Run the `completion` command, using `find` to look up one API's candidates."""
     match list(call.arguments):
         case [shell] if shell in SCRIPTS:
-            for_alias = ALIAS_SCRIPTS[shell].replace("NAME", call.program)
-            print(for_alias if call.emulates_etcd_3_6 else SCRIPTS[shell], end="")
+            script = SCRIPTS[shell]
+            if call.emulates_etcd_3_6:
+                script = ALIAS_SCRIPTS[shell].replace("NAME", call.program)
+            print(script, end="")
         case ["candidates", line]:
             _, _, partial_line = f" {line}".partition(f" {call.program} ")
             for candidate in find(partial_line, call.global_flags):
@@ -126,10 +128,13 @@ def candidates(line: str, global_flags: Mapping[str, Value]) -> list[str]:
 
 def flag_candidates(args: Sequence[str]) -> list[str]:
     """Return the flags that may follow these words."""
-    verb = find(" ".join(args[:2])) or find(args[0]) if args else None
-    flags: Sequence[Flag] = verb.flags if verb else () if args else GLOBAL_FLAGS
-    dashed = (f"--{name}" if len(name) > 1 else f"-{name}" for flag in flags for name in flag.names)
-    return sorted(dashed)
+    flags: Sequence[Flag] = GLOBAL_FLAGS
+    if args:
+        verb = find(" ".join(args[:2])) or find(args[0])
+        if verb is None:
+            return []
+        flags = verb.flags
+    return sorted(with_dashes(name) for flag in flags for name in flag.names)
 
 
 def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
@@ -139,10 +144,11 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
     overrides = {"timeout": TIMEOUT_S, "total-timeout": TIMEOUT_S, "curl": False}
     try:
         client = EndpointClient(settings({**flags, **overrides}, os.environ))
-        found = keys.send_request(client, keys.get(directory, sort=True)).node
+        listing = keys.send_request(client, keys.get(directory, sort=True)).node
     except (RequestError, CommandEnded):
         return []
-    paths = (
-        f"{node.key.removeprefix(slash)}{'/' if node.is_dir else ''}" for node in found.nodes or ()
-    )
+    paths = []
+    for node in listing.nodes or ():
+        suffix = "/" if node.is_dir else ""
+        paths.append(node.key.removeprefix(slash) + suffix)
     return [key for key in paths if key.startswith(start)]

@@ -76,7 +76,8 @@ class Certificates:
             context = ssl.create_default_context(cafile=self.ca_file or None)
             context.minimum_version = ssl.TLSVersion.TLSv1_2
             if not self.verifies_server:
-                context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+                context.check_hostname = False
+                context.verify_mode = ssl.CERT_NONE
             if self.cert_file:
                 file_name = f"{self.cert_file} or {self.key_file}"
                 context.load_cert_chain(self.cert_file, self.key_file)
@@ -102,7 +103,9 @@ class Certificates:
         """Return the same files as options of curl."""
         files = {"cacert": self.ca_file, "cert": self.cert_file, "key": self.key_file}
         options = [f" --{name} {file}" for name, file in files.items() if file]
-        return "".join([*options, *([] if self.verifies_server else [" --insecure"])])
+        if not self.verifies_server:
+            options.append(" --insecure")
+        return "".join(options)
 
 
 def is_unreadable(file: str) -> bool:
@@ -122,6 +125,7 @@ def tls_error_text(error: Exception) -> RequestError | None:
 
     match error:
         case ssl.SSLCertVerificationError(verify_code=18 | 19 | 20 | 21):
+            # OpenSSL's codes for a self-signed certificate or an issuer that it cannot find.
             return RequestError("x509: certificate signed by unknown authority")
         case ssl.SSLCertVerificationError(verify_message=str(why)):
             return RequestError(f"x509: {why.rstrip('.')}")

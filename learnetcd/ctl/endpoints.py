@@ -56,13 +56,18 @@ class Endpoint:
     @property
     def address(self) -> tuple[str, int]:
         """The host and the port to connect to."""
-        return self.host, PORTS.get(self.scheme, 0) if self.port is None else self.port
+        if self.port is None:
+            return self.host, PORTS.get(self.scheme, 0)
+        return self.host, self.port
 
 
 def parse(text: str) -> Endpoint:
     """Parse a URL; raise `InvalidUrlError` if it is invalid."""
-    match = _SCHEME.fullmatch(text)
-    scheme, rest = (match[1].lower(), match[2]) if match else ("", text)
+    scheme = ""
+    rest = text
+    if match := _SCHEME.fullmatch(text):
+        scheme = match[1].lower()
+        rest = match[2]
     if escape := _BAD_ESCAPE.search(rest):
         raise invalid_url_error(text, f"invalid URL escape {go_quote(escape[0])}")
     if not rest.startswith("//"):
@@ -86,12 +91,15 @@ def split_host_port(text: str, authority: str) -> tuple[str, int | None]:
         host, bracket, port = authority[1:].rpartition("]")
         if not bracket:
             raise invalid_url_error(text, "missing ']' in host")
-        colon, port = port[:1], port[1:]
+        colon = port[:1]
+        port = port[1:]
     elif not colon:
-        host, port = authority, ""
+        return authority, None
     if (port and not port.isdecimal()) or colon not in ("", ":"):
         raise invalid_url_error(text, f"invalid port {go_quote(colon + port)} after host")
-    return host, int(port) if port else None
+    if not port:
+        return host, None
+    return host, int(port)
 
 
 def invalid_url_error(text: str, reason: str) -> InvalidUrlError:

@@ -74,7 +74,9 @@ class Request:
     @property
     def redacted_body(self) -> str:
         """The body without passwords."""
-        return "(not shown)" if self.is_secret else self.body or ""
+        if self.is_secret:
+            return "(not shown)"
+        return self.body or ""
 
     def quoted_curl_command(self, endpoint: Endpoint, curl_options: str = "") -> str:
         """Return a curl line for the user to copy, quoted for a shell."""
@@ -148,7 +150,8 @@ def open_exchange(
         raise RequestError(f"unsupported protocol scheme {go_quote(endpoint.scheme)}")
     if not endpoint.host:
         raise RequestError("http: no Host in request URL")
-    limit = earliest_deadline(request.idle_s if request.waits else timeout, deadline)
+    header_timeout = request.idle_s if request.waits else timeout
+    limit = earliest_deadline(header_timeout, deadline)
     connect_limit = earliest_deadline(connect_timeout, limit)
     connection = http.client.HTTPConnection(*endpoint.address)
     is_connected = False
@@ -187,8 +190,10 @@ def open_exchange(
 
 def earliest_deadline(seconds: float, deadline: float | None) -> float | None:
     """Return the earlier of the deadline and `seconds` from now, where 0 means no limit."""
-    moments = [time.monotonic() + seconds] if seconds > 0 else []
-    return min(moments if deadline is None else [*moments, deadline], default=None)
+    if seconds <= 0:
+        return deadline
+    limit = time.monotonic() + seconds
+    return limit if deadline is None else min(limit, deadline)
 
 
 def send(

@@ -99,11 +99,10 @@ def explain_request(request: Request, response: Response, client: EndpointClient
     except RequestError as error:
         yield f"Cannot parse the response: {error}"
     else:
-        yield from (
-            explain_read(request, response)
-            if request.method == "GET"
-            else explain_write(response, result, client)
-        )
+        if request.method == "GET":
+            yield from explain_read(request, response)
+        else:
+            yield from explain_write(response, result, client)
 
 
 def extract_trace(response: Response) -> list[str]:
@@ -121,17 +120,17 @@ def explain_admin_request(request: Request, response: Response) -> Iterator[str]
     if response.status >= HTTPStatus.BAD_REQUEST:
         yield f"The member rejected it ({response.status}). Nothing changed."
         return
-    match request.path.startswith(AUTH), request.method == "GET":
-        case True, True:
-            yield "Users and roles are kept in a hidden part of the store."
+    is_read = request.method == "GET"
+    if request.path.startswith(AUTH):
+        yield "Users and roles are kept in a hidden part of the store."
+        if is_read:
             yield "This member served the read locally, from its own store."
-        case True, False:
-            yield "Users and roles are kept in a hidden part of the store."
+        else:
             yield "The change went through the Raft log, so every member applies it."
-        case False, True:
-            yield "Every member has the member list, so this one responded locally."
-        case _:
-            yield "A membership change goes through the Raft log, so all members agree on it."
+    elif is_read:
+        yield "Every member has the member list, so this one responded locally."
+    else:
+        yield "A membership change goes through the Raft log, so all members agree on it."
 
 
 def explain_rejection(request: Request, rejection: StoreError) -> Iterator[str]:
@@ -149,7 +148,8 @@ def explain_rejection(request: Request, rejection: StoreError) -> Iterator[str]:
 
 def explain_read(request: Request, response: Response) -> Iterator[str]:
     """Explain a read or a watch."""
-    log, change = response.headers.get("x-raft-index"), response.headers.get("x-etcd-index")
+    log = response.headers.get("x-raft-index")
+    change = response.headers.get("x-etcd-index")
     if request.waits:
         yield f"The watch started at etcd index {change}, and then received the event."
     elif request.query.get("quorum") == "true":
@@ -165,7 +165,8 @@ def explain_read(request: Request, response: Response) -> Iterator[str]:
 
 def explain_write(response: Response, result: Result, client: EndpointClient) -> Iterator[str]:
     """Explain a write."""
-    term, log = response.headers.get("x-raft-term"), response.headers.get("x-raft-index")
+    term = response.headers.get("x-raft-term")
+    log = response.headers.get("x-raft-index")
     if "x-learnetcd-trace" not in response.headers:
         yield explain_path_to_leader(response, client, term)
         yield f"The request became a Raft log entry, at index {log} or earlier. A majority"
@@ -185,8 +186,9 @@ def explain_write(response: Response, result: Result, client: EndpointClient) ->
 def explain_path_to_leader(response: Response, client: EndpointClient, term: str | None) -> str:
     """Explain how the request got to the leader."""
     try:
-        found = fetch_leader(client)
-        leader = next((member for member in list_members(client) if member.id == found.id), found)
+        leader = fetch_leader(client)
+        members = {member.id: member for member in list_members(client)}
+        leader = members.get(leader.id, leader)
     except RequestError:
         return f"There was a leader in term {term}, but no member reports a current one."
     if str(response.endpoint) in leader.client_urls:

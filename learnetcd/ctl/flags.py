@@ -86,6 +86,11 @@ class UsageError(Exception):
     """A flag is unknown, incomplete or invalid."""
 
 
+def with_dashes(name: str) -> str:
+    """Return a flag's name as it is typed: `-q` or `--quorum`."""
+    return f"-{name}" if len(name) == 1 else f"--{name}"
+
+
 def parse(flags: Sequence[Flag], args: Sequence[str]) -> tuple[dict[str, Value], list[str]]:
     """Parse flags up to the first other word; return the flags and the remaining words."""
     by_name = {name: flag for flag in flags for name in flag.names}
@@ -180,18 +185,25 @@ def parse_value(flag: Flag, name: str, text: str) -> Value:
 
 def parse_bool(text: str) -> bool | None:
     """Parse a switch as Go does: true, T, 1, false ..."""
-    return text in _YES if text in _YES | _NO else None
+    if text in _YES:
+        return True
+    if text in _NO:
+        return False
+    return None
 
 
 def parse_int(text: str) -> int | None:
     """Parse an integer as Go does: 10, 0x0a, 0b1010, 012."""
     if not (match := _NUMBER.fullmatch(text)):
         return None
-    sign, *digits = match.groups()
-    base, literal = next(
-        (base, part) for base, part in zip((16, 2, 8, 10), digits, strict=True) if part
-    )
-    return int(sign + literal, base)
+    sign, hexadecimal, binary, octal, decimal = match.groups()
+    if hexadecimal:
+        return int(sign + hexadecimal, 16)
+    if binary:
+        return int(sign + binary, 2)
+    if octal:
+        return int(sign + octal, 8)
+    return int(sign + decimal)
 
 
 def go_quote(text: str) -> str:

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.ctl.flags import Flag, FlagKind
+from learnetcd.ctl.flags import Flag, FlagKind, with_dashes
 from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.verbs import GROUPS, HELP, VERBS, VERSION, Verb, verbs_in_group
 
@@ -32,7 +32,8 @@ VERSION_TEXT = f"etcdctl version: {EMULATED_VERSION}\nAPI version: 2"
 def program_help() -> str:
     """Return the top-level help, which lists all verbs and global flags."""
     rows = {verb.name: verb.usage for verb in verbs_in_group("")} | GROUPS
-    names = sorted(rows, key=[verb.name.split()[0] for verb in VERBS].index)
+    table_order = [verb.name.split()[0] for verb in VERBS]
+    names = sorted(rows, key=table_order.index)
     commands = [(name, rows[name]) for name in names]
     commands.append(("help, h", "Shows a list of commands or help for one command"))
     return format_sections(
@@ -76,12 +77,12 @@ def format_sections(*texts: tuple[str, str]) -> str:
 
 
 def indent_text(text: str) -> str:
-    """Indent a text by three columns, except empty lines, as etcdctl does."""
-    first, *rest = text.split("\n")
-    return "\n".join(
-        [f"   {first}", *(f"   {line}" if line else "" for line in rest[:-1])]
-        + ([f"   {rest[-1]}"] if rest else [])
-    )
+    """Indent a text by three columns, except for its inner empty lines, as etcdctl does."""
+    lines = text.split("\n")
+    for number, line in enumerate(lines):
+        if line or number in (0, len(lines) - 1):
+            lines[number] = f"   {line}"
+    return "\n".join(lines)
 
 
 def format_options(flags: Sequence[Flag]) -> str:
@@ -95,8 +96,7 @@ def format_flag_names(flag: Flag) -> str:
     if flag.kind is not FlagKind.SWITCH:
         named = flag.usage.split("`")
         value = f" {named[1]}" if len(named) > 1 else " value"
-    dashes = ("-" if len(name) == 1 else "--" for name in flag.names)
-    return ", ".join(f"{dash}{name}{value}" for dash, name in zip(dashes, flag.names, strict=True))
+    return ", ".join(with_dashes(name) + value for name in flag.names)
 
 
 def describe_flag(flag: Flag) -> str:

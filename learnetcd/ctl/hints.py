@@ -13,17 +13,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import pairwise
+from itertools import chain, pairwise
 
 from learnetcd.ctl.endpoints import Endpoint
 from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, print_error
+from learnetcd.ctl.flags import with_dashes
 from learnetcd.ctl.settings import GLOBAL_FLAGS
 from learnetcd.ctl.verbs import HINTS, Verb
 
 USE_V3 = "belongs to the v3 API: use `learnetcd etcdctl` or set ETCDCTL_API=3"
 V2_EQUIVALENTS = {"put": "set", "del": "rm", "endpoint": "cluster-health"}
 """The v3 verbs that have a v2 equivalent."""
-FLAG = re.compile(r"--?([A-Za-z][\w-]*)(=.*)?", re.DOTALL)
+FLAG = re.compile(r"--?(?P<name>[A-Za-z][\w-]*)(?:=(?P<value>.*))?", re.DOTALL)
 HARMLESS_FLAGS = {
     "output",
     "o",
@@ -73,16 +74,15 @@ def flag_hint(verb: str, name: str) -> str:
     """Return a line about a flag that a v2 verb does not have, or ""."""
     from learnetcd.ctl.v3.programs import ETCDCTL  # lazy import: only mistakes need it
 
-    flag = f"-{name}" if len(name) == 1 else f"--{name}"
+    flag = with_dashes(name)
     if (verb, name) in HINTS:
         return f"{HINTS[verb, name]}\n"
     if any(name in candidate.names for candidate in GLOBAL_FLAGS):
         return f"{flag} is a global flag: put it before `{verb}`.\n" if verb else ""
-    in_v3 = [
-        *ETCDCTL.flags,
-        *(candidate for v3_verb in ETCDCTL.verbs for candidate in v3_verb.flags),
-    ]
-    return f"{flag} {USE_V3}.\n" if any(name in candidate.names for candidate in in_v3) else ""
+    v3_flags = chain(ETCDCTL.flags, *(v3_verb.flags for v3_verb in ETCDCTL.verbs))
+    if any(name in candidate.names for candidate in v3_flags):
+        return f"{flag} {USE_V3}.\n"
+    return ""
 
 
 def find_ignored_flag(verb: Verb, arguments: Sequence[str]) -> str:
@@ -94,7 +94,10 @@ def find_ignored_flag(verb: Verb, arguments: Sequence[str]) -> str:
         return ""
     if len(arguments) <= count_arguments(verb):
         return ""
-    return next((found[1] for arg in arguments if (found := FLAG.fullmatch(arg))), "")
+    for argument in arguments:
+        if match := FLAG.fullmatch(argument):
+            return match["name"]
+    return ""
 
 
 def count_arguments(verb: Verb) -> int:
@@ -108,9 +111,11 @@ def check_ignored_flags(verb: Verb, arguments: Sequence[str], in_use: Sequence[E
         return
     warnings = ""
     for position, (word, following) in enumerate(pairwise([*arguments, ""])):
-        if not (found := FLAG.fullmatch(word)):
+        match = FLAG.fullmatch(word)
+        if not match:
             continue
-        name, value = found[1], found[2][1:] if found[2] else following
+        name = match["name"]
+        value = following if match["value"] is None else match["value"]
         is_harmless = name in HARMLESS_FLAGS or name in HARMLESS_FOR_VERB.get(verb.name, ())
         if name in ENDPOINT_FLAGS:
             is_harmless = names_same_member(value, in_use)

@@ -174,10 +174,11 @@ def parse_result(response: Response) -> Result:
                 message["errorCode"], message["message"], message["cause"], message["index"]
             )
         previous = message.get("prevNode")
+        prev_node = None if previous is None else parse_node(previous)
         return Result(
             message["action"],
             parse_node(message["node"]),
-            None if previous is None else parse_node(previous),
+            prev_node,
             int(response.headers.get("x-etcd-index", "0")),
         )
     except (ValueError, LookupError, TypeError, AttributeError):
@@ -187,11 +188,12 @@ def parse_result(response: Response) -> Result:
 def parse_node(message: Mapping[str, Any]) -> Node:  # Any: it is JSON
     """Convert the JSON of a node. Missing fields are empty."""
     nodes = message.get("nodes")
+    children = None if nodes is None else tuple(parse_node(node) for node in nodes)
     return Node(
         message.get("key", ""),
         message.get("dir", False),
         message.get("value", ""),
-        None if nodes is None else tuple(parse_node(node) for node in nodes),
+        children,
         message.get("createdIndex", 0),
         message.get("modifiedIndex", 0),
         message.get("expiration", ""),

@@ -50,7 +50,7 @@ class Member:
     id: str
     """In hexadecimal."""
     name: str
-    """"" until the member has started."""
+    """Empty until the member has started."""
     peer_urls: tuple[str, ...]
     client_urls: tuple[str, ...]
 
@@ -69,7 +69,8 @@ def member_list(call: Call) -> None:
     except RequestError as error:
         raise plain_error(f"Failed to get leader:  {error}") from None
     for member in members:
-        peers, clients = ",".join(member.peer_urls), ",".join(member.client_urls)
+        peers = ",".join(member.peer_urls)
+        clients = ",".join(member.client_urls)
         if member.name:
             leads = "true" if member.id == leader.id else "false"
             message = f": name={member.name} peerURLs={peers} clientURLs={clients} isLeader={leads}"
@@ -89,11 +90,11 @@ def member_add(call: Call) -> None:
         members = list_members(call.client)
     except RequestError as error:
         raise plain_error(f"{error}{no_leader_hint(call, error)}") from None
-    cluster = ",".join(
-        f"{name if member.id == new.id else member.name}={url}"
-        for member in members
-        for url in member.peer_urls
-    )
+    peers = []
+    for member in members:
+        peer_name = name if member.id == new.id else member.name
+        peers += [f"{peer_name}={peer_url}" for peer_url in member.peer_urls]
+    cluster = ",".join(peers)
     print_line(f'\nETCD_NAME="{name}"\nETCD_INITIAL_CLUSTER="{cluster}"')
     print_line('ETCD_INITIAL_CLUSTER_STATE="existing"')
 
@@ -128,8 +129,8 @@ def member_update(call: Call) -> None:
     """Change the peer URLs of a member."""
     member_id, urls = call.arguments
     body = peer_urls_json(urls.split(","))
-    path, kind = f"{MEMBERS}/{member_id}", "application/json"
-    request = Request("PUT", path, body=body, content_type=kind, is_repeatable=True)
+    path = f"{MEMBERS}/{member_id}"
+    request = Request("PUT", path, body=body, content_type="application/json", is_repeatable=True)
     try:
         parse_response(call.client.send_request(request), 204, rejected=(404, 409))
     except RequestError as error:
@@ -144,9 +145,9 @@ def no_leader_hint(call: Call, error: RequestError) -> str:
     that would cost the cluster its quorum. etcdctl reports "has no leader" in both cases. `ctl`
     looks up the leader and tells you if there is one.
     """
-    if not (
-        isinstance(error, AllEndpointsFailedError) and any(failure.body for failure in error.errors)
-    ):
+    if not isinstance(error, AllEndpointsFailedError):
+        return ""
+    if not any(failure.body for failure in error.errors):
         return ""
     try:
         leader = fetch_leader(call.client)
@@ -194,7 +195,8 @@ def parse_response(
 def parse_member(message: Mapping[str, Any]) -> Member:
     """Convert the JSON of a member."""
     try:
-        peers, clients = message.get("peerURLs") or (), message.get("clientURLs") or ()
+        peers = message.get("peerURLs") or ()
+        clients = message.get("clientURLs") or ()
         return Member(message["id"], message.get("name", ""), tuple(peers), tuple(clients))
     except (LookupError, TypeError, AttributeError):
         raise NotEtcdServerError from None

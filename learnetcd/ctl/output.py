@@ -47,7 +47,8 @@ def format_simple(result: Result) -> str:
     """Return the value; for a deleted key, its old value."""
     if result.action != "delete":
         return result.node.value
-    return f"PrevNode.Value: {result.prev_node.value if result.prev_node else ''}"
+    old_value = result.prev_node.value if result.prev_node else ""
+    return f"PrevNode.Value: {old_value}"
 
 
 def format_extended(result: Result) -> Iterator[str]:
@@ -69,13 +70,15 @@ def format_listing(node: Node, *, mark_directories: bool) -> Iterator[str]:
     """Return the names below a directory, depth first; for a key, its own name."""
     if not node.is_dir:
         yield node.key
-    yield from list_descendant_names(node, "/" if mark_directories else "")
+    mark = "/" if mark_directories else ""
+    yield from list_descendant_names(node, mark)
 
 
 def list_descendant_names(node: Node, mark: str) -> Iterator[str]:
     """Return the names below a node, with a mark after each directory."""
     for child in node.nodes or ():
-        yield child.key + (mark if child.is_dir else "")
+        suffix = mark if child.is_dir else ""
+        yield child.key + suffix
         yield from list_descendant_names(child, mark)
 
 
@@ -87,12 +90,8 @@ _ESCAPED = {ord(character): f"\\u{ord(character):04x}" for character in "<>&\u20
 
 def as_json(result: Result) -> str:
     """Return a result as one line of JSON."""
-    previous = result.prev_node
-    fields = {
-        "action": result.action,
-        "node": fields_of(result.node),
-        "prevNode": None if previous is None else fields_of(previous),
-    }
+    previous = None if result.prev_node is None else fields_of(result.prev_node)
+    fields = {"action": result.action, "node": fields_of(result.node), "prevNode": previous}
     return format_go_json(fields)
 
 

@@ -57,7 +57,8 @@ TOKEN = "etcd-cluster"
 def restore(call: Call) -> None:
     """Create one member's data directory from a backup, and print the command that starts it."""
     name = call.text("name") or NAME
-    source, target = call.text("backup-dir") or ".", call.text("data-dir") or f"{name}.etcd"
+    source = call.text("backup-dir") or "."
+    target = call.text("data-dir") or f"{name}.etcd"
     token = call.text("initial-cluster-token") or TOKEN
     members = parse_initial_cluster(call.text("initial-cluster") or f"{name}={PEER_URL}", token)
     local_members = [member for member in members if member.name == name]
@@ -65,19 +66,25 @@ def restore(call: Call) -> None:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
     files = ReadOnlyFiles()
     recovered = recover(files, Directory(source))
-    # It may be a data directory.
+    # The source may be a member's data directory rather than a backup.
     stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
     database = v3_recovery.copy(files, Directory(source), recovered.v3)
     if not is_new(files, Directory(target)):
         raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     with staged(Directory(target)) as draft:
         keys = write(RealFiles(), draft, local_members[0], members, stored, database)
-    urls = ",".join(local_members[0].peer_urls)
     as_of = f"as of entry {stored.hard_state.commit_index} of the backup"
     noun = "node" if keys == 1 else "nodes"
     print(f"Restored {keys} {noun}, {as_of}.")
+    _print_start_command(target, local_members[0], members)
+
+
+def _print_start_command(
+    target: str, local_member: ClusterMember, members: Sequence[ClusterMember]
+) -> None:
+    urls = ",".join(local_member.peer_urls)
     print("Start the member, and add its client URLs:\n")
-    print(f"  etcd --enable-v2 --name {name} --data-dir {target} \\")
+    print(f"  etcd --enable-v2 --name {local_member.name} --data-dir {target} \\")
     print(f"    --listen-peer-urls {urls} --initial-advertise-peer-urls {urls} \\")
     print(f"    --initial-cluster {','.join(map(format_member, members))}")
 

@@ -102,8 +102,11 @@ class Settings:
     @property
     def curl_options(self) -> str:
         """The equivalent curl options. curl prompts for the password itself."""
-        name = self.username.partition(":")[0]
-        return self.certificates.curl_options() + (f" -u {shlex.quote(name)}" if name else "")
+        options = self.certificates.curl_options()
+        name, _, _ = self.username.partition(":")
+        if name:
+            options += f" -u {shlex.quote(name)}"
+        return options
 
 
 def settings(flags: Mapping[str, Value], environment: Mapping[str, str]) -> Settings:
@@ -122,16 +125,18 @@ def settings(flags: Mapping[str, Value], environment: Mapping[str, str]) -> Sett
         for flag, variable in CREDENTIALS.items()
     }
     return Settings(
-        parse_endpoints(flags, environment),
-        str(flags.get("output", "simple")),
-        not flags.get("no-sync", False),
-        float(flags.get("timeout", TIMEOUT_S)),
-        float(flags.get("total-timeout", TOTAL_TIMEOUT_S)),
-        bool(flags.get("debug", False)),
-        bool(flags.get("explain", False)),
-        bool(flags.get("curl", False)),
-        credentials["username"],
-        Certificates(credentials["ca-file"], credentials["cert-file"], credentials["key-file"]),
+        endpoints=parse_endpoints(flags, environment),
+        output=str(flags.get("output", "simple")),
+        sync=not flags.get("no-sync", False),
+        timeout=float(flags.get("timeout", TIMEOUT_S)),
+        total_timeout=float(flags.get("total-timeout", TOTAL_TIMEOUT_S)),
+        debug=bool(flags.get("debug", False)),
+        explain=bool(flags.get("explain", False)),
+        curl=bool(flags.get("curl", False)),
+        username=credentials["username"],
+        certificates=Certificates(
+            credentials["ca-file"], credentials["cert-file"], credentials["key-file"]
+        ),
     )
 
 

@@ -55,7 +55,8 @@ def run_repl(
     find: FindCandidates = completion.candidates,
 ) -> None:
     """Run each line with `run_command`, using `find` for tab completion."""
-    for line in read_prompt_lines(call, find) if sys.stdin.isatty() else sys.stdin:
+    lines = read_prompt_lines(call, find) if sys.stdin.isatty() else sys.stdin
+    for line in lines:
         try:
             args = shlex.split(line, comments=True)
         except ValueError as error:

@@ -92,12 +92,11 @@ def exec_watch(call: Call) -> None:
 
 def split_key_and_command(arguments: Sequence[str]) -> tuple[str, Sequence[str]]:
     """Split the arguments into the key and the command."""
-    if "--" in arguments[1:]:
-        key, command = arguments[0], arguments[2:]
-    else:
-        key, command = "".join(arguments[-1:]), arguments[:-1]
+    has_separator = "--" in arguments[1:]
+    command = arguments[2:] if has_separator else arguments[:-1]
     if not command:
         raise usage_error("key and command to exec required")
+    key = arguments[0] if has_separator else arguments[-1]
     return key, command
 
 

@@ -20,15 +20,19 @@ from learnetcd.ctl.exchange import Request
 
 def set_key(call: Call) -> None:
     """Write a key, overwriting any existing value."""
-    key, value = call.key(), call.value()
-    ttl, prev_value = call.number("ttl"), call.text("swap-with-value")
+    key = call.key()
+    value = call.value()
+    ttl = call.number("ttl")
+    prev_value = call.text("swap-with-value")
     prev_index = call.number("swap-with-index")
     write(call, keys.put(key, value, ttl=ttl, prev_value=prev_value, prev_index=prev_index))
 
 
 def mk(call: Call) -> None:
     """Create a new key, or with `--in-order` the next one in a directory."""
-    key, value, ttl = call.key(), call.value(), call.number("ttl")
+    key = call.key()
+    value = call.value()
+    ttl = call.number("ttl")
     if call.bool_flag("in-order"):
         write(call, keys.post(key, value, ttl=ttl))
     else:
@@ -37,7 +41,8 @@ def mk(call: Call) -> None:
 
 def update(call: Call) -> None:
     """Update an existing key."""
-    key, value = call.key(), call.value()
+    key = call.key()
+    value = call.value()
     write(call, keys.put(key, value, ttl=call.number("ttl"), prev_exist=True))
 
 

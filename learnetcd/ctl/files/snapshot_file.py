@@ -35,6 +35,9 @@ BLOCK_BYTES = 512
 CHUNK_BYTES = 1 << 20
 ARCHIVES = (b"\x1f\x8b", b"PK", b"\xfd7zXZ", b"BZh", b"\x28\xb5\x2f\xfd", b"\x04\x22\x4d\x18")
 """How files of gzip, zip, xz, bzip2, zstd and lz4 begin."""
+TAR_MAGIC_OFFSET = 257
+MAGIC_OFFSETS = (16, PAGE_BYTES + 16)
+"""bbolt's magic number follows the header of each of the two meta pages."""
 
 
 @contextmanager
@@ -69,8 +72,9 @@ def _check_format(file: Readable) -> Readable:
     start = file.read(0, BLOCK_BYTES)
     if not start:
         raise UserError(f"{file.path} is empty. If it is a copy or a backup, make it again.")
-    if MAGIC.to_bytes(4, "little") not in (start[16:20], file.read(PAGE_BYTES + 16, 4)):
-        is_archive = start.startswith(ARCHIVES) or start[257:262] == b"ustar"
+    magic = MAGIC.to_bytes(4, "little")
+    if all(file.read(offset, len(magic)) != magic for offset in MAGIC_OFFSETS):
+        is_archive = start.startswith(ARCHIVES) or start.startswith(b"ustar", TAR_MAGIC_OFFSET)
         advice = " It looks like an archive, so unpack it first." if is_archive else ""
         raise UserError(f"{file.path} is not an etcd database.{advice}")
     return file
@@ -99,12 +103,13 @@ def checksum_error(file: Readable) -> str:
     """Describe how the file differs from its checksum; "" if it matches or has none."""
     if not has_checksum(file):
         return ""
-    size, found = database_size(file), sha256()
+    size = database_size(file)
+    actual = sha256()
     expected = file.read(size, BLOCK_BYTES)
-    if len(expected) != found.digest_size:
+    if len(expected) != actual.digest_size:
         return f"{file.path} is truncated or corrupt: it does not end with a whole checksum"
     for offset in range(0, size, CHUNK_BYTES):
-        found.update(file.read(offset, min(CHUNK_BYTES, size - offset)))
-    if found.digest() == expected:
+        actual.update(file.read(offset, min(CHUNK_BYTES, size - offset)))
+    if actual.digest() == expected:
         return ""
-    return f"expected sha256 {expected.hex()}, got {found.hexdigest()}: {file.path} is corrupt"
+    return f"expected sha256 {expected.hex()}, got {actual.hexdigest()}: {file.path} is corrupt"

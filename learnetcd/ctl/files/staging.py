@@ -25,12 +25,14 @@ from learnetcd.etcd.disk.real_files import RealFiles
 @contextmanager
 def staged(target: Directory) -> Iterator[Directory]:
     """Yield a directory to fill, which then becomes `target`. A failure removes all that is new."""
-    root, wal = Path(target.root), Path(target.wal)
+    root = Path(target.root)
+    wal = Path(target.wal)
     if wal.exists() and not is_empty_directory(wal):
         raise UserError(f'wal-dir "{wal}" exists')
     if Path(target.snap).resolve().is_relative_to(wal.resolve()):
         raise UserError(f'wal-dir "{wal}" would contain the database: choose another directory')
-    draft = Directory(f"{root}/incomplete", f"{wal}.incomplete" if target.wal_dir else "")
+    draft_wal = f"{wal}.incomplete" if target.wal_dir else ""
+    draft = Directory(f"{root}/incomplete", draft_wal)
     try:
         with clean_up_on_sigterm(), ExitStack() as undo:
             for folder in (root, Path(target.member), wal.parent):

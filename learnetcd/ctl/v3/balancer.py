@@ -1,4 +1,4 @@
-"""The v3 client of a real cluster, which passes over frozen members.
+"""The v3 client of a real cluster, which skips frozen members.
 
     GET  10.0.0.1:2379/version       no response: frozen, so try it last
     GET  10.0.0.2:2379/version       responds
@@ -29,13 +29,17 @@ from learnetcd.ctl.settings import Settings
 
 TRUSTED_S = 0.5
 """How long after a response a member is assumed to be running."""
-PING_INTERVAL_S, PING_TIMEOUT_S = 2.0, 6.0
+PING_INTERVAL_S = 2.0
+PING_TIMEOUT_S = 6.0
 
 WRITES = (
     "lease/grant",
     "lease/revoke",
     "maintenance/transfer-leadership",
-    *(f"cluster/member/{verb}" for verb in ("add", "remove", "update", "promote")),
+    "cluster/member/add",
+    "cluster/member/remove",
+    "cluster/member/update",
+    "cluster/member/promote",
     "auth/enable",
     "auth/disable",
     "auth/user/changepw",
@@ -47,7 +51,7 @@ has `strict_reconfig_check`, because recordings contain the retries."""
 
 
 def without_retries(request: Request) -> Request:
-    """Mark a write as not repeatable. One with a time limit is a session's, which may repeat it."""
+    """Mark a write as not repeatable, except a session's, which has its own time limit."""
     is_write = request.path.removeprefix("/v3/") in WRITES and not request.limit_s
     return replace(request, is_repeatable=False) if is_write else request
 
@@ -65,7 +69,8 @@ class BalancingClient(EndpointClient):
         return super().send_request(without_retries(request))
 
     def _candidates(self, request: Request) -> Iterator[int]:
-        order, total_s = self._endpoint_order(), self.settings.total_timeout
+        order = self._endpoint_order()
+        total_s = self.settings.total_timeout
         if 0 < request.limit_s < total_s:  # a session moves on quickly by itself
             yield from order
             return
@@ -91,9 +96,11 @@ class BalancingClient(EndpointClient):
         return False
 
     def _version(self, endpoint: Endpoint, limit_s: float) -> bytes:
-        request, files = Request("GET", "/version"), self.settings.certificates
+        request = Request("GET", "/version")
         deadline = earliest_deadline(limit_s, None)
-        return exchange(endpoint, request, 0, deadline, certificates=files).body
+        return exchange(
+            endpoint, request, 0, deadline, certificates=self.settings.certificates
+        ).body
 
     @contextmanager
     def _open_exchange(

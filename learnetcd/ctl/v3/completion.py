@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping
 from functools import partial
 
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
-from learnetcd.ctl import completion as of_v2
+from learnetcd.ctl import completion as v2_completion
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import CommandEnded, RequestError
@@ -32,7 +32,7 @@ KEY_VERBS = ("get", "put", "del", "watch")
 
 def completion(call: Call) -> None:
     """Print a shell's completion script or, when called by that script, the candidates."""
-    of_v2.run_completion(call, partial(candidates, program=PROGRAMS[call.program]))
+    v2_completion.run_completion(call, partial(candidates, program=PROGRAMS[call.program]))
 
 
 def candidates(
@@ -52,12 +52,13 @@ def candidates(
     except UsageError:
         return []
     group = args[0] if args and program.is_group(args[0]) else ""
-    verb = program.find(" ".join(args[:2] if group else args[:1]))
+    name_length = 2 if group else 1
+    verb = program.find(" ".join(args[:name_length]))
     if last.startswith("-"):
         names = (f"--{flag.name}" for flag in (verb or program).flags)
         return sorted(name for name in names if name.startswith(last))
     if verb is None:
-        if len(args) > bool(group):
+        if len(args) >= name_length:
             return []
         return [name for name in program.subcommands(group) if name.startswith(last)]
     find_keys = find_keys or complete_key
@@ -69,7 +70,7 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
     prefix = text_to_bytes(start)
     try:
         client = EndpointClient(
-            settings({**flags, "command-timeout": of_v2.TIMEOUT_S, "curl": False})
+            settings({**flags, "command-timeout": v2_completion.TIMEOUT_S, "curl": False})
         )
         request = RangeRequest(
             prefix or keys.FIRST_KEY,
@@ -78,10 +79,10 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
             serializable=True,
             keys_only=True,
         )
-        found = send_request(client, "kv/range", request, RangeResponse).kvs
+        kvs = send_request(client, "kv/range", request, RangeResponse).kvs
     except (RequestError, CommandEnded):
         return []
-    names = (bytes_to_text(kv.key) for kv in found)
+    names = (bytes_to_text(kv.key) for kv in kvs)
     return sorted({truncate_after_slash(name, len(start)) for name in names})
 
 

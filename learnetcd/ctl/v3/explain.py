@@ -6,7 +6,7 @@
        S8e9e receives request 75... from a client: put /msg=hello.   [Raft §8: client interaction]
        S8e9e appends entry 6 to its log in term 2.   [Raft §5.3; ...]
        ...
-       Member 8e9e05c52164694d answered in term 2, when its store was at revision 7.
+       Member 8e9e05c52164694d responded in term 2, when its store was at revision 7.
 
 The first lines are a learnetcd member's trace (`learnetcd.ctl.explain`). The rest are also printed
 for a real etcd, because the request type determines how the request was processed.
@@ -75,22 +75,19 @@ def explain_request(request: Request, response: Response, *, is_traced: bool) ->
         yield explanation
     header = header_of(response)
     if "member_id" in header:
-        when = f"Member {int(header['member_id']):x} responded in term {header['raft_term']}"
-        at = (
-            f", when its store was at revision {header['revision']}" if "revision" in header else ""
-        )
-        yield f"{when}{at}."
+        sentence = f"Member {int(header['member_id']):x} responded in term {header['raft_term']}"
+        if "revision" in header:
+            sentence += f", when its store was at revision {header['revision']}"
+        yield f"{sentence}."
 
 
 def explain_txn(txn: TxnRequest) -> str:
     """Explain a transaction, which may be read-only or may join a lock's queue."""
     if is_read_only(txn):
         reads = (operation.request_range for operation in (*txn.success, *txn.failure))
-        return (
-            SERIALIZABLE_READ
-            if all(read and read.serializable for read in reads)
-            else LINEARIZABLE_READ
-        )
+        if all(read and read.serializable for read in reads):
+            return SERIALIZABLE_READ
+        return LINEARIZABLE_READ
     put = txn.success[0].request_put if txn.success else None
     if put and txn == lock_queue.join(put.key.rpartition(b"/")[0], put.lease, put.value):
         return LOCK_QUEUE
@@ -100,8 +97,8 @@ def explain_txn(txn: TxnRequest) -> str:
 def header_of(response: Response) -> dict[str, str]:
     """Return a response's header, or the first response's header for a stream."""
     try:
-        found = json.loads(response.body.partition(b"\n")[0])
-        header = found.get("result", found).get("header", {})
+        message = json.loads(response.body.partition(b"\n")[0])
+        header = message.get("result", message).get("header", {})
     except (ValueError, AttributeError):
         return {}
     return header if isinstance(header, dict) else {}

@@ -11,7 +11,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value, go_quote, parse_bool, parse_int
+from learnetcd.ctl.flags import (
+    Flag,
+    FlagKind,
+    UsageError,
+    Value,
+    go_quote,
+    parse_bool,
+    parse_int,
+    with_dashes,
+)
 from learnetcd.ctl.v3.hints import flag_hint
 from learnetcd.duration import parse_duration
 
@@ -73,8 +82,9 @@ def parse_value(flag: Flag, text: str) -> Value:
             value = parse_int(text)
             reason = f"strconv.ParseInt: parsing {go_quote(text)}: invalid syntax"
         case FlagKind.DURATION:
-            value, reason = parse_duration(text), f"time: invalid duration {go_quote(text)}"
+            value = parse_duration(text)
+            reason = f"time: invalid duration {go_quote(text)}"
     if value is None:
-        name = ", ".join(f"-{name}" if len(name) == 1 else f"--{name}" for name in flag.names[::-1])
+        name = ", ".join(with_dashes(name) for name in reversed(flag.names))
         raise UsageError(f"invalid argument {go_quote(text)} for {go_quote(name)} flag: {reason}")
     return value

@@ -152,7 +152,7 @@ def parse_stream_line(client: EndpointClient, line: bytes, response: type[Messag
     """Read a line of a stream; `RequestError` if it is an error."""
     try:
         message = read_message(response, json.loads(line)["result"], response.__name__)
-    except (ValueError, LookupError, TypeError):  # a InvalidJsonError is a ValueError
+    except (ValueError, LookupError, TypeError):  # an InvalidJsonError is a ValueError
         raise parse_error(line) from None
     return check_response_size(client, message)
 
@@ -172,7 +172,7 @@ def error_to_report(failure: AllEndpointsFailedError) -> RequestError:
     if isinstance(last, DeadlineExceededError):
         return last
     if bodies := [error.body for error in failure.errors if error.body]:
-        return parse_error(bodies[-1])  # a member's own answer says more than a refused connection
+        return parse_error(bodies[-1])  # a member's response says more than a refused connection
     return ClusterUnreachableError(failure.detail) if last.is_connection_error else last
 
 

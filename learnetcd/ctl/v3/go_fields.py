@@ -58,8 +58,10 @@ def format_fields(fields: Iterable[Field]) -> Iterator[str]:
     for name, value in fields:
         if not name:
             yield ""
+        elif value is None:
+            yield f'"{name}" :'
         else:
-            yield f'"{name}" :' if value is None else f'"{name}" : {format_value(value)}'
+            yield f'"{name}" : {format_value(value)}'
 
 
 def fields_of(response: Message) -> Iterator[Field]:
@@ -72,7 +74,8 @@ def fields_of(response: Message) -> Iterator[Field]:
         case RangeResponse():
             for kv in response.kvs:
                 yield from key_value_fields("", kv)
-            yield from (("More", response.more), ("Count", response.count))
+            yield "More", response.more
+            yield "Count", response.count
         case DeleteRangeResponse():
             yield "Deleted", response.deleted
             for kv in response.prev_kvs:
@@ -89,15 +92,18 @@ def fields_of(response: Message) -> Iterator[Field]:
                     yield from key_value_fields("Prev", event.prev_kv)
                 yield from key_value_fields("", event.kv or KeyValue())
         case LeaseGrantResponse() | LeaseKeepAliveResponse():
-            yield from (("ID", response.ID), ("TTL", response.TTL))
+            yield "ID", response.ID
+            yield "TTL", response.TTL
         case LeaseTimeToLiveResponse():
-            yield from (("ID", response.ID), ("TTL", response.TTL))
+            yield "ID", response.ID
+            yield "TTL", response.TTL
             yield "GrantedTTL", response.grantedTTL
             yield from (("Key", key) for key in response.keys)
         case LeaseLeasesResponse():
             yield from (("ID", lease.ID) for lease in response.leases)
         case AuthStatusResponse():
-            yield from (("Enabled", response.enabled), ("AuthRevision", response.authRevision))
+            yield "Enabled", response.enabled
+            yield "AuthRevision", response.authRevision
         case AuthRoleListResponse():
             yield "Roles", Unquoted(" ".join(map(go_quote, response.roles))) or None
         case AuthRoleGetResponse():
@@ -105,10 +111,13 @@ def fields_of(response: Message) -> Iterator[Field]:
                 # etcdctl prints two spaces here. An unknown type is printed as a number.
                 kind = getattr(permission.permType, "name", permission.permType)
                 yield "PermType", Unquoted(f" {kind}")
-                yield from (("Key", permission.key), ("RangeEnd", permission.range_end))
+                yield "Key", permission.key
+                yield "RangeEnd", permission.range_end
         case AlarmResponse():
             for alarm in response.alarms:
-                yield from (("MemberID", alarm.memberID), ("AlarmType", alarm.alarm), EMPTY_LINE)
+                yield "MemberID", alarm.memberID
+                yield "AlarmType", alarm.alarm
+                yield EMPTY_LINE
         case (
             MemberListResponse()
             | MemberAddResponse()
@@ -117,10 +126,12 @@ def fields_of(response: Message) -> Iterator[Field]:
             | MemberPromoteResponse()
         ):
             for member in response.members:
-                yield from (("ID", member.ID), ("Name", member.name))
+                yield "ID", member.ID
+                yield "Name", member.name
                 yield from (("PeerURL", url) for url in member.peerURLs)
                 yield from (("ClientURL", url) for url in member.clientURLs)
-                yield from (("IsLearner", member.isLearner), EMPTY_LINE)
+                yield "IsLearner", member.isLearner
+                yield EMPTY_LINE
 
 
 def header_fields(response_header: ResponseHeader) -> Iterator[Field]:

@@ -38,12 +38,16 @@ from learnetcd.etcd.v3.services import path_of
 
 MessageT = TypeVar("MessageT", bound=Message)
 
+STREAM_ID = 1
+"""The first stream that a client opens."""
+
 
 def send_request(
     client: EndpointClient, name: str, request: Message, response: type[MessageT]
 ) -> MessageT:
     """Call the first endpoint and return its response; raise `RequestError` if the call fails."""
-    endpoint, settings = client.endpoints[0], client.settings
+    endpoint = client.endpoints[0]
+    settings = client.settings
     deadline = time.monotonic() + settings.total_timeout
     try:
         with closing(open_connection(client, endpoint, deadline)) as sock:
@@ -89,8 +93,8 @@ def exchange(
     """Make one call, and return the response headers and body."""
     http = H2Connection(H2Configuration(header_encoding="utf-8"))
     http.initiate_connection()
-    http.send_headers(1, headers)
-    http.send_data(1, request, end_stream=True)
+    http.send_headers(STREAM_ID, headers)
+    http.send_data(STREAM_ID, request, end_stream=True)
     response_headers: dict[str, str] = {}
     body = b""
     while True:
@@ -101,10 +105,10 @@ def exchange(
             return response_headers, body
         for event in http.receive_data(data):
             match event:
-                case ResponseReceived(headers=found) | TrailersReceived(headers=found):
-                    response_headers.update((str(name), str(value)) for name, value in found)
+                case ResponseReceived(headers=received) | TrailersReceived(headers=received):
+                    response_headers.update((str(name), str(value)) for name, value in received)
                 case DataReceived(data=chunk, flow_controlled_length=length):
                     body += chunk
-                    http.acknowledge_received_data(length, 1)
+                    http.acknowledge_received_data(length, STREAM_ID)
                 case StreamEnded() | StreamReset() | ConnectionTerminated():
                     return response_headers, body

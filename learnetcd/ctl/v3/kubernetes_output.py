@@ -21,23 +21,23 @@ def format_decoded(pair: KeyValue, *, with_key: bool) -> Iterator[str]:
     """Format a key and its value. Any other value is printed with its control codes escaped."""
     if with_key:
         yield escaped(pair.key)
-    found = decode(pair.value)
-    if found is None:
+    decoded = decode(pair.value)
+    if decoded is None:
         yield escaped(pair.value)
         return
     heading = [
         objects.format_object_name(pair.key, pair.value),
         f"resourceVersion {pair.mod_revision}",
     ]
-    if isinstance(found, Encrypted):
-        yield ", ".join(filter(None, [*heading, str(found)]))
+    if isinstance(decoded, Encrypted):
+        yield ", ".join(filter(None, [*heading, str(decoded)]))
         return
     if writer := objects.writer_name(pair.value):
         heading.append(f"written by {writer}")
-    if objects.is_secret(found):
+    if objects.is_secret(decoded):
         heading.append("not encrypted")
     yield ", ".join(heading)
-    for path, text in objects.flatten(objects.to_readable(found)):
+    for path, text in objects.flatten(objects.to_readable(decoded)):
         yield printable(f"  {path}: {text}")
 
 

@@ -44,8 +44,9 @@ def execute(
         return
     command: list[str] = []
     if name == "watch" and "--" in rest:  # for the others, `--` only ends the flags
-        at = rest.index("--")
-        rest, command = rest[:at], rest[at:]
+        separator = rest.index("--")
+        command = rest[separator:]
+        rest = rest[:separator]
     given, arguments = parse_flags(program, (*flags, *verb.flags), rest, name)
     flag_values = {**(global_flags or {}), **given}
     if flag_values.get("help"):
@@ -120,7 +121,9 @@ def authenticate(call: Call) -> None:
     from learnetcd.ctl.v3.gateway import send_request  # lazy imports: few commands authenticate
 
     name, colon, password = call.settings.username.partition(":")
-    request = AuthenticateRequest(name, password if colon else call.text("password"))
+    if not colon:
+        password = call.text("password")
+    request = AuthenticateRequest(name, password)
     response = send_request(call.client, "auth/authenticate", request, AuthenticateResponse)
     call.client.headers["Authorization"] = response.token
 
@@ -163,8 +166,10 @@ def help_without_verb(program: Program, name: str, args: Sequence[str]) -> str:
 def unknown_verb_error(program: Program, name: str) -> CommandEnded:
     """Return the error for an unknown verb, which etcdctl 3.4 prints twice."""
     problem = f'Error: unknown command "{name}" for "{program}"\n'
-    usage = f"Run '{program} --help' for usage.\n{problem if program is CTL else ''}"
-    return CommandEnded(REJECTED, f"{problem}{usage}{suggest_verb(program, name)}")
+    text = f"{problem}Run '{program} --help' for usage.\n"
+    if program is CTL:
+        text += problem
+    return CommandEnded(REJECTED, text + suggest_verb(program, name))
 
 
 def suggest_verb(program: Program, name: str) -> str:

@@ -9,6 +9,7 @@ Source: spf13/cobra 1.1, command.go (Find, stripFlags).
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from itertools import chain
 
 from learnetcd.ctl.flags import FlagKind
 from learnetcd.ctl.v3.flags import split
@@ -18,14 +19,19 @@ from learnetcd.ctl.verbs import HELP
 
 def split_verb(program: Program, args: Sequence[str]) -> tuple[str, list[str]]:
     """Return the verb's full name, or what was typed in its place, and all other words."""
-    flags = [*program.flags, HELP, *(flag for verb in program.verbs for flag in verb.flags)]
-    switches = {name for flag in flags if flag.kind is FlagKind.SWITCH for name in flag.names}
-    value_flags = {
-        name for flag in flags if flag.kind is not FlagKind.SWITCH for name in flag.names
-    }
+    switches: set[str] = set()
+    value_flags: set[str] = set()
+    for flag in chain(program.flags, [HELP], *(verb.flags for verb in program.verbs)):
+        if flag.kind is FlagKind.SWITCH:
+            switches.update(flag.names)
+        else:
+            value_flags.update(flag.names)
     # `--prefix` is a switch for `get`, but takes a value for `make-mirror`.
-    attempts = [scan(program, args, names) for names in (value_flags - switches, value_flags)]
-    return next((attempt for attempt in attempts if program.find(attempt[0])), attempts[0])
+    attempts = [scan(program, args, value_flags - switches), scan(program, args, value_flags)]
+    for name, rest in attempts:
+        if program.find(name):
+            return name, rest
+    return attempts[0]
 
 
 def scan(
@@ -41,7 +47,8 @@ def scan(
             skipped.append("--help")
         elif word == "-" or not word.startswith("-"):
             matches = find_matching_verbs(program, name, word)
-            name = f"{name} {matches[0] if len(matches) == 1 else word}".lstrip()
+            completed = matches[0] if len(matches) == 1 else word
+            name = f"{name} {completed}".lstrip()
         elif word != "--":
             skipped.append(word)
             flag, has_value, _ = split(word)
@@ -53,4 +60,6 @@ def scan(
 def find_matching_verbs(program: Program, group: str, word: str) -> list[str]:
     """Return the verbs of a group that a word may stand for."""
     names = program.subcommands(group)
-    return [word] if word in names else [name for name in names if word and name.startswith(word)]
+    if word in names:
+        return [word]
+    return [name for name in names if word and name.startswith(word)]

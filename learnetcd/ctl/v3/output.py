@@ -15,7 +15,7 @@ Source: etcd 3.4 etcdctl/ctlv3/command/printer*.go; Go's encoding/json.
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields
 from enum import IntEnum
 from itertools import pairwise
@@ -49,9 +49,13 @@ def show(
         case "simple":
             print_lines(simple)
         case "json":
-            print_lines([format_go_json(as_json(response) if json is None else json)])
+            if json is None:
+                json = as_json(response)
+            print_lines([format_go_json(json)])
         case "fields":
-            formats = HEX_FORMATS | ({"ID": "x"} if hasattr(response, "members") else {})
+            formats = dict(HEX_FORMATS)
+            if hasattr(response, "members"):
+                formats["ID"] = "x"
             print_fields(call, fields_of(response), formats)
         case "protobuf":
             host().write_bytes(response.encode())
@@ -84,12 +88,19 @@ def print_fields(call: Call, fields: Iterable[Field], hex_formats: Mapping[str, 
     """Print fields. etcdctl 3.6 omits a header's missing revision, and applies `--hex` to IDs."""
     if call.program == "etcdctl":
         formats = hex_formats if call.global_flags.get("hex") else {}
-        fields = [
-            (name, Unquoted(format(value, formats[name])) if name in formats else value)
-            for previous, (name, value) in pairwise([EMPTY_LINE, *fields])
-            if (previous[0], name, value) != ("MemberID", "Revision", 0)
-        ]
+        fields = _as_in_etcdctl_3_6(fields, formats)
     print_lines(format_fields(fields))
+
+
+def _as_in_etcdctl_3_6(fields: Iterable[Field], formats: Mapping[str, str]) -> Iterator[Field]:
+    for (previous_name, _), (name, value) in pairwise([EMPTY_LINE, *fields]):
+        is_header_revision = previous_name == "MemberID" and name == "Revision"
+        if is_header_revision and value == 0:
+            continue
+        if name in formats:
+            yield name, Unquoted(format(value, formats[name]))
+        else:
+            yield name, value
 
 
 def unsupported_format_error(output_format: str) -> CommandEnded:
@@ -117,14 +128,14 @@ def format_bytes(call: Call, data: bytes) -> str:
 
 def as_json(message: Message) -> dict[str, Any]:  # Any: it will be JSON
     """Return the fields that are not zero. Unlike in the gateway's JSON, numbers are numbers."""
-    found = {
+    json = {
         field.name: to_json_value(value)
         for field in fields(message)  # type: ignore[arg-type]  # each message is a dataclass
         if (value := getattr(message, field.name))
     }
     if isinstance(message, ResponseOp):  # Go wraps the union, and each variant, in a type
-        return {"Response": {to_go_field_name(name): value for name, value in found.items()}}
-    return found
+        return {"Response": {to_go_field_name(name): value for name, value in json.items()}}
+    return json
 
 
 def to_json_value(value: object) -> object:
@@ -154,7 +165,9 @@ def table(header: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterable[str]
     widths = [max(map(len, column)) for column in zip(header, *rows, strict=True)]
     border = "+".join(["", *("-" * (width + 2) for width in widths), ""])
     titles = (f" {title:^{width}} " for title, width in zip(header, widths, strict=True))
-    yield from (border, "|".join(["", *titles, ""]), border)
+    yield border
+    yield "|".join(["", *titles, ""])
+    yield border
     for row in rows:
         cells = (f" {cell:>{width}} " for cell, width in zip(row, widths, strict=True))
         yield "|".join(["", *cells, ""])

@@ -79,7 +79,8 @@ class Session:
     @contextmanager
     def renew_in_thread(self, call: Call) -> Iterator[Session]:
         """Keep the lease alive until the block ends. Meanwhile, SIGTERM acts like Ctrl+C."""
-        is_done, client = Event(), copy(call.client)
+        is_done = Event()
+        client = copy(call.client)
         client.on_response = lambda request, response: None  # `--explain` leaves out renewals
         arguments = (replace(call, client=client), is_done)
         Thread(target=self.keep_alive, args=arguments, daemon=True).start()
@@ -94,9 +95,11 @@ class Session:
         """Renew the lease whenever a third of its TTL has passed."""
 
         def renew(limit_s: float) -> None:
-            requested_at, request = now(), LeaseKeepAliveRequest(self.lease)
-            path, response = "lease/keepalive", LeaseKeepAliveResponse
-            renewed = send_streaming(call.client, path, request, response, limit_s=limit_s)
+            requested_at = now()
+            request = LeaseKeepAliveRequest(self.lease)
+            renewed = send_streaming(
+                call.client, "lease/keepalive", request, LeaseKeepAliveResponse, limit_s=limit_s
+            )
             self.valid_until = requested_at + renewed.TTL
             self.has_ended = renewed.TTL <= 0
 
@@ -125,17 +128,19 @@ def session(call: Call, ttl_s: int) -> Iterator[Session]:
 
 def grant(call: Call, ttl_s: int) -> Session:
     """Get a lease. Each endpoint has the command's whole time limit, as it may be frozen."""
-    attempts = len(call.client.endpoints)
+    request = LeaseGrantRequest(ttl_s)
+    limit_s = call.settings.total_timeout
+    attempts_left = len(call.client.endpoints)
     while True:
-        requested_at, attempts = now(), attempts - 1
+        requested_at = now()
         try:
-            request, limit_s = LeaseGrantRequest(ttl_s), call.settings.total_timeout
             granted = send_request(
                 call.client, "lease/grant", request, LeaseGrantResponse, limit_s=limit_s
             )
             return Session(granted, requested_at)
         except DeadlineExceededError:
-            if not attempts:
+            attempts_left -= 1
+            if not attempts_left:
                 raise
 
 
@@ -160,7 +165,8 @@ def retry(
     call: Call, attempt: Callable[[float], Result], seconds: float, limit_s: float = FIRST_LIMIT_S
 ) -> Result:
     """Retry `attempt` for about `seconds` while members fail, passing it a timeout each time."""
-    give_up_at, needs_token = now() + seconds, False
+    give_up_at = now() + seconds
+    needs_token = False
     while True:
         try:
             if needs_token:  # a member expires tokens that are not used with it

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from learnetcd.ctl import shell as of_v2
+from learnetcd.ctl import shell as v2_shell
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.v3.completion import candidates
 from learnetcd.ctl.v3.programs import PROGRAMS
@@ -23,4 +23,4 @@ def shell(call: Call) -> None:
     global_flags = {**call.global_flags, "curl": True}
     program = PROGRAMS[call.program]
     execute = partial(line.execute, global_flags=global_flags, program=program)
-    of_v2.run_repl(call, execute, partial(candidates, program=program))
+    v2_shell.run_repl(call, execute, partial(candidates, program=program))

@@ -34,7 +34,8 @@ def run_command(
     command: Sequence[str], variables: Mapping[str, str], session: Session | None
 ) -> int | None:
     """Run a command and return its exit code, or None if it was stopped with its session."""
-    words, environment = [text_to_bytes(word) for word in command], {**os.environ, **variables}
+    words = [text_to_bytes(word) for word in command]
+    environment = {**os.environ, **variables}
     if session is None:
         return subprocess.run(words, env=environment, check=False).returncode
     process = subprocess.Popen(words, env=environment)
@@ -74,12 +75,12 @@ def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
 
 def list_process_tree(pid: int) -> list[int]:
     """Return a process and, on Linux, its descendants, which do a shell script's actual work."""
-    found = [pid]
+    pids = [pid]
     with suppress(OSError):  # it has just ended
         for children in Path(f"/proc/{pid}/task").glob("*/children"):
             for child in children.read_text().split():
-                found += list_process_tree(int(child))
-    return found
+                pids += list_process_tree(int(child))
+    return pids
 
 
 def send(pids: list[int], number: signal.Signals) -> None:

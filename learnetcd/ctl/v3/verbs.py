@@ -21,13 +21,15 @@ CONSISTENCY = text("consistency", "l: linearizable; s: serializable (may be stal
 def lease_verb(verb: str, usage: str, function: str, required: str, *flags: Flag) -> Verb:
     """Return a verb with one argument: the id of a lease, or its time to live."""
     argument = "<ttl>" if verb == "grant" else "<leaseID>"
-    handler, error = f"v3.commands.leases:{function}", f"lease {verb} command needs {required}"
+    handler = f"v3.commands.leases:{function}"
+    error = f"lease {verb} command needs {required}"
     return Verb(f"lease {verb}", usage, argument, handler, flags, argument_error=error)
 
 
 def member_verb(verb: str, usage: str, *flags: Flag) -> Verb:
     """Return a verb with one argument: the id of a member."""
-    handler, error = f"v3.commands.members:{verb}", "member ID is not provided"
+    handler = f"v3.commands.members:{verb}"
+    error = "member ID is not provided"
     return Verb(f"member {verb}", usage, "<memberID>", handler, flags, argument_error=error)
 
 

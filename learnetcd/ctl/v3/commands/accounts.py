@@ -85,9 +85,11 @@ def user_add(call: Call) -> None:
     name, colon, password = call.arguments[0].partition(":")
     has_password = not call.bool_flag("no-password")
     if not has_password:
-        name, password = call.arguments[0], ""
+        name = call.arguments[0]
+        password = ""
     elif call.text("new-user-password"):
-        name, password = call.arguments[0], call.text("new-user-password")
+        name = call.arguments[0]
+        password = call.text("new-user-password")
     elif not colon:
         password = prompt_new_password(call, name)
     if not name:
@@ -107,7 +109,8 @@ def user_passwd(call: Call) -> None:
 def prompt_new_password(call: Call, name: str) -> str:
     """Ask for a new password; with `--interactive=false`, read a word from stdin."""
     if not call.flags.get("interactive", True):
-        return "".join(sys.stdin.readline().split()[:1])
+        words = sys.stdin.readline().split()
+        return words[0] if words else ""
     password = prompt_password(f"Password of {name}: ")
     if not password:
         raise bad_arguments_error("empty password")
@@ -119,8 +122,8 @@ def prompt_new_password(call: Call, name: str) -> str:
 def user_delete(call: Call) -> None:
     """Delete a user."""
     (name,) = call.arguments
-    request, response = auth.AuthUserDeleteRequest(name), auth.AuthUserDeleteResponse
-    send_and_show(call, "user/delete", request, response, f"User {name} deleted")
+    request = auth.AuthUserDeleteRequest(name)
+    send_and_show(call, "user/delete", request, auth.AuthUserDeleteResponse, f"User {name} deleted")
 
 
 def user_get(call: Call) -> None:
@@ -143,9 +146,9 @@ def user_get(call: Call) -> None:
 def user_list(call: Call) -> None:
     """Show the names of all users."""
     reject_fields_format(call)
-    request, response = auth.AuthUserListRequest(), auth.AuthUserListResponse
-    result = send_request(call.client, "auth/user/list", request, response)
-    show(call, result, result.users)
+    request = auth.AuthUserListRequest()
+    response = send_request(call.client, "auth/user/list", request, auth.AuthUserListResponse)
+    show(call, response, response.users)
 
 
 def reject_fields_format(call: Call) -> None:
@@ -157,17 +160,17 @@ def reject_fields_format(call: Call) -> None:
 def user_grant_role(call: Call) -> None:
     """Give a user a role."""
     name, role = call.arguments
-    request, response = auth.AuthUserGrantRoleRequest(name, role), auth.AuthUserGrantRoleResponse
+    request = auth.AuthUserGrantRoleRequest(name, role)
     confirmation = f"Role {role} is granted to user {name}"
-    send_and_show(call, "user/grant", request, response, confirmation)
+    send_and_show(call, "user/grant", request, auth.AuthUserGrantRoleResponse, confirmation)
 
 
 def user_revoke_role(call: Call) -> None:
     """Revoke a role from a user."""
     name, role = call.arguments
-    request, response = auth.AuthUserRevokeRoleRequest(name, role), auth.AuthUserRevokeRoleResponse
+    request = auth.AuthUserRevokeRoleRequest(name, role)
     confirmation = f"Role {role} is revoked from user {name}"
-    send_and_show(call, "user/revoke", request, response, confirmation)
+    send_and_show(call, "user/revoke", request, auth.AuthUserRevokeRoleResponse, confirmation)
 
 
 # --- roles --------------------------------------------------------------------------------------
@@ -176,22 +179,22 @@ def user_revoke_role(call: Call) -> None:
 def role_add(call: Call) -> None:
     """Add a role."""
     (name,) = call.arguments
-    request, response = auth.AuthRoleAddRequest(name), auth.AuthRoleAddResponse
-    send_and_show(call, "role/add", request, response, f"Role {name} created")
+    request = auth.AuthRoleAddRequest(name)
+    send_and_show(call, "role/add", request, auth.AuthRoleAddResponse, f"Role {name} created")
 
 
 def role_delete(call: Call) -> None:
     """Delete a role."""
     (name,) = call.arguments
-    request, response = auth.AuthRoleDeleteRequest(name), auth.AuthRoleDeleteResponse
-    send_and_show(call, "role/delete", request, response, f"Role {name} deleted")
+    request = auth.AuthRoleDeleteRequest(name)
+    send_and_show(call, "role/delete", request, auth.AuthRoleDeleteResponse, f"Role {name} deleted")
 
 
 def role_list(call: Call) -> None:
     """Show the names of all roles."""
-    request, response = auth.AuthRoleListRequest(), auth.AuthRoleListResponse
-    result = send_request(call.client, "auth/role/list", request, response)
-    show(call, result, result.roles)
+    request = auth.AuthRoleListRequest()
+    response = send_request(call.client, "auth/role/list", request, auth.AuthRoleListResponse)
+    show(call, response, response.roles)
 
 
 def role_get(call: Call) -> None:
@@ -201,9 +204,9 @@ def role_get(call: Call) -> None:
 
 def show_role(call: Call, name: str) -> None:
     """Show which keys a role may access."""
-    request, response = auth.AuthRoleGetRequest(name), auth.AuthRoleGetResponse
-    result = send_request(call.client, "auth/role/get", request, response)
-    show(call, result, format_role(call, name, result.perm))
+    request = auth.AuthRoleGetRequest(name)
+    response = send_request(call.client, "auth/role/get", request, auth.AuthRoleGetResponse)
+    show(call, response, format_role(call, name, response.perm))
 
 
 def format_role(call: Call, name: str, permissions: tuple[Permission, ...]) -> Iterator[str]:
@@ -223,9 +226,10 @@ def format_range(call: Call, key: bytes, end: bytes) -> str:
     key_text = bytes_to_text(key)
     if not end:
         return key_text
-    is_prefix = end_of_prefix(key) == end and (key or not call.emulates_etcd_3_6)
-    prefix = f" (prefix {key_text})" if is_prefix else ""
-    return f"{format_interval(key_text, end)}{prefix}"
+    text = format_interval(key_text, end)
+    if end_of_prefix(key) == end and (key or not call.emulates_etcd_3_6):
+        text += f" (prefix {key_text})"
+    return text
 
 
 def format_interval(key: str, end: bytes) -> str:
@@ -265,7 +269,8 @@ def role_revoke_permission(call: Call) -> None:
 
 def key_range(call: Call, args: list[str]) -> tuple[bytes, bytes]:
     """Return the key and the range end of a permission."""
-    is_prefix, is_open = call.bool_flag("prefix"), call.bool_flag("from-key")
+    is_prefix = call.bool_flag("prefix")
+    is_open = call.bool_flag("from-key")
     if is_prefix and is_open:
         raise bad_arguments_error("--from-key and --prefix flags are mutually exclusive")
     if len(args) > 1 and (is_prefix or is_open):

@@ -56,7 +56,9 @@ LOADS = {"small": "s", "medium": "m", "large": "l", "xLarge": "xl"}
 
 WRITES_PER_SECOND = 150
 SECONDS = 60
-MAX_LATENCY_S, MAX_DEVIATION_S, MIN_THROUGHPUT_RATIO = 0.5, 0.1, 0.9
+MAX_LATENCY_S = 0.5
+MAX_DEVIATION_S = 0.1
+MIN_THROUGHPUT_RATIO = 0.9
 
 PAIRS = {"s": 10_000, "m": 100_000, "l": 1_000_000, "xl": 3_000_000}
 MEMORY = re.compile(rb"^process_resident_memory_bytes (\S+)$", re.MULTILINE)
@@ -76,23 +78,27 @@ def perf(call: Call) -> None:
     began = time.monotonic()
     due = (began + number / WRITES_PER_SECOND for number in range(WRITES_PER_SECOND * SECONDS))
     with temporary_keys(call, prefix):
-        latencies = write(call, prefix, 1024, due)
+        latencies = write(call, prefix, length=1024, due=due)
         report_performance(latencies, time.monotonic() - began)
 
 
 def report_performance(latencies: list[float], elapsed: float) -> None:
-    """Report whether the writes were fast enough, given their latencies in `latencies`."""
-    rate, slowest, deviation = len(latencies) / elapsed, max(latencies), pstdev(latencies)
+    """Report whether the writes were fast enough."""
+    rate = len(latencies) / elapsed
+    slowest = max(latencies)
+    deviation = pstdev(latencies)
     findings = {
         f"Throughput is {rate:.0f} writes/s": rate > MIN_THROUGHPUT_RATIO * WRITES_PER_SECOND,
         f"Slowest request took {slowest:f}s": slowest <= MAX_LATENCY_S,
         f"Stddev is {deviation:f}s": deviation <= MAX_DEVIATION_S,
     }
-    findings[""] = all(findings.values())
-    for finding, is_good in findings.items():
-        print_lines([f"{'PASS' if is_good else 'FAIL'}: {finding}".removesuffix(": ")])
-    if not findings[""]:
+    for finding, has_passed in findings.items():
+        verdict = "PASS" if has_passed else "FAIL"
+        print_lines([f"{verdict}: {finding}"])
+    if not all(findings.values()):
+        print_lines(["FAIL"])
         raise CommandEnded(REJECTED)
+    print_lines(["PASS"])
 
 
 # --- memory -------------------------------------------------------------------------------------
@@ -106,17 +112,17 @@ def datascale(call: Call) -> None:
     text = f"{pairs} key-value pairs, 1024 bytes per key-value, {CLIENTS} concurrent clients"
     print_lines([f"Start data scale check for work load [{text}]."])
     with temporary_keys(call, prefix):
-        write(call, prefix, 512, (0 for _ in range(pairs)))
+        write(call, prefix, length=512, due=(0 for _ in range(pairs)))
         used = (server_memory(call.client) - before) / MIB
         print_lines([f"PASS: Approximate system memory used : {used:.2f} MB."])
 
 
 def server_memory(client: EndpointClient) -> float:
     """Return the memory of the server, in bytes."""
-    found = MEMORY.search(client.send_request(Request("GET", "/metrics")).body)
-    if not found:
+    match = MEMORY.search(client.send_request(Request("GET", "/metrics")).body)
+    if not match:
         raise error("the server does not report its memory use")
-    return float(found[1])
+    return float(match[1])
 
 
 # --- writing ------------------------------------------------------------------------------------
@@ -125,10 +131,10 @@ def server_memory(client: EndpointClient) -> float:
 def requested_load_size(call: Call) -> str:
     """Return the requested load size."""
     given = call.text("load") or "s"
-    found = LOADS.get(given, given)
-    if found not in PAIRS:
+    size = LOADS.get(given, given)
+    if size not in PAIRS:
         raise error(f"unknown load option {given}", BAD_FEATURE)
-    return found
+    return size
 
 
 def require_unused_prefix(call: Call, default: str) -> bytes:

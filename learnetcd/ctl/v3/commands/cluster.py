@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain
 from typing import TypeVar
 
 from learnetcd.core.wire.rpcpb.cluster import MemberListRequest, MemberListResponse
@@ -46,16 +47,17 @@ def selected_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
     selected = call.settings.endpoints
     if call.bool_flag("cluster"):
         try:
-            urls = [
-                url for member in list_members(call.client).members for url in member.clientURLs
-            ]
+            urls: list[str] = []
+            for member in list_members(call.client).members:
+                urls += member.clientURLs
             selected = tuple(map(endpoints.parse, urls))
         except (RequestError, InvalidUrlError) as failure:
             problem = "failed to fetch endpoints from etcd cluster member list"
             raise error(f"{problem}: {failure}") from None
     for endpoint in selected:
         client = host().connect(replace(call.settings, endpoints=(endpoint,)))
-        client.headers, client.on_response = call.client.headers, call.client.on_response
+        client.headers = call.client.headers
+        client.on_response = call.client.on_response
         yield endpoint, client
 
 
@@ -65,7 +67,7 @@ def list_members(client: EndpointClient, *, linearizable: bool = False) -> Membe
     return send_request(client, "cluster/member/list", request, MemberListResponse)
 
 
-# --- their health -------------------------------------------------------------------------------
+# --- health -------------------------------------------------------------------------------------
 
 
 HEALTH = ("ENDPOINT", "HEALTH", "TOOK", "ERROR")
@@ -88,6 +90,12 @@ def health(call: Call) -> None:
         for endpoint, client in selected_endpoints(call)
     ]
     results = [check() for check in checks] if call.settings.explain else host().run_all(checks)
+    _show_health(call, results)
+    if any(result.error for result in results):
+        raise error("unhealthy cluster")
+
+
+def _show_health(call: Call, results: Sequence[Health]) -> None:
     if call.output_format == "simple":
         for result in results:
             if call.emulates_etcd_3_6 and not result.error:
@@ -99,17 +107,16 @@ def health(call: Call) -> None:
             [result.endpoint, format_value(not result.error), result.took, result.error]
             for result in results
         ]
-        fields = [field for result in results for field in health_fields(result)]
+        fields = chain.from_iterable(map(health_fields, results))
         show_rows(call, HEALTH, rows, [health_json(result) for result in results], fields)
-    if any(result.error for result in results):
-        raise error("unhealthy cluster")
 
 
 def check_health(
     endpoint: Endpoint, client: EndpointClient, *, checks_alarms: bool = False
 ) -> Health:
     """Check one endpoint."""
-    began, reason = host().now(), ""
+    began = host().now()
+    reason = ""
     try:
         send_request(client, "kv/range", RangeRequest(b"health"), RangeResponse)
     except RequestError as error:
@@ -146,16 +153,21 @@ def format_health(result: Health) -> str:
 def health_json(result: Health) -> dict[str, object]:
     """Return the health for JSON."""
     json = {"endpoint": result.endpoint, "health": not result.error, "took": result.took}
-    return json | ({"error": result.error} if result.error else {})
+    if result.error:
+        json["error"] = result.error
+    return json
 
 
 def health_fields(result: Health) -> Iterator[Field]:
     """Return the health as fields."""
-    yield from (("Endpoint", result.endpoint), ("Health", not result.error))
-    yield from (("Took", Unquoted(result.took)), ("Error", Unquoted(result.error)), EMPTY_LINE)
+    yield "Endpoint", result.endpoint
+    yield "Health", not result.error
+    yield "Took", Unquoted(result.took)
+    yield "Error", Unquoted(result.error)
+    yield EMPTY_LINE
 
 
-# --- their status -------------------------------------------------------------------------------
+# --- status -------------------------------------------------------------------------------------
 
 SINCE_3_6 = {
     "STORAGE VERSION",
@@ -199,17 +211,22 @@ def status(call: Call) -> None:
         except RequestError as error:
             print_error(f"Failed to get the status of endpoint {endpoint} ({error})\n")
             has_failed = True
-    titles = [title for title, _ in fields_for_version(call, status_cells("", StatusResponse()))]
-    rows = [
-        [cell for _, cell in fields_for_version(call, status_cells(*result))] for result in results
-    ]
-    json = [{"Endpoint": name, "Status": as_json(response)} for name, response in results]
-    fields = fields_for_version(
-        call, (field for result in results for field in status_fields(*result))
-    )
-    show_rows(call, titles, rows, null_if_empty(call, json), fields)
+    _show_statuses(call, results)
     if has_failed:
         raise CommandEnded(REJECTED)
+
+
+def _show_statuses(call: Call, results: Sequence[tuple[str, StatusResponse]]) -> None:
+    titles = [title for title, _ in fields_for_version(call, status_cells("", StatusResponse()))]
+    rows = []
+    json = []
+    fields = []
+    for endpoint, response in results:
+        cells = dict(status_cells(endpoint, response))
+        rows.append([cells[title] for title in titles])
+        json.append({"Endpoint": endpoint, "Status": as_json(response)})
+        fields += fields_for_version(call, status_fields(endpoint, response))
+    show_rows(call, titles, rows, null_if_empty(call, json), fields)
 
 
 def status_cells(endpoint: str, response: StatusResponse) -> Iterable[tuple[str, str]]:
@@ -240,17 +257,24 @@ def status_fields(endpoint: str, response: StatusResponse) -> Iterator[Field]:
     """Return the status as fields."""
     downgrade = response.downgradeInfo or DowngradeInfo()
     yield from header_fields(response.header or ResponseHeader())
-    yield from (("Version", response.version), ("StorageVersion", response.storageVersion))
-    yield from (("DBSize", response.dbSize), ("DBSizeInUse", response.dbSizeInUse))
-    yield from (("DBSizeQuota", response.dbSizeQuota), ("Leader", response.leader))
-    yield from (("IsLearner", response.isLearner), ("RaftIndex", response.raftIndex))
-    yield from (("RaftTerm", response.raftTerm), ("RaftAppliedIndex", response.raftAppliedIndex))
-    yield from (("Errors", response.errors), ("Endpoint", endpoint))
+    yield "Version", response.version
+    yield "StorageVersion", response.storageVersion
+    yield "DBSize", response.dbSize
+    yield "DBSizeInUse", response.dbSizeInUse
+    yield "DBSizeQuota", response.dbSizeQuota
+    yield "Leader", response.leader
+    yield "IsLearner", response.isLearner
+    yield "RaftIndex", response.raftIndex
+    yield "RaftTerm", response.raftTerm
+    yield "RaftAppliedIndex", response.raftAppliedIndex
+    yield "Errors", response.errors
+    yield "Endpoint", endpoint
     yield "DowngradeTargetVersion", downgrade.targetVersion
-    yield from (("DowngradeEnabled", downgrade.enabled), EMPTY_LINE)
+    yield "DowngradeEnabled", downgrade.enabled
+    yield EMPTY_LINE
 
 
-# --- their checksums ----------------------------------------------------------------------------
+# --- checksums ----------------------------------------------------------------------------------
 
 
 def hash_keys(call: Call) -> None:
@@ -263,30 +287,41 @@ def hash_keys(call: Call) -> None:
             response = host().call_grpc(client, "Maintenance/HashKV", request, HashKVResponse)
             if call.emulates_etcd_3_6 and not response.hash_revision:  # older servers omit it
                 latest = (response.header or ResponseHeader()).revision
-                response = replace(response, hash_revision=max(request.revision, 0) or latest)
+                revision = request.revision if request.revision > 0 else latest
+                response = replace(response, hash_revision=revision)
             results.append((str(endpoint), response))
         except RequestError as failure:
             print_error(f"Failed to get the hash of endpoint {endpoint} ({failure})\n")
             failed = failure
-    titles = ("ENDPOINT", "HASH", "HASH REVISION")[: 3 if call.emulates_etcd_3_6 else 2]
-    rows = [
-        [name, str(result.hash), str(result.hash_revision)][: len(titles)]
-        for name, result in results
-    ]
-    json = [{"Endpoint": name, "HashKV": as_json(response)} for name, response in results]
-    fields = fields_for_version(
-        call, (field for result in results for field in hash_fields(*result))
-    )
-    show_rows(call, titles, rows, null_if_empty(call, json), fields)
+    _show_hashes(call, results)
     if failed:
         raise error(str(failed))
+
+
+def _show_hashes(call: Call, results: Sequence[tuple[str, HashKVResponse]]) -> None:
+    titles = ["ENDPOINT", "HASH"]
+    if call.emulates_etcd_3_6:
+        titles.append("HASH REVISION")
+    rows = []
+    json = []
+    fields = []
+    for endpoint, response in results:
+        row = [endpoint, str(response.hash)]
+        if call.emulates_etcd_3_6:
+            row.append(str(response.hash_revision))
+        rows.append(row)
+        json.append({"Endpoint": endpoint, "HashKV": as_json(response)})
+        fields += fields_for_version(call, hash_fields(endpoint, response))
+    show_rows(call, titles, rows, null_if_empty(call, json), fields)
 
 
 def hash_fields(endpoint: str, response: HashKVResponse) -> Iterator[Field]:
     """Return the checksum as fields."""
     yield from header_fields(response.header or ResponseHeader())
-    yield from (("Endpoint", endpoint), ("Hash", response.hash))
-    yield from (("HashRevision", response.hash_revision), EMPTY_LINE)
+    yield "Endpoint", endpoint
+    yield "Hash", response.hash
+    yield "HashRevision", response.hash_revision
+    yield EMPTY_LINE
 
 
 # --- values -------------------------------------------------------------------------------------
@@ -297,7 +332,9 @@ def format_size(number: int) -> str:
     if number < 10:
         return f"{number} B"
     units = iter(("B", "kB", "MB", "GB", "TB", "PB", "EB"))
-    unit, scaled = next(units), float(number)
+    unit = next(units)
+    scaled = float(number)
     while scaled >= 1000:
-        unit, scaled = next(units), scaled / 1000
+        unit = next(units)
+        scaled /= 1000
     return f"{scaled:.1f} {unit}" if scaled < 10 else f"{scaled:.0f} {unit}"

@@ -103,9 +103,10 @@ def put_request(call: Call) -> PutRequest:
         )
     if keeps_value and len(call.arguments) > 1:
         raise bad_arguments_error("put command needs only 1 argument when 'ignore-value' is set")
+    value = b"" if keeps_value else read_value(call)
     return PutRequest(
         text_to_bytes(call.arguments[0]),
-        b"" if keeps_value else read_value(call),
+        value,
         lease=parse_lease_id(str(call.flags.get("lease", "0")), "bad lease ID"),
         prev_kv=call.bool_flag("prev-kv"),
         ignore_value=keeps_value,
@@ -133,7 +134,8 @@ def get_request(call: Call) -> RangeRequest:
     for kind in ("create", "mod"):
         if call.number(f"min-{kind}-rev") > call.number(f"max-{kind}-rev") > 0:
             raise error(f"--min-{kind}-rev is greater than --max-{kind}-rev", BAD_FEATURE)
-    order, target = call.text("order"), call.text("sort-by")
+    order = call.text("order")
+    target = call.text("sort-by")
     if order.upper() not in ORDERS:
         raise error(f"bad sort order {order}", BAD_FEATURE)
     if target.upper() not in TARGETS:
@@ -170,7 +172,8 @@ def delete_request(call: Call) -> DeleteRangeRequest:
 
 def key_range(call: Call, verb: str) -> tuple[bytes, bytes]:
     """Return the key and the range end of `get` or `del`."""
-    is_prefix, is_open = call.bool_flag("prefix"), call.bool_flag("from-key")
+    is_prefix = call.bool_flag("prefix")
+    is_open = call.bool_flag("from-key")
     if not call.arguments or (verb == "del" and len(call.arguments) > 2):
         raise bad_arguments_error(
             f"{verb} command needs one argument as key and an optional argument as range_end"
@@ -193,7 +196,8 @@ def select_range(call: Call, args: Sequence[str]) -> tuple[bytes, bytes]:
         return key or FIRST_KEY, end_of_prefix(key)
     if call.bool_flag("from-key"):
         return key or FIRST_KEY, OPEN_RANGE_END
-    return key, ends[0] if ends else b""
+    range_end = ends[0] if ends else b""
+    return key, range_end
 
 
 def end_of_prefix(prefix: bytes) -> bytes:
@@ -203,7 +207,7 @@ def end_of_prefix(prefix: bytes) -> bytes:
     return key_range.end_of_prefix(prefix)
 
 
-# --- what the user reads ------------------------------------------------------------------------
+# --- output -------------------------------------------------------------------------------------
 
 
 def format_response(call: Call, response: Message) -> Iterator[str]:

@@ -95,7 +95,8 @@ def run(call: Call, command: Sequence[str], held: LockResponse, lock_session: Se
             "(a longer --ttl survives longer outages)"
         )
     if exit_code > 0:
-        raise error(f"exit status {exit_code}", exit_code if call.emulates_etcd_3_6 else 1)
+        own_exit_code = exit_code if call.emulates_etcd_3_6 else 1
+        raise error(f"exit status {exit_code}", own_exit_code)
     if exit_code < 0:
         raise error(f"signal: {signal.strsignal(-exit_code)}".lower())
 
@@ -141,11 +142,13 @@ def observe(call: Call, name: bytes) -> None:
         response = RangeResponse(header, (leader,))
         show(call, response, keys.format_response(call, response))
 
-    queue, last_leader = lock_queue.read_queue(name), None
+    queue = lock_queue.read_queue(name)
+    last_leader = None
     with suppress(KeyboardInterrupt):
-        while True:  # again only if the events that are needed next were compacted
-            found = send_request(call.client, "kv/range", queue, RangeResponse)
-            candidates, header = lock_queue.Candidates(found.kvs), found.header or ResponseHeader()
+        while True:  # repeats only if the watch falls behind a compaction
+            listing = send_request(call.client, "kv/range", queue, RangeResponse)
+            candidates = lock_queue.Candidates(listing.kvs)
+            header = listing.header or ResponseHeader()
             if candidates.leader is not None and candidates.leader != last_leader:
                 last_leader = candidates.leader
                 show_leader(header, last_leader)
@@ -195,8 +198,8 @@ def read_predecessor(
     response = send_until_response(call, "kv/txn", request, TxnResponse)
     if not response.succeeded:
         raise error(expired_message)
-    found = response.responses[0].response_range or RangeResponse()
-    return response.header or ResponseHeader(), next(iter(found.kvs), None)
+    ahead = response.responses[0].response_range or RangeResponse()
+    return response.header or ResponseHeader(), next(iter(ahead.kvs), None)
 
 
 def wait_for_deletion(call: Call, predecessor: KeyValue, revision: int) -> None:

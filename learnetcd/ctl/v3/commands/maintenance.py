@@ -17,6 +17,7 @@ from contextlib import closing
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, CompactionResponse
 from learnetcd.core.wire.rpcpb.maintenance import (
     AlarmAction,
+    AlarmMember,
     AlarmRequest,
     AlarmResponse,
     DefragmentRequest,
@@ -51,20 +52,19 @@ def defragment(call: Call) -> None:
             raise error("--data-dir defragments one stopped member, so it cannot take --cluster")
         defragment_folder(folder)
         return
-    is_done = True
+    has_failed = False
     for endpoint, client in selected_endpoints(call):
-        began, problem = host().now(), None
+        began = host().now()
         try:
             send_request(client, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
         except RequestError as failure:
-            problem, is_done = failure, False
-        took = f". took {format_elapsed_time(began)}" if call.emulates_etcd_3_6 else ""
-        if problem:
-            took += "." if took else ""
-            print_error(f"Failed to defragment etcd member[{endpoint}]{took} ({problem})\n")
+            took = f". took {format_elapsed_time(began)}." if call.emulates_etcd_3_6 else ""
+            print_error(f"Failed to defragment etcd member[{endpoint}]{took} ({failure})\n")
+            has_failed = True
         else:
+            took = f". took {format_elapsed_time(began)}" if call.emulates_etcd_3_6 else ""
             print_lines([f"Finished defragmenting etcd member[{endpoint}]{took}"])
-    if not is_done:
+    if has_failed:
         raise CommandEnded(REJECTED)
 
 
@@ -102,13 +102,10 @@ def list_alarms(call: Call) -> None:
 
 def disarm(call: Call) -> None:
     """Disarm all alarms, and print them."""
-    disarmed = [
-        alarm
-        for active in send_alarm_request(call, AlarmRequest()).alarms
-        for alarm in send_alarm_request(
-            call, AlarmRequest(AlarmAction.DEACTIVATE, active.memberID, active.alarm)
-        ).alarms
-    ]
+    disarmed: list[AlarmMember] = []
+    for active in send_alarm_request(call, AlarmRequest()).alarms:
+        request = AlarmRequest(AlarmAction.DEACTIVATE, active.memberID, active.alarm)
+        disarmed += send_alarm_request(call, request).alarms
     show_alarms(call, AlarmResponse(alarms=tuple(disarmed)))
 
 

@@ -51,7 +51,8 @@ HEADER = ("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER")
 def show_members(call: Call) -> None:
     """Show the members."""
     # etcdctl 3.4 has no linearizable member list.
-    is_local = is_serializable(call, default="l" if call.emulates_etcd_3_6 else "s")
+    default_consistency = "l" if call.emulates_etcd_3_6 else "s"
+    is_local = is_serializable(call, default_consistency)
     response = list_members(call.client, linearizable=not is_local)
     rows = [row(member) for member in response.members]
     if call.output_format == "table":
@@ -68,16 +69,17 @@ def with_hex_ids(response: MemberListResponse) -> dict[str, object]:
     """
     header = response.header or ResponseHeader()
     ids = {"cluster_id": f"{header.cluster_id:x}", "member_id": f"{header.member_id:x}"}
-    always = {"ID": "", "name": "", "peerURLs": None, "clientURLs": None}
-    members = [always | as_json(member) | {"ID": f"{member.ID:x}"} for member in response.members]
+    defaults = {"ID": "", "name": "", "peerURLs": None, "clientURLs": None}
+    members = [defaults | as_json(member) | {"ID": f"{member.ID:x}"} for member in response.members]
     return {"header": {**ids, "raft_term": header.raft_term}, "members": members}
 
 
 def row(member: Member) -> list[str]:
     """Return a member as cells."""
+    status = "started" if member.name else "unstarted"
     return [
         f"{member.ID:x}",
-        "started" if member.name else "unstarted",
+        status,
         member.name,
         ",".join(member.peerURLs),
         ",".join(member.clientURLs),
@@ -90,15 +92,16 @@ def row(member: Member) -> list[str]:
 
 def add(call: Call) -> None:
     """Add a member, and print the settings needed to start it."""
-    name, urls = member_name(call), peer_urls(call)
+    name = member_name(call)
+    urls = peer_urls(call)
     request = MemberAddRequest(urls, isLearner=call.bool_flag("learner"))
     response = send_request(call.client, "cluster/member/add", request, MemberAddResponse)
     new = response.member or Member()
-    cluster = ",".join(
-        f"{name if member.ID == new.ID else member.name}={url}"
-        for member in response.members
-        for url in member.peerURLs
-    )
+    peers = []
+    for member in response.members:
+        peer_name = name if member.ID == new.ID else member.name
+        peers += [f"{peer_name}={url}" for url in member.peerURLs]
+    cluster = ",".join(peers)
     change = "added as learner to" if new.isLearner and call.emulates_etcd_3_6 else "added to"
     lines = [
         format_change(new.ID, change, response.header),

@@ -64,7 +64,8 @@ def make_mirror(call: Call) -> None:
     batch_size = int(call.flags.get("max-txn-ops", MAX_TXN_OPERATIONS))
     if batch_size < 1:
         raise bad_arguments_error(f"--max-txn-ops must be positive, not {batch_size}")
-    dest_prefix = b"" if is_at_the_root else dest_prefix or prefix
+    if not dest_prefix and not is_at_the_root:
+        dest_prefix = prefix
     mirror = Mirror(destination_client(call), prefix, dest_prefix, batch_size=batch_size)
     has_ended = threading.Event()
     threading.Thread(target=mirror.report_progress, args=(has_ended,), daemon=True).start()
@@ -86,10 +87,12 @@ def copy_and_follow(call: Call, mirror: Mirror) -> None:
     for response in watch_command.watch_responses(call, request):
         if response.canceled:
             raise error(watch_command.cancel_reason(response))
-        for _, events in groupby(
-            response.events, lambda event: (event.kv or KeyValue()).mod_revision
-        ):
+        for _, events in groupby(response.events, _revision_of):
             mirror.apply_events(list(events))
+
+
+def _revision_of(event: Event) -> int:
+    return event.kv.mod_revision if event.kv else 0
 
 
 def destination_client(call: Call) -> EndpointClient:
@@ -117,7 +120,8 @@ def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
     revision = 0
     while True:
         response = send_request(client, "kv/range", request, RangeResponse)
-        revision = revision or (response.header or ResponseHeader()).revision
+        if not revision:
+            revision = (response.header or ResponseHeader()).revision
         for kv in response.kvs:
             mirror.apply_events([Event(EventType.PUT, kv)])
         if not response.more:

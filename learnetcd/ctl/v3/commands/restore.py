@@ -31,7 +31,7 @@ from learnetcd.core.raft.entry import HardState, Snapshot, StoredState
 from learnetcd.core.store.store import Store
 from learnetcd.core.wire.rpcpb.errors import RpcError
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
-from learnetcd.ctl import restore as of_v2
+from learnetcd.ctl import restore as v2_restore
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.failures import print_error
 from learnetcd.ctl.files.snapshot_file import (
@@ -71,17 +71,20 @@ def restore(call: Call) -> None:
         raise error(f'data-dir "{folder}" exists')
     if files.exists(folder) and not is_empty_directory(folder):
         raise error(f'data-dir "{folder}" not empty or could not be read')
-    _, _, local_member, members, database = plan_restore(call)
-    ids = tuple(sorted(member.id for member in members))
+    plan = plan_restore(call)
+    ids = tuple(sorted(member.id for member in plan.members))
     last = len(ids)
     snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
     initial_state = StoredState(snapshot, HardState(1, 0, last))
     with staged(Directory(folder, call.text("wal-dir"))) as draft:
-        of_v2.write(files, draft, local_member, members, initial_state, database)
+        v2_restore.write(
+            files, draft, plan.local_member, plan.members, initial_state, plan.database
+        )
 
 
 def _target_folder(call: Call) -> str:
-    return call.text("data-dir") or f"{call.text('name') or of_v2.NAME}.etcd"
+    name = call.text("name") or v2_restore.NAME
+    return call.text("data-dir") or f"{name}.etcd"
 
 
 def plan_restore(call: Call, *, is_lenient: bool = True) -> RestorePlan:
@@ -90,18 +93,19 @@ def plan_restore(call: Call, *, is_lenient: bool = True) -> RestorePlan:
     Differs: if `is_lenient`, the default list has this member's name, and its URL is the default
     for `--initial-advertise-peer-urls`. etcd's defaults do not depend on the other flags.
     """
-    name = call.text("name") or of_v2.NAME
-    token = call.text("initial-cluster-token") or of_v2.TOKEN
-    members = of_v2.parse_initial_cluster(
-        call.text("initial-cluster") or f"{name if is_lenient else of_v2.NAME}={of_v2.PEER_URL}",
-        token,
-    )
+    name = call.text("name") or v2_restore.NAME
+    token = call.text("initial-cluster-token") or v2_restore.TOKEN
+    default_name = name if is_lenient else v2_restore.NAME
+    initial_cluster = call.text("initial-cluster") or f"{default_name}={v2_restore.PEER_URL}"
+    members = v2_restore.parse_initial_cluster(initial_cluster, token)
     local_member = next((member for member in members if member.name == name), None)
     if local_member is None:
         raise error(f'couldn\'t find local name "{name}" in the initial cluster configuration')
-    urls = call.text("initial-advertise-peer-urls") or ("" if is_lenient else of_v2.PEER_URL)
+    urls = call.text("initial-advertise-peer-urls")
+    if not urls and not is_lenient:
+        urls = v2_restore.PEER_URL
     if urls and sorted(urls.split(",")) != sorted(local_member.peer_urls):
-        entry = of_v2.format_member(local_member)
+        entry = v2_restore.format_member(local_member)
         raise error(
             f"--initial-cluster has {entry} but missing from --initial-advertise-peer-urls={urls}"
         )
@@ -137,17 +141,27 @@ def read_snapshot(path: str, request: RangeRequest) -> RangeResponse:
 
 def hash_keys(call: Call) -> None:
     """Serve `etcdutl hashkv`, whose hash equals that of `endpoint hashkv` for the same history."""
-    path, revision = call.arguments[0], max(call.number("rev"), 0)
+    path = call.arguments[0]
+    revision = max(call.number("rev"), 0)
     store = load_store(path, read_database(path, verifies_hash=False))
     try:
         response = hash_kv(store.keys, revision)
     except RpcError as rejection:
         raise error(rejection.status.message) from None
-    values = (response.hash, revision or store.revision, response.compact_revision)
-    names = ("Hash", "Hash revision", "Compact revision")
-    json = dict(zip(("hash", "hashRevision", "compactRevision"), values, strict=True))
-    titles = [name.upper() for name in names]
-    show_rows(call, titles, [list(map(str, values))], json, zip(names, values, strict=True))
+    hash_revision = revision or store.revision
+    fields = {
+        "Hash": response.hash,
+        "Hash revision": hash_revision,
+        "Compact revision": response.compact_revision,
+    }
+    json = {
+        "hash": response.hash,
+        "hashRevision": hash_revision,
+        "compactRevision": response.compact_revision,
+    }
+    titles = [name.upper() for name in fields]
+    row = [str(value) for value in fields.values()]
+    show_rows(call, titles, [row], json, fields.items())
 
 
 def load_store(path: str, database: bytes) -> Mvcc:

@@ -51,7 +51,8 @@ def save(call: Call) -> None:
     check_one_endpoint(call)
     if not path or (os.path.exists(path) and not os.path.isfile(path)):
         raise error(f'"{path}" is not a regular file: name a file such as backup.db', INTERRUPTED)
-    files, part = RealFiles(), f"{path}.part"
+    files = RealFiles()
+    part = f"{path}.part"
     try:
         with clean_up_on_sigterm(), open_part(part) as file:
             version = receive(call, file)
@@ -104,14 +105,16 @@ def open_part(part: str) -> Iterator[File]:
 def receive(call: Call, file: File) -> str:
     """Write each chunk, the last being the checksum, and return the member's storage version."""
     limit_s = call.settings.total_timeout if "command-timeout" in call.global_flags else 0
-    checksum, last = sha256(), SnapshotResponse()
+    idle_s = 0 if limit_s else STALL_S
+    checksum = sha256()
+    last = SnapshotResponse()
     for response in stream_responses(
         call.client,
         "maintenance/snapshot",
         SnapshotRequest(),
         SnapshotResponse,
         limit_s=limit_s,
-        idle_s=0 if limit_s else STALL_S,
+        idle_s=idle_s,
     ):
         checksum.update(last.blob)
         last = response
@@ -135,26 +138,26 @@ def status(call: Call) -> None:
         reader = check_structure(file)
         if problem := checksum_error(file):
             raise error(problem)
-        found = {
-            "hash": reader.hash(),
-            "revision": revision(reader),
-            "totalKey": count_keys(reader)
-            if call.emulates_etcd_3_6
-            else sum(1 for _ in records(reader)),
-            "totalSize": reader.size,
-        }
+        checksum = reader.hash()
+        last_revision = revision(reader)
+        keys = count_keys(reader) if call.emulates_etcd_3_6 else sum(1 for _ in records(reader))
+        size = reader.size
         version = storage_version(reader)
         if not has_checksum(file):
             print_error(f"Warning: {path} has no checksum, so only its structure was checked.\n")
-    row = [f"{found['hash']:x}", *map(str, (found["revision"], found["totalKey"]))]
-    row.append(format_size(found["totalSize"]))
-    fields = zip(("Hash", "Revision", "Keys", "Size"), found.values(), strict=True)
+    row = [f"{checksum:x}", str(last_revision), str(keys), format_size(size)]
+    json = {"hash": checksum, "revision": last_revision, "totalKey": keys, "totalSize": size}
+    fields = [("Hash", checksum), ("Revision", last_revision), ("Keys", keys), ("Size", size)]
     if call.emulates_etcd_3_6:
-        json = {**found, "version": version}
-        all_fields = [*fields, ("Version", Unquoted(version))]
-        show_rows(call, (*HEADER, "VERSION"), [[*row, version]], json, all_fields)
+        show_rows(
+            call,
+            header=[*HEADER, "VERSION"],
+            rows=[[*row, version]],
+            json={**json, "version": version},
+            fields=[*fields, ("Version", Unquoted(version))],
+        )
     else:
-        show_rows(call, HEADER, [row], found, fields)
+        show_rows(call, HEADER, [row], json, fields)
 
 
 def count_keys(reader: ReadTransaction) -> int:
@@ -162,7 +165,11 @@ def count_keys(reader: ReadTransaction) -> int:
     keys: set[bytes] = set()
     for stored_revision, value in reader.bucket(buckets.KEY).items():
         _, is_tombstone = read_revision(stored_revision)
-        (keys.discard if is_tombstone else keys.add)(KeyValue.decode(value).key)
+        key = KeyValue.decode(value).key
+        if is_tombstone:
+            keys.discard(key)
+        else:
+            keys.add(key)
     return len(keys)
 
 

@@ -59,17 +59,16 @@ def txn(call: Call) -> None:
     if call.arguments:
         raise bad_arguments_error("txn command does not accept argument")
     conditions = tuple(parse_condition(line) for line in read_section(call, "compares:"))
-    success, failure = (
-        tuple(
-            parse_operation(call, line)
-            for line in read_section(call, f"{which} requests (get, put, del):")
-        )
-        for which in ("success", "failure")
-    )
-    response = send_request(
-        call.client, "kv/txn", TxnRequest(conditions, success, failure), TxnResponse
-    )
+    success = _read_operations(call, "success")
+    failure = _read_operations(call, "failure")
+    request = TxnRequest(conditions, success, failure)
+    response = send_request(call.client, "kv/txn", request, TxnResponse)
     show(call, response, format_response(call, response))
+
+
+def _read_operations(call: Call, branch: str) -> tuple[RequestOp, ...]:
+    lines = read_section(call, f"{branch} requests (get, put, del):")
+    return tuple(parse_operation(call, line) for line in lines)
 
 
 def read_section(call: Call, prompt: str) -> Iterator[str]:
@@ -103,7 +102,8 @@ def parse_condition(line: str) -> Compare:
     if not match:
         raise error(f"malformed comparison: {line}", BAD_INPUT)
     target, key, operator, text = match.groups()
-    result, key_bytes = RESULTS[operator], unescape(key)
+    result = RESULTS[operator]
+    key_bytes = unescape(key)
     try:
         match target:
             case "ver" | "version":

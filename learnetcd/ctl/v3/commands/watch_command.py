@@ -10,7 +10,7 @@ It therefore misses no events unless that revision has been compacted.
 With `--interactive`, each line of stdin, such as `watch --prefix /jobs/`, begins another watch.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/watch_command.go; clientv3/watch.go.
-Left out: the line `progress`, which asks how far the store is.
+Left out: the interactive `progress` command, which requests the store's current revision.
 """
 
 from __future__ import annotations
@@ -51,8 +51,9 @@ def watch(call: Call) -> None:
         elif not response.events:
             print_lines([f"progress notify: {(response.header or ResponseHeader()).revision}"])
         show(call, response, format_events(call, response), watch_json(response))
-        for event in response.events if command else ():
-            run(command, event, response)
+        if command:
+            for event in response.events:
+                run(command, event, response)
         if response.canceled:
             raise error("watch is canceled by the server", INTERRUPTED)
 
@@ -81,20 +82,23 @@ def watch_interactively(call: Call) -> NoReturn:
 
 def split_keys_and_command(arguments: Sequence[str]) -> tuple[Sequence[str], Sequence[str]]:
     """Split the arguments at `--` into the keys and the command. Variables may name the keys."""
-    args, command = arguments, arguments[:0]
+    args = arguments
+    command: Sequence[str] = []
     if "--" in arguments:
-        at = list(arguments).index("--")
-        args, command = arguments[:at], arguments[at + 1 :]
+        separator = list(arguments).index("--")
+        args = arguments[:separator]
+        command = arguments[separator + 1 :]
         if not command:
             raise bad_arguments_error(
                 "bad number of arguments (found separator --, but no commands)"
             )
-    from_environment = [
-        host().environment.get(f"ETCDCTL_WATCH_{name}", "") for name in ("KEY", "RANGE_END")
-    ]
-    if args and from_environment[0]:
+    key = host().environment.get("ETCDCTL_WATCH_KEY", "")
+    range_end = host().environment.get("ETCDCTL_WATCH_RANGE_END", "")
+    if args and key:
         raise bad_arguments_error("bad number of arguments (found conflicting environment key)")
-    return args or [name for name in from_environment if name], command
+    if not args:
+        args = [value for value in (key, range_end) if value]
+    return args, command
 
 
 def create_request(call: Call, args: Sequence[str]) -> WatchCreateRequest:
@@ -144,7 +148,7 @@ def next_revision(request: WatchCreateRequest, response: WatchResponse) -> int:
     return request.start_revision
 
 
-# --- what the user reads ------------------------------------------------------------------------
+# --- output -------------------------------------------------------------------------------------
 
 
 def format_events(call: Call, response: WatchResponse) -> Iterator[str]:
