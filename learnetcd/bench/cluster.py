@@ -94,12 +94,12 @@ class Cluster:
         raise AssertionError("there is no leader")
 
     def kill(self, position: int) -> None:
-        """SIGKILL."""
+        """Kill a member with SIGKILL."""
         self.servers[position].process.kill()
         self.servers[position].process.wait()
 
     def restart(self, position: int) -> None:
-        """Start it again."""
+        """Restart a member on its data directory."""
         self.servers[position] = self._start(self._members[position])
 
     def wait_for(self, position: int, key: str) -> None:
@@ -148,9 +148,8 @@ def request_json(
 
 def put(port: int, key: str) -> None:
     """Write a key."""
-    assert request_json(port, f"/v2/keys{key}", "PUT", "value=1") is not None, (
-        "a write was not answered"
-    )
+    response = request_json(port, f"/v2/keys{key}", "PUT", "value=1")
+    assert response is not None, "a write was not answered"
 
 
 # -- the figures ---------------------------------------------------------------------------------
@@ -158,16 +157,16 @@ def put(port: int, key: str) -> None:
 
 def measure_idle_cpu(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     """The CPU time of three members without requests."""
-    clusters = (ours, etcd)
-    before = [cluster.cpu_seconds for cluster in clusters]
+    ours_before = ours.cpu_seconds
+    etcd_before = etcd.cpu_seconds
     time.sleep(IDLE_S)
-    after = [cluster.cpu_seconds for cluster in clusters]
-    used = [(now - then) / IDLE_S for now, then in zip(after, before, strict=True)]
+    our_percent = 100 * (ours.cpu_seconds - ours_before) / IDLE_S
+    etcd_percent = 100 * (etcd.cpu_seconds - etcd_before) / IDLE_S
     yield Figure(
         "Three idle members",
-        f"{100 * used[0]:.1f} %",
-        f"of one core in total; etcd: {100 * used[1]:.1f} %",
-        missed_goal=at_most(100 * used[0], MAX_IDLE_CPU_PERCENT, "%"),
+        f"{our_percent:.1f} %",
+        f"of one core in total; etcd: {etcd_percent:.1f} %",
+        missed_goal=at_most(our_percent, MAX_IDLE_CPU_PERCENT, "%"),
     )
 
 
@@ -177,10 +176,9 @@ def measure_puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     for _ in range(ROUNDS):
         for cluster in (ours, etcd):
             samples[cluster.name].append(measure_round(cluster))
-    mine, theirs = samples[ours.name], samples[etcd.name]
     name = f"PUT, {CONNECTIONS} connections: writes per second"
     details = f"at the leader, median of {ROUNDS} rounds"
-    yield compare_throughput(name, details, mine, theirs, MIN_PUT_RATIO)
+    yield compare_throughput(name, details, samples[ours.name], samples[etcd.name], MIN_PUT_RATIO)
     for cluster in (ours, etcd):
         rates = samples[cluster.name]
         yield Figure(
@@ -201,12 +199,13 @@ def measure_round(cluster: Cluster) -> Throughput:
 
 def measure_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     """Measure how long a member takes to catch up after missing many writes."""
-    mine, theirs = seconds_to_catch_up(ours), seconds_to_catch_up(etcd)
+    ours_s = seconds_to_catch_up(ours)
+    etcd_s = seconds_to_catch_up(etcd)
     yield Figure(
         f"Catching up on {MISSED_WRITES:,} missed writes",
-        f"{mine:.1f} s",
-        f"after a restart; {mine / theirs:.1f} x etcd's {theirs:.1f} s",
-        missed_goal=at_most(mine, MAX_CATCH_UP_S, "s"),
+        f"{ours_s:.1f} s",
+        f"after a restart; {ours_s / etcd_s:.1f} x etcd's {etcd_s:.1f} s",
+        missed_goal=at_most(ours_s, MAX_CATCH_UP_S, "s"),
     )
 
 
@@ -218,9 +217,8 @@ def seconds_to_catch_up(cluster: Cluster) -> float:
     cluster.servers[lagging].process.wait()
     written = 0.0
     while written < MISSED_WRITES:
-        written += (
-            ROUND_S * measure_rate(cluster.servers[leader], "PUT", ROUND_S, CONNECTIONS).per_second
-        )
+        throughput = measure_rate(cluster.servers[leader], "PUT", ROUND_S, CONNECTIONS)
+        written += ROUND_S * throughput.per_second
     put(cluster.servers[leader].port, "/last")
     began = time.monotonic()
     cluster.restart(lagging)
@@ -234,13 +232,14 @@ def measure_failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figu
     for number in range(kills):
         for cluster in (ours, etcd):
             gaps[cluster.name].append(measure_failover(cluster, f"/kill{number}"))
-    mine, theirs = median(gaps[ours.name]), median(gaps[etcd.name])
+    ours_s = median(gaps[ours.name])
+    etcd_s = median(gaps[etcd.name])
     yield Figure(
         "Failover until the next write, etcd = 1",
-        f"{mine / theirs:.2f} x",
-        f"median of {kills} kills each; ours {mine:.2f} s, etcd {theirs:.2f} s",
-        True,
-        at_most(mine / theirs, MAX_FAILOVER_RATIO, "x"),
+        f"{ours_s / etcd_s:.2f} x",
+        f"median of {kills} kills each; ours {ours_s:.2f} s, etcd {etcd_s:.2f} s",
+        is_ratio=True,
+        missed_goal=at_most(ours_s / etcd_s, MAX_FAILOVER_RATIO, "x"),
     )
 
 

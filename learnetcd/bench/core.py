@@ -93,9 +93,8 @@ class BusyCluster:
 def elect(world: World) -> None:
     """Make S1 the leader."""
     world.decide(Campaign(1))
-    assert schedule.run(world, until=lambda now: leader_of_latest_term(now) == 1), (
-        "S1 was not elected"
-    )
+    is_elected = schedule.run(world, until=lambda now: leader_of_latest_term(now) == 1)
+    assert is_elected, "S1 was not elected"
 
 
 def next_busy_decision(world: World) -> Decision:
@@ -133,8 +132,12 @@ def measure_rates() -> Iterator[Figure]:
     rounds = [[steps / make().run_steps(steps) for make in kinds] for _ in range(ROUNDS)]
     bare, checked, local, full = map(median, zip(*rounds, strict=True))
     details = f"three members, one process; median of {ROUNDS} rounds of {steps:,} events"
-    yield Figure("Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, True)
-    yield Figure("Cost of all invariants and trace events", f"{bare / full:.2f} x", details, True)
+    yield Figure(
+        "Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, is_ratio=True
+    )
+    yield Figure(
+        "Cost of all invariants and trace events", f"{bare / full:.2f} x", details, is_ratio=True
+    )
     yield Figure("Events per second, without invariants", f"{bare:,.0f}", details)
     yield Figure(
         "... with the cluster-wide invariants",
@@ -153,8 +156,11 @@ def measure_rates() -> Iterator[Figure]:
 
 def measure_long_run_cost() -> Iterator[Figure]:
     """Whether an event costs more in a long run with a long log."""
-    short, block, blocks = 20_000, 500, 20
-    early, late = BusyCluster(checker=InvariantChecker()), BusyCluster(checker=InvariantChecker())
+    short = 20_000
+    block = 500
+    blocks = 20
+    early = BusyCluster(checker=InvariantChecker())
+    late = BusyCluster(checker=InvariantChecker())
     early.run_steps(short - block * blocks)
     late.run_steps(10 * short - block * blocks)
     # Alternate, so that changes in machine load affect both equally.
@@ -167,14 +173,15 @@ def measure_long_run_cost() -> Iterator[Figure]:
         "Cost of an event in a run ten times as long",
         f"{ratio:.2f} x",
         details,
-        True,
-        at_most(ratio, 1.1, "x"),
+        is_ratio=True,
+        missed_goal=at_most(ratio, 1.1, "x"),
     )
 
 
 def measure_seek() -> Iterator[Figure]:
     """How long it takes to go to any moment of a long run."""
-    steps, seeks = 100_000, 60
+    steps = 100_000
+    seeks = 60
     timeline = long_timeline(steps)
     gc.collect()  # a full collection that building the run has made due is not a cost of seeking
     durations: list[float] = []
@@ -208,8 +215,8 @@ def measure_memory() -> Iterator[Figure]:
         "Memory per event that can be rewound to",
         f"{bytes_per_event:.0f} bytes",
         details,
-        True,
-        goal,
+        is_ratio=True,
+        missed_goal=goal,
     )
 
 
@@ -226,13 +233,17 @@ def measure_determinism(seeds: int) -> Iterator[Figure]:
     """Whether a seed gives the same run twice."""
     same = 0
     for seed in range(1, seeds + 1):
-        first, second = (short_run_digest(seed) for _ in range(2))
-        same += first == second
+        first = short_run_digest(seed)
+        second = short_run_digest(seed)
+        if first == second:
+            same += 1
     details = (
         "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` sets their number"
     )
     goal = "" if same >= seeds else "all"
-    yield Figure("Same seed, same digest", f"{same:,} of {seeds:,}", details, True, goal)
+    yield Figure(
+        "Same seed, same digest", f"{same:,} of {seeds:,}", details, is_ratio=True, missed_goal=goal
+    )
 
 
 def short_run_digest(seed: int) -> str:
@@ -242,7 +253,7 @@ def short_run_digest(seed: int) -> str:
     return run_plan(plan).world.digest()
 
 
-# -- the peer ------------------------------------------------------------------------------------
+# -- PySyncObj -----------------------------------------------------------------------------------
 
 WRITES = 2_000
 
@@ -268,7 +279,9 @@ def compare_with_pysyncobj() -> Iterator[Figure]:
             yield Figure(
                 "... with PySyncObj", f"{theirs:,.0f}", f"{details}; loopback sockets, no disk"
             )
-            yield Figure(f"Writes per second, {label}, PySyncObj = 1", value, details, True)
+            yield Figure(
+                f"Writes per second, {label}, PySyncObj = 1", value, details, is_ratio=True
+            )
 
 
 def time_learnetcd_writes(batch_size: int) -> float:
@@ -280,7 +293,8 @@ def time_learnetcd_writes(batch_size: int) -> float:
         for _ in range(batch_size):
             request_id = world.clients.last_id + 1
             world.decide(Submit(1, request_id, KeyRequest(Method.PUT, "/k", str(request_id))))
-        assert schedule.run(world, until=lambda now: not now.member(1).waiting), "somebody waits"
+        is_idle = schedule.run(world, until=lambda now: not now.member(1).waiting)
+        assert is_idle, "somebody waits"
     seconds = time.process_time() - began
     responses = [record.answer for record in world.clients.values()]
     done = sum(response is not None and response.outcome is Outcome.DONE for response in responses)
@@ -298,10 +312,10 @@ def time_pysyncobj_writes(batch_size: int) -> float:
     )
     addresses = [f"127.0.0.1:{port}" for port in free_ports(len(MEMBERS))]
     counters = [counter() for _ in addresses]
-    members = [
-        pysyncobj.SyncObj(me, [a for a in addresses if a != me], conf=options, consumers=[mine])
-        for me, mine in zip(addresses, counters, strict=True)
-    ]
+    members = []
+    for address, consumer in zip(addresses, counters, strict=True):
+        peers = [peer for peer in addresses if peer != address]
+        members.append(pysyncobj.SyncObj(address, peers, conf=options, consumers=[consumer]))
     try:
         tick_until(members, lambda: any(member._isLeader() for member in members))
         tick_until(members, lambda: all(member.isReady() for member in members))

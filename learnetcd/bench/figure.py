@@ -40,7 +40,9 @@ def measure(parts: Iterable[Part]) -> int:
         for name, part in parts:
             with collect_failures(failed, name):
                 result = part()
-                for figure in (result,) if isinstance(result, Figure) else result:
+                if isinstance(result, Figure):
+                    result = [result]
+                for figure in result:
                     figures.append(figure)  # keep the figures from before a failure
     print_table(figures)
     for sentence in failed:

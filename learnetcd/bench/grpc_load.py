@@ -38,14 +38,23 @@ CALLS: dict[str, Callable[[bytes], Message]] = {
     "Watch/Watch": lambda key: WatchRequest(WatchCreateRequest(key)),
 }
 WATCHERS_PER_CONNECTION = 100
-"""The number of watchers per connection."""
 PREPARED_CALLS = 1000
 TABLE_SIZE = 4096
 """The default size of HPACK's table, in bytes."""
 
-DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
+FRAME_HEADER_BYTES = 9
+
+# Frame types
+DATA = 0
+HEADERS = 1
+SETTINGS = 4
+PING = 6
+WINDOW_UPDATE = 8
+
+# Frame flags
 END_STREAM = ACK = 1
 END_HEADERS = 4
+
 INITIAL_WINDOW_SIZE = 4
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 WINDOW = pack(">I", (1 << 31) - 1 - 65_535)
@@ -74,10 +83,11 @@ def header_blocks(method: str, has_deadline: bool) -> tuple[bytes, ...]:
         ("content-type", "application/grpc"),
         ("te", "trailers"),
     ]
-    timeouts = (("grpc-timeout", f"{59_999_999 - number}u") for number in range(PREPARED_CALLS))
-    return tuple(
-        encoder.encode([*headers, timeout] if has_deadline else headers) for timeout in timeouts
-    )
+    blocks = []
+    for number in range(PREPARED_CALLS):
+        timeout = [("grpc-timeout", f"{59_999_999 - number}u")] if has_deadline else []
+        blocks.append(encoder.encode(headers + timeout))
+    return tuple(blocks)
 
 
 class Client:
@@ -94,32 +104,37 @@ class Client:
         self._headers = cycle(header_blocks(method, bool(deadline)))
         self._stream = -1
         self._unread = b""
-        assert list(self.frames()), "the server greets, too"
+        server_preface = list(self.frames())
+        assert server_preface, "the server greets, too"
 
     def call(self, *, end_stream: bool = True) -> None:
         """Start the next call. `end_stream` means that it consists of a single request."""
-        self._stream += 2
+        self._stream += 2  # a client's streams have odd IDs
+        flags = END_STREAM if end_stream else 0
         self.socket.sendall(
             frame(HEADERS, END_HEADERS, self._stream, next(self._headers))
-            + frame(DATA, END_STREAM if end_stream else 0, self._stream, self._message)
+            + frame(DATA, flags, self._stream, self._message)
         )
 
     def frames(self) -> Iterator[tuple[int, int]]:
         """Read the available frames, and return the type and flags of each."""
         data = self.socket.recv(1 << 18)
         assert data, "the server has closed the connection"
-        data, at = self._unread + data, 0
-        while len(data) >= at + 9:
-            length = unpack_from(">I", data, at)[0] >> 8
-            if len(data) < at + 9 + length:
+        data = self._unread + data
+        start = 0
+        while len(data) >= start + FRAME_HEADER_BYTES:
+            length_and_kind, flags = unpack_from(">IB", data, start)
+            length = length_and_kind >> 8
+            kind = length_and_kind & 0xFF
+            end = start + FRAME_HEADER_BYTES + length
+            if len(data) < end:
                 break
-            kind, flags = data[at + 3], data[at + 4]
             if kind in (SETTINGS, PING) and not flags & ACK:
-                content = data[at + 9 : at + 9 + length] if kind == PING else b""
+                content = data[end - length : end] if kind == PING else b""
                 self.socket.sendall(frame(kind, ACK, 0, content))
             yield kind, flags
-            at += 9 + length
-        self._unread = data[at:]
+            start = end
+        self._unread = data[start:]
 
 
 def send_requests(port: int, method: str, key: str, seconds: float, connections: int) -> None:
@@ -135,8 +150,9 @@ def send_requests(port: int, method: str, key: str, seconds: float, connections:
     while (now := time.perf_counter()) < began + seconds:
         for ready, _ in selector.select(TIMEOUT_S):
             for kind, flags in ready.data.frames():
-                messages += kind == DATA
-                if kind == HEADERS and flags & END_STREAM:
+                if kind == DATA:
+                    messages += 1
+                elif kind == HEADERS and flags & END_STREAM:
                     responses += 1
                     assert messages >= responses, "a request was refused"
                     ready.data.call()
@@ -179,18 +195,26 @@ def read_range(port: int, request: RangeRequest) -> None:
     """Read keys once, however many there are."""
     client = Client(port, "KV/Range", "", request)
     client.call()
-    pieces, is_done = 0, False
+    has_data = False
+    is_done = False
     while not is_done:
         for kind, flags in client.frames():
-            pieces += kind == DATA
-            is_done |= kind == HEADERS and bool(flags & END_STREAM)
+            if kind == DATA:
+                has_data = True
+            elif kind == HEADERS and flags & END_STREAM:
+                is_done = True
     client.socket.close()
-    assert pieces, "the request was refused"
+    assert has_data, "the request was refused"
+
+
+def _main(mode: str, port: str, *args: str) -> None:
+    if mode == "ask":
+        method, key, seconds, connections = args
+        send_requests(int(port), method, key, float(seconds), int(connections))
+    else:
+        key, watchers = args
+        watch(int(port), key, int(watchers))
 
 
 if __name__ == "__main__":
-    _, mode, port, *rest = sys.argv
-    if mode == "ask":
-        send_requests(int(port), rest[0], rest[1], float(rest[2]), int(rest[3]))
-    else:
-        watch(int(port), rest[0], int(rest[1]))
+    _main(*sys.argv[1:])

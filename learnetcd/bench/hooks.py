@@ -24,9 +24,9 @@ def measure_rates() -> Iterator[Figure]:
     details = f"a put every 500 ms, a hook on EntryCommitted; median of {ROUNDS} rounds"
     ratio = median(relative_rate(events.EntryCommitted) for _ in range(ROUNDS))
     name = "Cluster with one hook, traced simulator = 1"
-    yield Figure(name, f"{ratio:.2f} x", details, True, at_least(ratio, 0.7))
+    yield Figure(name, f"{ratio:.2f} x", details, is_ratio=True, missed_goal=at_least(ratio, 0.7))
     ratio = median(relative_rate(events.Event) for _ in range(ROUNDS))
-    yield Figure("... with a hook on every event", f"{ratio:.2f} x", "the same run", True)
+    yield Figure("... with a hook on every event", f"{ratio:.2f} x", "the same run", is_ratio=True)
 
 
 def relative_rate(event_type: type[events.Event]) -> float:
@@ -66,7 +66,9 @@ def measure_many_runs() -> Iterator[Figure]:
     before = count_objects()
     run_elections()
     left = max(0, count_objects() - before) / RUNS
-    yield Figure("Objects left in memory by each finished run", f"{left:.1f}", details, True)
+    yield Figure(
+        "Objects left in memory by each finished run", f"{left:.1f}", details, is_ratio=True
+    )
 
 
 def count_objects() -> int:

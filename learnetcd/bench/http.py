@@ -47,6 +47,7 @@ ROUND_S = 0.4
 """Many short rounds, so that changes in machine load affect both servers equally."""
 TLS_ROUNDS = 11
 TLS_ROUND_S = 0.6
+MEMORY_ROUND_S = 5.0
 ENTRIES = 100_000
 WORKLOADS = {
     "PUT": ("PUT, synced", 0.5),
@@ -117,9 +118,12 @@ def measure_rates(ours: Server, etcd: Server) -> Iterator[Figure]:
                 samples.setdefault((method, server.name), []).append(measured)
     details = f"one member, {CONNECTIONS} connections, one core; median of {ROUNDS} rounds"
     for method, (label, goal) in WORKLOADS.items():
-        mine, theirs = samples[method, "learnetcd"], samples[method, "etcd"]
-        yield compare_throughput(f"{label}: requests per second", details, mine, theirs, goal)
-        for name, results in (("ours", mine), ("etcd", theirs)):
+        our_samples = samples[method, "learnetcd"]
+        etcd_samples = samples[method, "etcd"]
+        yield compare_throughput(
+            f"{label}: requests per second", details, our_samples, etcd_samples, goal
+        )
+        for name, results in (("ours", our_samples), ("etcd", etcd_samples)):
             yield Figure(
                 f"{label}: {name}",
                 f"{median(sample.per_second for sample in results):,.0f}/s",
@@ -137,7 +141,7 @@ def measure_tls_cost(folder: Path) -> Figure:
     try:
         certificates.make_certificates(pki)
     except UserError as missing:
-        return Figure(name, "-", str(missing), True)
+        return Figure(name, "-", str(missing), is_ratio=True)
     with (
         running_server("learnetcd", folder / "ours3", pki=pki) as ours,
         running_server("etcd", folder / "its3", pki=pki) as etcd,
@@ -147,14 +151,15 @@ def measure_tls_cost(folder: Path) -> Figure:
         rounds = [(measure_tls_round(ours), measure_tls_round(etcd)) for _ in range(TLS_ROUNDS)]
     cost = median(sample.rate / other.rate for sample, other in rounds)
     cpu_ratio = median(sample.cpu_ratio / other.cpu_ratio for sample, other in rounds)
-    mine, theirs = (median(pair[number].rate for pair in rounds) for number in (0, 1))
+    our_cost = median(sample.rate for sample, _ in rounds)
+    etcd_cost = median(sample.rate for _, sample in rounds)
     return Figure(
         name,
         f"{cost:.2f} x",
-        f"ours is {mine:.2f} times as fast without TLS, etcd {theirs:.2f}; by CPU time "
+        f"ours is {our_cost:.2f} times as fast without TLS, etcd {etcd_cost:.2f}; by CPU time "
         f"{cpu_ratio:.2f} x",
-        True,
-        at_most(cost, MAX_TLS_COST, "x"),
+        is_ratio=True,
+        missed_goal=at_most(cost, MAX_TLS_COST, "x"),
     )
 
 
@@ -182,7 +187,8 @@ def measure_long_log_startup(folder: Path) -> Figure:
     data = folder / "long"
     write_long_log(data)
     with running_server("learnetcd", data) as ours:
-        seconds, cpu_seconds = ours.startup_seconds, ours.startup_cpu_seconds
+        seconds = ours.startup_seconds
+        cpu_seconds = ours.startup_cpu_seconds
     return Figure(
         f"Start with a log of {ENTRIES:,} writes",
         f"{seconds:.1f} s",
@@ -219,18 +225,20 @@ def put_request(index: int) -> KeyRequest:
 def measure_memory_growth(folder: Path, writes: int) -> Figure:
     """Whether memory grows with the number of writes."""
     with running_server("learnetcd", folder / "many", "--snapshot-count=10000") as ours:
-        written, sizes = 0, []
+        written = 0
+        sizes = []
         while written < writes:
-            measured = measure_rate(ours, "PUT", 5.0, CONNECTIONS)
-            written += round(5 * measured.per_second)
+            measured = measure_rate(ours, "PUT", MEMORY_ROUND_S, CONNECTIONS)
+            written += round(MEMORY_ROUND_S * measured.per_second)
             sizes.append(ours.memory_kib)
     quarter = max(len(sizes) // 4, 1)
-    early, late = max(sizes[:quarter]), max(sizes[-quarter:])
+    early = max(sizes[:quarter])
+    late = max(sizes[-quarter:])
     growth = late / early
     return Figure(
         f"Memory after {written:,} writes",
         f"{growth:.2f} x",
         f"the peak of the last quarter ({late // 1024} MiB), relative to the first",
-        True,
-        at_most(growth, MAX_MEMORY_GROWTH, "x"),
+        is_ratio=True,
+        missed_goal=at_most(growth, MAX_MEMORY_GROWTH, "x"),
     )

@@ -99,13 +99,19 @@ def watch(port: int, path: str, watchers: int) -> None:
         data = b""
         while b"\r\n0\r\n\r\n" not in data:
             data += read_more(connection)
-        notified += b'"action":"set"' in data
+        if b'"action":"set"' in data:
+            notified += 1
     print(json.dumps({"told": notified}))
 
 
-if __name__ == "__main__":
-    _, mode, port, *rest = sys.argv
+def _main(mode: str, port: str, *args: str) -> None:
     if mode == "ask":
-        send_requests(int(port), rest[0], rest[1], float(rest[2]), int(rest[3]), *rest[4:])
+        method, path, seconds, connections, *ca_file = args
+        send_requests(int(port), method, path, float(seconds), int(connections), *ca_file)
     else:
-        watch(int(port), rest[0], int(rest[1]))
+        path, watchers = args
+        watch(int(port), path, int(watchers))
+
+
+if __name__ == "__main__":
+    _main(*sys.argv[1:])

@@ -11,7 +11,6 @@ servers.
 from __future__ import annotations
 
 import secrets
-from functools import partial
 from statistics import median
 
 import trio
@@ -31,19 +30,18 @@ TTL_S = 30
 
 def measure_lock(ours: Server, etcd: Server) -> Figure:
     """Measure handovers per second, alternating between the servers."""
-    rounds = [
-        tuple(
-            trio.run(partial(count_handovers, localhost_url(server.port))) / ROUND_S
-            for server in (ours, etcd)
-        )
-        for _ in range(ROUNDS)
-    ]
-    mine, theirs = (median(rates) for rates in zip(*rounds, strict=True))
+    our_rates = []
+    etcd_rates = []
+    for _ in range(ROUNDS):
+        our_rates.append(trio.run(count_handovers, localhost_url(ours.port)) / ROUND_S)
+        etcd_rates.append(trio.run(count_handovers, localhost_url(etcd.port)) / ROUND_S)
+    ratio = median(rate / other for rate, other in zip(our_rates, etcd_rates, strict=True))
     return Figure(
         f"Lock handovers per second, {CLIENTS} clients, etcd = 1",
-        f"{median(rate / other for rate, other in rounds):.2f} x",
-        f"ours {mine:,.0f}/s, etcd {theirs:,.0f}/s; both with the same recipe",
-        True,
+        f"{ratio:.2f} x",
+        f"ours {median(our_rates):,.0f}/s, etcd {median(etcd_rates):,.0f}/s; "
+        "both with the same recipe",
+        is_ratio=True,
     )
 
 
@@ -52,7 +50,8 @@ async def count_handovers(url: str) -> int:
 
     Each round uses a new lock, because a stopped client may leave the old one held.
     """
-    acquired, name = 0, secrets.token_hex(4)
+    acquired = 0
+    name = secrets.token_hex(4)
 
     async def compete_for_lock(owner: str) -> None:
         nonlocal acquired

@@ -46,12 +46,15 @@ def measure_proxy(ours: Server, etcd: Server, folder: Path) -> Figure:
         running_proxy(ours, folder / "our-proxy") as our_proxy,
         running_proxy(etcd, folder / "its-proxy") as etcd_proxy,
     ):
-        pairs = ((ours, our_proxy), (etcd, etcd_proxy))
-        rounds = [[measure_round(*pair) for pair in pairs] for _ in range(ROUNDS)]
-    (our_put, our_get), (etcd_put, etcd_get) = (
-        [median_cost([costs[number][method] for costs in rounds]) for method in METHODS]
-        for number in range(len(pairs))
-    )
+        our_rounds = []
+        etcd_rounds = []
+        for _ in range(ROUNDS):
+            our_rounds.append(measure_round(ours, our_proxy))
+            etcd_rounds.append(measure_round(etcd, etcd_proxy))
+    our_put = median_cost([costs["PUT"] for costs in our_rounds])
+    our_get = median_cost([costs["GET"] for costs in our_rounds])
+    etcd_put = median_cost([costs["PUT"] for costs in etcd_rounds])
+    etcd_get = median_cost([costs["GET"] for costs in etcd_rounds])
     return Figure(
         "GETs per second through the proxy, direct = 1",
         f"{our_get.rate_ratio:.2f} x",
@@ -59,8 +62,8 @@ def measure_proxy(ours: Server, etcd: Server, folder: Path) -> Figure:
         f"{etcd_put.rate_ratio:.2f}; {our_get.cpu_us:.0f} µs of CPU time per GET, "
         f"{our_get.cpu_ratio:.2f} times the member's; etcd's {etcd_get.cpu_us:.0f} µs, "
         f"{etcd_get.cpu_ratio:.2f} times",
-        True,
-        at_least(our_get.rate_ratio, GOAL, "x"),
+        is_ratio=True,
+        missed_goal=at_least(our_get.rate_ratio, GOAL, "x"),
     )
 
 

@@ -37,8 +37,10 @@ from learnetcd.server.local.local_member import (
 
 TIMEOUT_S = 60
 PROGRAMS = {"learnetcd": LEARNETCD_SERVE, "etcd": ETCD}
-SERVERS, CLIENTS = 0, 1
-"""The cores for servers and for clients."""
+
+# The cores that the processes are pinned to
+SERVERS = 0
+CLIENTS = 1
 
 
 @dataclass(slots=True)
@@ -69,7 +71,7 @@ class Server:
     def cpu_seconds(self) -> float:
         """Its CPU time so far."""
         fields = Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii")
-        user, system = fields.rpartition(")")[2].split()[11:13]
+        user, system = fields.rpartition(")")[2].split()[11:13]  # utime and stime; see proc(5)
         return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
@@ -99,14 +101,16 @@ def running_server(
     `source` is a checkout of learnetcd; if given, its uncompiled source is run.
     """
     port, peer_port, tls_port = free_ports(3)
-    url, peer_url = (localhost_url(number) for number in (port, peer_port))
-    listens = f"{url},{localhost_url(tls_port, 'https')}" if pki else url
+    url = localhost_url(port)
+    peer_url = localhost_url(peer_port)
+    listen_urls = url
     if pki:
+        listen_urls += f",{localhost_url(tls_port, 'https')}"
         options += (f"--cert-file={pki / 'server.pem'}", f"--key-file={pki / 'server-key.pem'}")
     args = [
         *PROGRAMS[name],
         f"--data-dir={data}",
-        f"--listen-client-urls={listens}",
+        f"--listen-client-urls={listen_urls}",
         f"--advertise-client-urls={url}",
         f"--listen-peer-urls={peer_url}",
         f"--initial-advertise-peer-urls={peer_url}",
@@ -116,7 +120,8 @@ def running_server(
     with running_process(name, port, args, data, SERVERS, source) as server:
         server.peer_port = peer_port
         if pki:
-            server.tls_port, server.ca_file = tls_port, str(pki / "ca.pem")
+            server.tls_port = tls_port
+            server.ca_file = str(pki / "ca.pem")
         yield server
 
 
@@ -157,7 +162,9 @@ def start_process(
     args: Sequence[str], server_log: Path, source: Path | None = None
 ) -> subprocess.Popen[bytes]:
     """Start a server, sending its log to a file."""
-    variables = environment() | ({compiled.ENV_VARIABLE: "0"} if source else {})
+    variables = dict(environment())
+    if source:
+        variables[compiled.ENV_VARIABLE] = "0"
     with server_log.open("ab") as output:
         # `python -m` looks into the current folder first.
         return subprocess.Popen(args, cwd=source, env=variables, stdout=output, stderr=output)
@@ -165,8 +172,10 @@ def start_process(
 
 def pin_to_core(pid: int, core: int) -> None:
     """Pin a process to one core, if the system supports it."""
-    if hasattr(os, "sched_setaffinity") and len(cores := sorted(os.sched_getaffinity(0))) > 1:
-        os.sched_setaffinity(pid, {cores[core]})
+    if hasattr(os, "sched_setaffinity"):
+        cores = sorted(os.sched_getaffinity(0))
+        if len(cores) > 1:
+            os.sched_setaffinity(pid, {cores[core]})
 
 
 def wait_for_response(process: subprocess.Popen[bytes], port: int) -> None:
@@ -206,9 +215,13 @@ def measure_rate(
 ) -> Throughput:
     """Measure a server for some seconds: GET or PUT of the v2 API, Range or Put of gRPC."""
     port = server.tls_port if tls else server.port
-    program, key = ("load", "/v2/keys/bench") if method.isupper() else ("grpc_load", "bench")
-    args = ("ask", str(port), method, key, str(seconds), str(connections))
-    process = start_client(*args, *([server.ca_file] if tls else []), program=program)
+    is_v2 = method.isupper()
+    program = "load" if is_v2 else "grpc_load"
+    key = "/v2/keys/bench" if is_v2 else "bench"
+    args = ["ask", str(port), method, key, str(seconds), str(connections)]
+    if tls:
+        args.append(server.ca_file)
+    process = start_client(*args, program=program)
     with process:
         assert process.stdout is not None
         process.stdout.readline()  # handshakes are not counted
@@ -229,4 +242,10 @@ def compare_throughput(
     ratio = median(sample.per_second / other.per_second for sample, other in pairs)
     cpu_ratio = median(other.cpu_us / sample.cpu_us for sample, other in pairs)
     details += f"; per unit of CPU time {cpu_ratio:.2f} x"
-    return Figure(f"{name}, etcd = 1", f"{ratio:.2f} x", details, True, at_least(ratio, goal, "x"))
+    return Figure(
+        f"{name}, etcd = 1",
+        f"{ratio:.2f} x",
+        details,
+        is_ratio=True,
+        missed_goal=at_least(ratio, goal, "x"),
+    )

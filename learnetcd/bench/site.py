@@ -38,7 +38,8 @@ TIMEOUT_S = 300
 MAX_VISIBLE_S = 2
 MAX_INTERACTIVE_S = 5.5
 MAX_MB = 60
-SLOWDOWN, MIN_FRAME_RATE = 4, 30
+SLOWDOWN = 4
+MIN_FRAME_RATE = 30
 STEP_THROUGH = """async () => {
   const [next, picture] = [".next", ".picture"].map((part) => document.querySelector(part));
   let frames = 0;
@@ -149,9 +150,8 @@ def measure_frame_rate(tab: Page) -> Figure:
 
     def cpu_ms() -> float:
         metrics = devtools.send("Performance.getMetrics")["metrics"]
-        return 1000 * float(
-            next(metric["value"] for metric in metrics if metric["name"] == "TaskDuration")
-        )
+        values = {metric["name"]: metric["value"] for metric in metrics}
+        return 1000 * float(values["TaskDuration"])
 
     began = cpu_ms()
     frames = tab.evaluate(STEP_THROUGH)

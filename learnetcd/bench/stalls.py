@@ -129,7 +129,8 @@ class LoadClient:
             WatchRequest(WatchCreateRequest(*key_range, start_revision=1)) for key_range in ranges
         ]
         with closing(HTTPConnection("127.0.0.1", self.port, TIMEOUT_S)) as connection:
-            response, events = send(connection, "watch", *requests), 0
+            response = send(connection, "watch", *requests)
+            events = 0
             while events < KEYS:
                 line = response.readline()
                 assert line, "the watch has ended"

@@ -6,7 +6,7 @@ The process reads one command per line, and replies with the time at which the l
 finished, measured on a clock that all processes share:
 
     come 8000      all browsers open the page at this port
-    news 12        all of them have twelve pieces of news
+    news 12        all of them have received twelve updates
     vote 1         all of them vote in question 1
 """
 
@@ -24,7 +24,7 @@ class StudentPage:
     """The page of one student."""
 
     def __init__(self, port: int) -> None:
-        """Ask for the news. The response to an HTTP/1.0 request has no chunks to be read."""
+        """Open the event stream, using HTTP/1.0 so that the response is not chunked."""
         self.socket = connect(port)
         self.socket.send(b"GET /news HTTP/1.0\r\n\r\n")
         head = b""
@@ -59,12 +59,19 @@ def wait_for_updates(pages: list[StudentPage], number: int) -> None:
 
 def vote(port: int, question: int, students: int) -> None:
     """Have all students vote at once: every tenth for option B, and the rest for A."""
-    voting = [connect(port) for _ in range(students)]
-    for number, connection in enumerate(voting):
-        lines = [f"PUT /votes/{question} HTTP/1.1", "Host: 127.0.0.1", "Content-Length: 1"]
-        lines += [f"Cookie: learnetcd-room={number:022}", "", str(int(number % 10 == 0))]
+    connections = [connect(port) for _ in range(students)]
+    for number, connection in enumerate(connections):
+        option = "1" if number % 10 == 0 else "0"
+        lines = [
+            f"PUT /votes/{question} HTTP/1.1",
+            "Host: 127.0.0.1",
+            "Content-Length: 1",
+            f"Cookie: learnetcd-room={number:022}",
+            "",
+            option,
+        ]
         connection.send("\r\n".join(lines).encode())
-    for connection in voting:
+    for connection in connections:
         response = read_more(connection)
         assert response.startswith(b"HTTP/1.1 204"), f"this vote did not count: {response!r}"
         connection.close()
@@ -72,11 +79,14 @@ def vote(port: int, question: int, students: int) -> None:
 
 def main(students: int) -> None:
     """Execute the commands."""
-    port, pages = 0, list[StudentPage]()
+    port = 0
+    pages: list[StudentPage] = []
     for line in sys.stdin:
-        command, number = line.split()[0], int(line.split()[1])
+        command, argument = line.split()
+        number = int(argument)
         if command == "come":
-            port, pages = number, [StudentPage(number) for _ in range(students)]
+            port = number
+            pages = [StudentPage(port) for _ in range(students)]
         elif command == "news":
             wait_for_updates(pages, number)
         else:

@@ -30,7 +30,8 @@ def measure_many_v3_keys(folder: Path, count: int) -> Iterator[Figure]:
     with running_server("learnetcd", folder / "none") as ours:
         baseline = ours.memory_kib
     with running_server("learnetcd", folder / "many") as ours:
-        seconds, memory = ours.startup_seconds, ours.memory_kib
+        seconds = ours.startup_seconds
+        memory = ours.memory_kib
         cpu_seconds = ours.startup_cpu_seconds
     yield Figure(
         f"Start with {count:,} v3 keys",

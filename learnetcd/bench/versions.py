@@ -23,7 +23,8 @@ from learnetcd.errors import UserError
 
 STARTS = 25
 WRITES = 5_000
-ROUNDS, ROUND_S = 25, 0.4
+ROUNDS = 25
+ROUND_S = 0.4
 CONNECTIONS = 32
 
 MAX_RATIO = 1.05
@@ -92,12 +93,13 @@ def measure_requests(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figur
 
 def ratio_measurement(name: str, samples: Sequence[float], unit: str) -> Figure:
     """The median ratio of measurements that alternate: ours, the other's, ours ..."""
-    ours, others = samples[::2], samples[1::2]
+    ours = samples[::2]
+    others = samples[1::2]
     ratio = median(mine / other for mine, other in zip(ours, others, strict=True))
     return Figure(
         f"{name}, the other version = 1",
         f"{ratio:.2f} x",
         f"ours {median(ours):,.0f} {unit}, the other {median(others):,.0f} {unit}",
-        True,
-        at_most(ratio, MAX_RATIO, "x"),
+        is_ratio=True,
+        missed_goal=at_most(ratio, MAX_RATIO, "x"),
     )

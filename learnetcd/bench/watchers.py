@@ -50,31 +50,33 @@ WATCH_APIS = (
 def measure_watchers(ours: Server, etcd: Server) -> Iterator[Figure]:
     """Measure the watchers on each server, through each API."""
     for api in WATCH_APIS:
-        for server, is_ours in ((ours, True), (etcd, False)):
-            yield from measure_notifications(api, server, is_ours)
+        yield from measure_notifications(api, ours, is_ours=True)
+        yield from measure_notifications(api, etcd, is_ours=False)
 
 
 def measure_notifications(api: WatchApi, server: Server, is_ours: bool) -> Iterator[Figure]:
     """Start the watchers, then write the key."""
     before = server.memory_kib
-    waiting = start_client("watch", str(server.port), api.key, str(WATCHERS), program=api.program)
-    assert waiting.stdout is not None
-    assert waiting.stdout.readline() == b"waiting\n", "not all of them could wait"
+    client = start_client("watch", str(server.port), api.key, str(WATCHERS), program=api.program)
+    assert client.stdout is not None
+    assert client.stdout.readline() == b"waiting\n", "not all of them could wait"
     kib_per_watcher = (server.memory_kib - before) / WATCHERS
     began = time.perf_counter()
     api.write(server.port)
-    out, _ = waiting.communicate(b"\n")
+    out, _ = client.communicate(b"\n")
     took = time.perf_counter() - began
     count = json.loads(out)["told"]
+    memory_goal = at_most(kib_per_watcher, MAX_KIB_PER_WATCHER, "KiB") if is_ours else ""
+    count_goal = "" if count >= WATCHERS else "all"
     yield Figure(
         f"Memory per idle watcher over {api.name}: {server.name}",
         f"{kib_per_watcher:.1f} KiB",
         "resident memory",
-        missed_goal=at_most(kib_per_watcher, MAX_KIB_PER_WATCHER, "KiB") if is_ours else "",
+        missed_goal=memory_goal,
     )
     yield Figure(
         f"Watchers notified over {api.name}: {server.name}",
         f"{count:,}",
         f"of {WATCHERS:,}, all within {took:.1f} s",
-        missed_goal="" if count >= WATCHERS else "all",
+        missed_goal=count_goal,
     )
