@@ -14,7 +14,7 @@ _PIECE = re.compile(rf"(\d+\.?\d*|\.\d+)({'|'.join(_SECONDS)})", re.ASCII)
 
 def parse_duration(text: str) -> float | None:
     """Convert a duration to seconds. Return None if the text is not a valid duration."""
-    unsigned = text.lstrip("+-") if len(text) - len(text.lstrip("+-")) <= 1 else ""
+    unsigned = text[1:] if text.startswith(("+", "-")) else text
     if unsigned == "0":
         return 0.0
     pieces = _PIECE.findall(unsigned)
@@ -26,17 +26,23 @@ def parse_duration(text: str) -> float | None:
 
 def format_duration(ns: int) -> str:
     """Format a duration like Go: `1h2m3.5s`, `250ms`."""
-    for unit, unit_ns in (("ns", 1000), ("µs", 1_000_000), ("ms", _SECOND_NS)):
-        if 0 < ns < unit_ns:
-            return f"{_format_decimal(ns, unit_ns // 1000)}{unit}"
+    for unit, unit_ns in (("ns", 1), ("µs", 1000), ("ms", 1_000_000)):
+        if 0 < ns < 1000 * unit_ns:
+            return f"{_format_decimal(ns, unit_ns)}{unit}"
     minutes, ns = divmod(ns, 60 * _SECOND_NS)
     hours, minutes = divmod(minutes, 60)
-    whole = f"{hours}h{minutes}m" if hours else f"{minutes}m" if minutes else ""
-    return f"{whole}{_format_decimal(ns, _SECOND_NS)}s"
+    seconds = _format_decimal(ns, _SECOND_NS)
+    if hours:
+        return f"{hours}h{minutes}m{seconds}s"
+    if minutes:
+        return f"{minutes}m{seconds}s"
+    return f"{seconds}s"
 
 
 def _format_decimal(ns: int, unit_ns: int) -> str:
     """Format a duration in the given unit, without trailing zeros."""
     whole, fraction = divmod(ns, unit_ns)
-    digits = f"{fraction:0{len(str(unit_ns)) - 1}}".rstrip("0") if fraction else ""
-    return f"{whole}.{digits}" if digits else str(whole)
+    if not fraction:
+        return str(whole)
+    places = len(str(unit_ns)) - 1
+    return f"{whole}.{fraction:0{places}}".rstrip("0")

@@ -50,8 +50,8 @@ def suggest_examples(words: str, examples: Iterable[str]) -> str:
 
 def did_you_mean(word: str, known_words: Iterable[str]) -> str:
     """Return a "Did you mean" suggestion, or an empty string if nothing is similar."""
-    found = closest_match(word, known_words)
-    return f"Did you mean {found!r}?" if found else ""
+    suggestion = closest_match(word, known_words)
+    return f"Did you mean {suggestion!r}?" if suggestion else ""
 
 
 def closest_match(word: str, known_words: Iterable[str]) -> str:

@@ -65,7 +65,8 @@ def show_elapsed(label: str | Callable[[], str]) -> Iterator[None]:
         for seconds in count(1):
             if done.wait(1):
                 return
-            draw(f"{label() if callable(label) else label}: {seconds} s")
+            text = label() if callable(label) else label
+            draw(f"{text}: {seconds} s")
 
     ticker = threading.Thread(target=tick, daemon=True)
     ticker.start()

@@ -14,6 +14,7 @@ import ast
 from collections.abc import Sequence
 from functools import cache
 from importlib import import_module
+from itertools import chain
 from pathlib import Path
 from types import ModuleType
 
@@ -35,18 +36,19 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
         lines = find_module_file(module_name).read_text(encoding="utf-8").splitlines()
     except (ImportError, OSError):
         raise UserError(f"There is no {symbol!r} in learnetcd.") from None
-    first, last = 1, len(lines)
+    first = 1
+    last = len(lines)
     body: Sequence[ast.stmt] = ast.parse("\n".join(lines)).body if qualified else ()
     for name in filter(None, current_name(module_name, qualified).split(".")):
-        found = next((statement for statement in body if name in defined_names(statement)), None)
-        if isinstance(found, ast.ImportFrom):  # it has moved
-            return source_of(f"{found.module}:{qualified}")
-        if found is None:
+        node = next((statement for statement in body if name in defined_names(statement)), None)
+        if isinstance(node, ast.ImportFrom):  # it has moved
+            return source_of(f"{node.module}:{qualified}")
+        if node is None:
             raise UserError(f"There is no {symbol!r} in learnetcd.")
-        decorators = getattr(found, "decorator_list", [])
-        first = min([found.lineno, *(decorator.lineno for decorator in decorators)])
-        last = found.end_lineno or first
-        body = getattr(found, "body", ())
+        decorators = getattr(node, "decorator_list", [])
+        first = min([node.lineno, *(decorator.lineno for decorator in decorators)])
+        last = node.end_lineno or first
+        body = getattr(node, "body", ())
     return module_name.replace(".", "/") + ".py", first, tuple(lines[first - 1 : last])
 
 
@@ -73,7 +75,8 @@ def defined_names(statement: ast.stmt) -> list[str]:
         case ast.FunctionDef(name=name) | ast.AsyncFunctionDef(name=name) | ast.ClassDef(name=name):
             return [name]
         case ast.Assign(targets=targets):
-            return [n.id for target in targets for n in ast.walk(target) if isinstance(n, ast.Name)]
+            nodes = chain.from_iterable(map(ast.walk, targets))
+            return [node.id for node in nodes if isinstance(node, ast.Name)]
         case ast.AnnAssign(target=ast.Name(id=name)):
             return [name]
         case ast.ImportFrom(module=str(module), names=names) if module.startswith("learnetcd."):

@@ -66,7 +66,8 @@ def is_binary(data: bytes) -> bool:
     start = data[:4096]
     if is_utf_16(start):
         is_big_endian = start.startswith((b"\xfe\xff", b"\0"))
-        text = start.decode("utf-16-be" if is_big_endian else "utf-16-le", "replace")
+        encoding = "utf-16-be" if is_big_endian else "utf-16-le"
+        text = start.decode(encoding, "replace")
     else:
         text = start.decode("latin-1")
         with suppress(UnicodeDecodeError):
@@ -110,7 +111,9 @@ def format_lease_id(number: int) -> str:
 
 def count(number: int, noun: str, plural: str = "") -> str:
     """Format a count with its noun: "1 seed", "2 seeds". An irregular noun needs its `plural`."""
-    return f"{number:,} {noun if number == 1 else plural or noun + 's'}"
+    if number != 1:
+        noun = plural or f"{noun}s"
+    return f"{number:,} {noun}"
 
 
 def join_with_and(items: Iterable[str]) -> str:
@@ -134,9 +137,11 @@ def printable(text: str) -> str:
     r"""Return text as a single line, with all control characters escaped (`\x1b`)."""
     if text.isprintable():
         return text
-    return "".join(
-        character if character.isprintable() else ascii(character)[1:-1] for character in text
-    )
+    return "".join(map(_escape_as_in_python, text))
+
+
+def _escape_as_in_python(character: str) -> str:
+    return character if character.isprintable() else ascii(character).strip("'")
 
 
 def printable_lines(text: str) -> str:
@@ -144,7 +149,17 @@ def printable_lines(text: str) -> str:
     return "\n".join(map(printable, text.split("\n")))
 
 
-GO_ESCAPES = dict(zip('"\\\a\b\f\n\r\t\v', '"\\abfnrtv', strict=True))
+GO_ESCAPES = {
+    '"': '"',
+    "\\": "\\",
+    "\a": "a",
+    "\b": "b",
+    "\f": "f",
+    "\n": "n",
+    "\r": "r",
+    "\t": "t",
+    "\v": "v",
+}
 
 
 def go_quote(text: str) -> str:
@@ -171,10 +186,11 @@ SAFE_CONTROL_CHARACTERS = "\n\t\x00\x01\x02\x03\x04\x06"
 
 def escape_terminal_codes(text: str) -> str:
     """Escape only the characters that a terminal interprets. `replay` uses this for its output."""
-    return "".join(
-        character if character in SAFE_CONTROL_CHARACTERS else printable(character)
-        for character in text
-    )
+
+    def escape(character: str) -> str:
+        return character if character in SAFE_CONTROL_CHARACTERS else printable(character)
+
+    return "".join(map(escape, text))
 
 
 def returns_printable(function: Callable[Params, str]) -> Callable[Params, str]:

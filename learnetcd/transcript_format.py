@@ -55,7 +55,8 @@ class Step:
 def parse_steps(text: str, earlier_terminals: Iterable[str] = ()) -> list[Step]:
     """Split a transcript into steps. It may show output of terminals that earlier ones opened."""
     steps: list[Step] = []
-    terminal, names = OWN_TERMINAL, {OWN_TERMINAL, *earlier_terminals}
+    terminal = OWN_TERMINAL
+    names = {OWN_TERMINAL, *earlier_terminals}
     for line in re.sub(r" +\\\n *", " ", text).splitlines():
         label, colon, rest = line.partition(":")
         if command := COMMAND.fullmatch(line):
@@ -63,18 +64,21 @@ def parse_steps(text: str, earlier_terminals: Iterable[str] = ()) -> list[Step]:
             names.add(terminal)
             steps.append(Step("command", terminal, command[2]))
         elif f"{line} ".startswith(INPUT):
-            steps.append(Step("input", terminal, line[2:]))
+            steps.append(Step("input", terminal, line[len(INPUT) :]))
         elif line.startswith("# "):
             steps.append(Step("comment", terminal, line))
-        elif steps:
-            name, printed = (label, rest[1:]) if colon and label in names else (terminal, line)
-            steps[-1].output.setdefault(name, []).append(printed)
+        elif not steps:
+            continue
+        elif colon and label in names:
+            steps[-1].output.setdefault(label, []).append(rest[1:])
+        else:
+            steps[-1].output.setdefault(terminal, []).append(line)
     return steps
 
 
 def with_real_ids(text: str, ids: Mapping[str, str]) -> str:
     """Replace the IDs of a transcript by those that were really printed."""
-    return ID.sub(lambda found: ids.get(found[0], found[0]), text)
+    return ID.sub(lambda match: ids.get(match[0], match[0]), text)
 
 
 def match_output(
@@ -85,32 +89,44 @@ def match_output(
     Empty lines are ignored, as are the repetitions of a keep-alive's message. If `…` is all that
     is expected, the command may print nothing.
     """
-    wanted, lines = _significant_lines(expected), _significant_lines(printed.splitlines())
+    wanted = _significant_lines(expected)
+    lines = _significant_lines(printed.splitlines())
     if wanted == ["…"] and not lines:
         return {**ids}
     if len(wanted) != len(lines):
         return None
-    groups: set[str] = set()
-
-    def id_pattern(found: re.Match[str]) -> str:
-        if found[0] in ids:
-            return f"[ 0]*{ids[found[0]].lstrip('0')}"  # etcdctl pads some IDs
-        is_repeated = found[0] in groups
-        groups.add(found[0])
-        return f" *(?P=_{found[0]})" if is_repeated else f" *(?P<_{found[0]}>[0-9a-f]{{1,16}})"
-
-    parts = "\n".join(wanted).split("…")
-    pattern = ".*".join(ID.sub(id_pattern, re.escape(part)) for part in parts)
-    is_unordered = UNORDERED.search(command) and len(lines) <= MAX_UNORDERED_LINES
-    for order in permutations(lines) if is_unordered else [tuple(lines)]:
-        if found := re.fullmatch(pattern, "\n".join(order)):
-            return {**ids, **{name[1:]: real for name, real in found.groupdict().items()}}
+    pattern = _output_pattern(wanted, ids)
+    orders: Iterable[Sequence[str]] = [lines]
+    if UNORDERED.search(command) and len(lines) <= MAX_UNORDERED_LINES:
+        orders = permutations(lines)
+    for order in orders:
+        if match := re.fullmatch(pattern, "\n".join(order)):
+            new_ids = {name.removeprefix("_"): real for name, real in match.groupdict().items()}
+            return {**ids, **new_ids}
     return None
+
+
+def _output_pattern(lines: Sequence[str], ids: Mapping[str, str]) -> str:
+    """A regular expression for the lines, which captures each new ID in a group named `_ID`."""
+    captured: set[str] = set()
+
+    def id_pattern(match: re.Match[str]) -> str:
+        placeholder = match[0]
+        if placeholder in ids:
+            return f"[ 0]*{ids[placeholder].lstrip('0')}"  # etcdctl pads some IDs
+        if placeholder in captured:
+            return f" *(?P=_{placeholder})"
+        captured.add(placeholder)
+        return f" *(?P<_{placeholder}>[0-9a-f]{{1,16}})"
+
+    parts = "\n".join(lines).split("…")
+    return ".*".join(ID.sub(id_pattern, re.escape(part)) for part in parts)
 
 
 def _significant_lines(lines: Iterable[str]) -> list[str]:
     kept: list[str] = []
     for line in lines:
-        if line and not (" keepalived with " in line and kept[-1:] == [line]):
+        is_repeated_keep_alive = " keepalived with " in line and kept[-1:] == [line]
+        if line and not is_repeated_keep_alive:
             kept.append(line)
     return kept

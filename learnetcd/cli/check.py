@@ -56,14 +56,14 @@ def run_mutants(args: Namespace) -> int:
         print("Skipping the unit tests, which are only available in a source checkout.\n")
     survivors: list[str] = []
     baseline_passed = True
-    for caught in runner.check_mutants(mutants, SECONDS_PER_MUTANT):
-        if caught.mutant == UNMODIFIED:
-            baseline_passed = not caught.detected_by
-            print(f"\n{format_baseline_result(caught)}")
+    for result in runner.check_mutants(mutants, SECONDS_PER_MUTANT):
+        if result.mutant == UNMODIFIED:
+            baseline_passed = not result.detected_by
+            print(f"\n{format_baseline_result(result)}")
             continue
-        mutant = mutants_by_id[caught.mutant]
-        print(format_mutant_row(mutant, caught), flush=True)
-        if not caught.detected_by:
+        mutant = mutants_by_id[result.mutant]
+        print(format_mutant_row(mutant, result), flush=True)
+        if not result.detected_by:
             survivors.append(mutant.name)
     seconds = time.monotonic() - began
     print(f"{len(mutants) - len(survivors)} of {len(mutants)} detected in {seconds:.0f} s.")
@@ -89,8 +89,9 @@ def mutant_description(mutant: Mutant) -> str:
 
 def format_mutant_row(mutant: Mutant, caught: runner.MutantResult) -> str:
     """One line of the table."""
-    name, by = f"{mutant.id} {mutant.name}", caught.detected_by or "NOT DETECTED"
-    return f"{name:<28} {by:<52} {caught.where:<24} {caught.seconds:5.1f} s"
+    name = f"{mutant.id} {mutant.name}"
+    detector = caught.detected_by or "NOT DETECTED"
+    return f"{name:<28} {detector:<52} {caught.where:<24} {caught.seconds:5.1f} s"
 
 
 def format_baseline_result(caught: runner.MutantResult) -> str:
@@ -110,18 +111,23 @@ def format_baseline_result(caught: runner.MutantResult) -> str:
 
 def run_swarm(args: Namespace) -> int:
     """`learnetcd check swarm`: does every invariant hold in random runs with faults?"""
-    first, count_of_seeds, seconds = 1, runner.ENDLESS, 60 * args.minutes
+    first_seed = 1
+    seconds = inf
     if args.seed is not None:
-        first, count_of_seeds, seconds = args.seed, 1, inf
+        first_seed = args.seed
+        seed_count = 1
     elif args.seeds is not None:
-        count_of_seeds, seconds = args.seeds, inf
+        seed_count = args.seeds
+    else:
+        seed_count = runner.ENDLESS
+        seconds = 60 * args.minutes
     runner.reject_remote_student_code(args.own, args.on)
     if args.own is not None:
         load_after_trial(Path(args.own))  # a mistake in it is reported here, not by the children
     tally = runner.SwarmStatistics()
     progress = ProgressLine()
     for tally in runner.run_swarm(
-        first, seconds, count=count_of_seeds, own=args.own or "", on=args.on
+        first_seed, seconds, count=seed_count, own=args.own or "", on=args.on
     ):
         progress.show(tally.elapsed, format_swarm_progress(tally))
     progress.end()
@@ -182,7 +188,12 @@ def draw_history(recording: Recording, path: Path) -> None:
 
 def run_crashes(args: Namespace) -> int:
     """`learnetcd check crashes`: is all acknowledged data there after a crash at any point?"""
-    first, workloads = (1, -1) if args.seed is None else (args.seed, 1)
+    if args.seed is None:
+        first = 1
+        workloads = -1  # no limit
+    else:
+        first = args.seed
+        workloads = 1
     tally = runner.CrashStatistics()
     progress = ProgressLine()
     for tally in runner.run_crash_points(first, args.points, workloads=workloads, on=args.on):
@@ -226,13 +237,15 @@ def run_scenes(args: Namespace) -> int:
     for name in names:
         scene = load_scene(name)
         result = play(scene)
-        print(f"{'ok   ' if result.ok else 'WRONG'} {scene.name:<24} {scene.claim}")
+        status = "ok" if result.ok else "WRONG"
+        print(f"{status:<5} {scene.name:<24} {scene.claim}")
         for mismatch in result.mismatches:
             print("      " + str(mismatch).replace("\n", "\n      "))
         warn_of_stale_quotes(result, name)
-        failures += not result.ok
+        if not result.ok:
+            failures += 1
     if failures:
         print(f"\n{failures} of {len(names)} scenes failed.")
-    else:
-        print(f"\n{count(len(names), 'scene')} passed.")
-    return 1 if failures else 0
+        return 1
+    print(f"\n{count(len(names), 'scene')} passed.")
+    return 0

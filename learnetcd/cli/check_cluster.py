@@ -24,6 +24,7 @@ from learnetcd.verification.fault_injection.fault_test import (
     run_fault_test,
 )
 
+MAX_FINDINGS = 20
 MAX_PICTURES = 3
 FULL_MINUTES = 3
 FULL_RUN_MINIMUM = MinimumActivity(leader_kills=20, writes=5000)
@@ -41,14 +42,7 @@ def run(args: Namespace) -> int:
     outcome = run_fault_test(folder, seed, 60 * args.minutes, minimum, show_progress, args.etcd)
     print(summary(outcome))
     if outcome.findings:
-        print(f"\n{count(len(outcome.findings), 'finding')}:")
-        for finding in outcome.findings[:20]:
-            print(f"  {finding}")
-        for key, operations, verdict in outcome.non_linearizable[:MAX_PICTURES]:
-            path = folder / f"{key.strip('/').replace('/', '-')}.svg"
-            path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
-            print(f"{path} shows the response about {key} that is not linearizable.")
-        print(f"\nThe members' data and server logs are in {folder}.")
+        _report_findings(outcome, folder)
         return 1
     shutil.rmtree(folder)
     if not minimum.is_reached(outcome.leader_kills, outcome.acknowledged, outcome.v3_acknowledged):
@@ -59,6 +53,17 @@ def run(args: Namespace) -> int:
         )
         return 1
     return 0
+
+
+def _report_findings(outcome: FaultTestResult, folder: Path) -> None:
+    print(f"\n{count(len(outcome.findings), 'finding')}:")
+    for finding in outcome.findings[:MAX_FINDINGS]:
+        print(f"  {finding}")
+    for key, operations, verdict in outcome.non_linearizable[:MAX_PICTURES]:
+        path = folder / f"{key.strip('/').replace('/', '-')}.svg"
+        path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
+        print(f"{path} shows the response about {key} that is not linearizable.")
+    print(f"\nThe members' data and server logs are in {folder}.")
 
 
 def show_progress(line: str) -> None:

@@ -16,7 +16,8 @@ def run(args: Namespace) -> int:
     try:
         edition = editions.load_with_bug(args.bug, folder) if args.bug else editions.load(folder)
         if args.stage:
-            return write_stage_page(edition, 1 if args.seed is None else args.seed, args.stage)
+            seed = 1 if args.seed is None else args.seed
+            return write_stage_page(edition, seed, args.stage)
         if args.seed is None:
             return search(edition, args.seeds)
         return replay(edition, args.seed)
@@ -54,12 +55,16 @@ def write_stage_page(edition: editions.Edition, seed: int, page: Path) -> int:
     print(f"Open {page} in a browser.")
     if beats[-1].after.violation:
         print(beats[-1].why)
-    return 1 if beats[-1].after.violation else 0
+        return 1
+    return 0
 
 
 def describe_error(error: Exception, folder: Path) -> str:
     """Describe an exception, citing the innermost traceback line that lies in `folder`."""
     frames = traceback.extract_tb(error.__traceback__)
     inside = [frame for frame in frames if Path(frame.filename).parent == folder.resolve()]
-    locations = [f"{Path(frame.filename).name}, line {frame.lineno}: " for frame in inside]
-    return "".join([*locations[-1:], *traceback.format_exception_only(error)]).strip()
+    text = "".join(traceback.format_exception_only(error))
+    if inside:
+        frame = inside[-1]
+        text = f"{Path(frame.filename).name}, line {frame.lineno}: {text}"
+    return text.strip()

@@ -21,6 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.text import count
 
 ROOT = Path(__file__).parents[1]
 """The sources of the package."""
@@ -66,13 +67,15 @@ def differences(root: Path = ROOT) -> Iterator[Difference]:
 
 def differences_in_module(module: str, text: str) -> Iterator[Difference]:
     """Return the differences of one module."""
+    if not _NOTE_START.search(text):
+        return
     lines = text.splitlines()
-    tree = ast.parse(text) if _NOTE_START.search(text) else None
+    tree = ast.parse(text)
     for number, line in enumerate(lines, 1):
-        if tree is not None and (match := _NOTE_START.search(line)) is not None:
-            sentence = read_paragraph(lines, number, match.end())
+        if match := _NOTE_START.search(line):
             name = find_enclosing_symbol(tree, number)
-            yield Difference(f"{module}:{name}" if name else module, number, sentence)
+            symbol = f"{module}:{name}" if name else module
+            yield Difference(symbol, number, read_paragraph(lines, number, match.end()))
 
 
 def read_paragraph(lines: list[str], number: int, start: int) -> str:
@@ -80,12 +83,12 @@ def read_paragraph(lines: list[str], number: int, start: int) -> str:
     first = lines[number - 1]
     is_comment = first.lstrip().startswith("#")
     parts = [first[start:]]
-    for line in lines[number:] if '"""' not in first[start:] else []:
+    for line in lines[number:]:
+        if '"""' in parts[-1]:
+            break
         if not line.strip() or is_comment != line.lstrip().startswith("#"):
             break
         parts.append(line)
-        if '"""' in line:
-            break
     text = " ".join(part.strip().lstrip("# ") for part in parts)
     return _NOTE_END.split(text.partition('"""')[0])[0].strip()
 
@@ -109,13 +112,13 @@ def find_enclosing_symbol(tree: ast.Module, line: int) -> str:
 
 def markdown() -> str:
     """Return all differences, with a section for each package."""
-    found = list(differences())
+    all_differences = list(differences())
     lines = []
     for folder, title in FOLDERS.items():
         lines.append(f"\n## {title}\n")
         lines += [
             markdown_item(difference)
-            for difference in found
+            for difference in all_differences
             if difference.symbol.startswith(f"learnetcd.{folder}.")
         ]
     return "\n".join(lines).lstrip() + "\n"
@@ -144,14 +147,14 @@ def run(args: Namespace) -> int:
         print(markdown(), end="")
         return 0
     word = (args.word or "").lower()
-    found = [
+    matches = [
         difference
         for difference in differences()
         if word in f"{difference.symbol} {difference.sentence}".lower()
     ]
-    if not found:
+    if not matches:
         raise UserError(f"No difference mentions {args.word!r}. Omit the word to list them all.")
-    for difference in found:
+    for difference in matches:
         print(difference.symbol)
         print(
             textwrap.fill(
@@ -163,5 +166,5 @@ def run(args: Namespace) -> int:
             )
         )
         print()
-    print(f"{len(found)} {'difference' if len(found) == 1 else 'differences'}.")
+    print(f"{count(len(matches), 'difference')}.")
     return 0

@@ -33,7 +33,8 @@ def main(words: Sequence[str] | None = None) -> int:
     """Run a command line, and return its exit code."""
     streams.prepare_streams()
     try:
-        exit_code = execute(sys.argv[1:] if words is None else list(words))
+        argv = sys.argv[1:] if words is None else list(words)
+        exit_code = execute(argv)
         sys.stdout.flush()  # here, where a closed pipe still raises an error
     except UserError as error:
         return print_error(str(error), exit_code=2)
@@ -83,14 +84,18 @@ def execute(argv: list[str]) -> int:
     run = import_handler(args.work)
     try:
         return run(args)
-    except BaseExceptionGroup as group:  # of tasks: report the failure of the first one
+    except BaseExceptionGroup as group:  # report the first task that failed
         raise first_exception(group) from group
 
 
 def expand_home(arg: str) -> str:
     """Expand `~/` where the shell does not: in quotes, and in `--flag=~/file`."""
-    flag, equals, path = arg.partition("=") if arg.startswith("--") else ("", "", arg)
-    return f"{flag}{equals}{user_path(path)}" if path.startswith("~/") else arg
+    if arg.startswith("~/"):
+        return str(user_path(arg))
+    flag, _, value = arg.partition("=")
+    if flag.startswith("--") and value.startswith("~/"):
+        return f"{flag}={user_path(value)}"
+    return arg
 
 
 def use_compiled_core(argv: list[str], *, cpu_intensive: bool) -> None:

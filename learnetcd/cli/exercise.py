@@ -37,9 +37,8 @@ def run(args: Namespace) -> int:
     if args.scene is not None:
         divergence = run_trial(path, [args.scene], 0, cases=False)
     else:
-        divergence = run_trial(
-            path, storms=DEFAULT_RANDOM_RUNS if args.storms is None else args.storms
-        )
+        random_runs = DEFAULT_RANDOM_RUNS if args.storms is None else args.storms
+        divergence = run_trial(path, storms=random_runs)
     if divergence is None:
         where = f"the scene {args.scene}" if args.scene else "scenes, random runs and small cases"
         print(f"{path} matches the reference in all runs: {where}.")

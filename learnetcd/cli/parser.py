@@ -125,7 +125,9 @@ class OverviewParser(HintingParser):
         """Return the first screen of the help, or all of it."""
         # argparse has no public way to list the commands.
         summaries = {action.dest: action.help for action in self.commands._choices_actions}
-        titles = [*self.sections][: None if complete else self.SECTIONS_ON_FIRST_SCREEN]
+        titles = list(self.sections)
+        if not complete:
+            titles = titles[: self.SECTIONS_ON_FIRST_SCREEN]
         parts = [f"usage: {self.usage}", self.description]
         for title in titles:
             names = [name for name in self.sections[title] if name in summaries]
@@ -157,8 +159,8 @@ def spelling_hint(message: str, flags: Sequence[str]) -> str:
     argument COMMAND: invalid choice: 'simulat' (choose from 'tui', 'simulate')
     unrecognized arguments: --sede 3
     """
-    if found := re.search(r"invalid choice: '(.*?)' \(choose from (.*)\)", message):
-        return did_you_mean(found[1], re.findall(r"[\w-]+", found[2]))
-    if found := re.search(r"unrecognized arguments: ([^\s=]+)", message):
-        return did_you_mean(found[1], flags)
+    if match := re.search(r"invalid choice: '(.*?)' \(choose from (.*)\)", message):
+        return did_you_mean(match[1], re.findall(r"[\w-]+", match[2]))
+    if match := re.search(r"unrecognized arguments: ([^\s=]+)", message):
+        return did_you_mean(match[1], flags)
     return ""

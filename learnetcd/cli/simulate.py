@@ -57,8 +57,9 @@ def run_simulate(args: Namespace) -> int:
     is_unchanged = scene.setup == original.setup
     print_header(scene)
     printer = RunPrinter(narrate=args.narrate)
+    play_scene = play if is_unchanged else play_unchecked
     with show_elapsed(printer.progress):
-        result = (play if is_unchanged else play_unchecked)(scene, printer.watch)
+        result = play_scene(scene, printer.watch)
     if args.record is not None:
         record(result, Path(args.record))
     code = print_result(result, printer, is_unchanged)
@@ -75,26 +76,14 @@ def run_replay(args: Namespace) -> int:
 
         return describe_data_files(paths, args)
     recording = open_recording(args.recording)
-    runner, printer = SceneRunner(recording.setup), RunPrinter(narrate=args.narrate)
+    runner = SceneRunner(recording.setup)
+    printer = RunPrinter(narrate=args.narrate)
     print(f"{recording.title or 'A recording'}: {describe_setup(recording.setup)}", flush=True)
     is_from_server = bool(recording.setup.beginnings)
     shows_values = args.narrate or getattr(args, "show_secrets", False)
     if is_from_server and shows_values:
         print(VALUES_SHOWN)
-    difference, length = "", len(recording.decisions)
-    progress, began = ProgressLine(), monotonic()
-    print_class_votes(recording, runner.world)
-    try:
-        for world in recording.worlds(runner.world, runner.decide):
-            if args.narrate:
-                printer.print_events(runner)
-            elif world.step % 1_000 == 0:
-                progress.show(monotonic() - began, f"step {world.step:,} of {length:,}")
-            runner.moments = []
-            print_class_votes(recording, world)
-    except UserError as different:
-        difference = str(different)
-    progress.end()
+    difference = _replay_steps(recording, runner, printer)
     error = recording.describe_early_end(difference, runner.world.step)
     print("\nat the end:")
     if is_from_server and not shows_values:
@@ -105,6 +94,27 @@ def run_replay(args: Namespace) -> int:
         print(f"\n{error}")
     print(f"\n{runner.world.step:,} steps, {runner.world.now:,} ms. {verdict(runner)}")
     return 0 if error in ("", TRUNCATED_MESSAGE) else 1
+
+
+def _replay_steps(recording: Recording, runner: SceneRunner, printer: RunPrinter) -> str:
+    """Replay the decisions. Return how the run diverged from the recording, or ""."""
+    difference = ""
+    length = len(recording.decisions)
+    progress = ProgressLine()
+    began = monotonic()
+    print_class_votes(recording, runner.world)
+    try:
+        for world in recording.worlds(runner.world, runner.decide):
+            if printer.narrate:
+                printer.print_events(runner)
+            elif world.step % 1_000 == 0:
+                progress.show(monotonic() - began, f"step {world.step:,} of {length:,}")
+            runner.moments = []
+            print_class_votes(recording, world)
+    except UserError as error:
+        difference = str(error)
+    progress.end()
+    return difference
 
 
 # --- the scene ------------------------------------------------------------------------------------
@@ -144,11 +154,11 @@ def override_setup(
     """Return a scene's setup with the command-line overrides applied."""
     if members is not None:
         setup = with_member_count(setup, members)
-    return replace(
-        setup,
-        profile=setup.profile if profile is None else profile,
-        seed=setup.seed if seed is None else seed,
-    )
+    if profile is not None:
+        setup = replace(setup, profile=profile)
+    if seed is not None:
+        setup = replace(setup, seed=seed)
+    return setup
 
 
 def with_member_count(setup: Setup, count: int) -> Setup:
@@ -181,14 +191,15 @@ def record(result: SceneResult, path: Path) -> None:
     print(f"\nrecorded: {path} ({len(result.decisions):,} steps)")
 
 
-# --- telling -------------------------------------------------------------------------------------
+# --- output ---------------------------------------------------------------------------------------
 
 MARGIN = " " * 11
 
 
 def print_header(scene: Scene) -> None:
     """Print the claim and the setup of a scene."""
-    print(f"{scene.name}: {scene.claim}" + (f" ({scene.citation})" if scene.citation else ""))
+    citation = f" ({scene.citation})" if scene.citation else ""
+    print(f"{scene.name}: {scene.claim}{citation}")
     print(describe_setup(scene.setup))
     if scene.start:
         print(f"setup: {'; '.join(command.text for command in scene.start)}")
@@ -212,7 +223,8 @@ class RunPrinter:
 
     def progress(self) -> str:
         """Describe a long command's progress."""
-        return f"Simulating, now at {self.runner.world.now if self.runner else 0:,} ms"
+        now = self.runner.world.now if self.runner else 0
+        return f"Simulating, now at {now:,} ms"
 
     def watch(self, runner: SceneRunner, line: SceneLine | None, error: str) -> None:
         """Print the initial state, a note or a command."""
@@ -226,7 +238,8 @@ class RunPrinter:
             return
         else:
             # The sentences that follow have their own timestamps, none earlier than the command's.
-            print(f"{runner.began if self.narrate else runner.world.now:>6} ms  {line.text}")
+            time_ms = runner.began if self.narrate else runner.world.now
+            print(f"{time_ms:>6} ms  {line.text}")
         if error:
             print(f"{MARGIN}not possible here: {printable(error)}")
         if self.narrate and line is not None:

@@ -2,7 +2,7 @@
 
     await etcd.set("/x", "1")                write the key, overwriting any existing value
     await etcd.create("/x", "1", ttl_s=10)   raises KeyExistsError if the key exists
-    await etcd.swap("/x", "2", index=7)      raises Changed unless last modified at index 7
+    await etcd.swap("/x", "2", index=7)      raises CompareFailedError unless its index is 7
     await etcd.delete("/x", index=8)         delete, with the same kind of condition
     await etcd.append("/jobs", "one")        create an in-order key: /jobs/00000000000000000009
     await etcd.get("/x")                     a local read from one member, which may be stale
@@ -54,10 +54,11 @@ class Client:
         `credentials` holds the certificates, user name and password, if the cluster requires them.
         `patience_s` is the old name for `timeout_s`.
         """
-        way = transport or HttpTransport(RESPONSE_TIMEOUT_S, credentials=credentials)
-        self._members = Members(
-            parse_urls(urls), way, timeout_s if patience_s is None else patience_s
-        )
+        if transport is None:
+            transport = HttpTransport(RESPONSE_TIMEOUT_S, credentials=credentials)
+        if patience_s is not None:
+            timeout_s = patience_s
+        self._members = Members(parse_urls(urls), transport, timeout_s)
 
     async def __aenter__(self) -> Self:
         """Return the client."""
@@ -180,9 +181,9 @@ def key_path(key: str) -> str:
 
 def encode_form(fields: Mapping[str, object], *, omit_false: bool = False) -> str:
     """URL-encode fields for a query string or form, omitting any that are None."""
-    given = {
-        name: str(value).lower() if isinstance(value, bool) else value
-        for name, value in fields.items()
-        if value is not None and not (omit_false and value is False)
-    }
+    given: dict[str, object] = {}
+    for name, value in fields.items():
+        if value is None or (omit_false and value is False):
+            continue
+        given[name] = str(value).lower() if isinstance(value, bool) else value
     return urlencode(given)

@@ -1,7 +1,7 @@
 """Failover: which member the client tries next, and when it gives up.
 
     PUT  at m1   connection refused    -> m2: safe, because m1 never received the request
-    PUT  at m1   timeout               -> Unknown: a retry could apply the write twice
+    PUT  at m1   timeout               -> OutcomeUnknownError: a retry could apply it twice
     GET  at m1   timeout, or a 503     -> m2: reads are safe to retry
     the caller cancels a request to m1 -> the next request goes to m2: m1 may be cut off
 
@@ -136,10 +136,9 @@ class Members:
                     last_error: ClientError = error
                     if isinstance(error, OutcomeUnknownError) and not idempotent:
                         raise
-                    is_permanent = isinstance(
-                        error.__cause__ or error, HandshakeError | NotEtcdError
-                    )
-                    should_retry |= not is_permanent
+                    cause = error.__cause__ or error
+                    if not isinstance(cause, HandshakeError | NotEtcdError):
+                        should_retry = True
             if trio.current_time() >= give_up_at or not should_retry:
                 raise last_error
             await trio.sleep(RETRY_DELAY_S)
@@ -168,7 +167,7 @@ async def try_member(url: str, send_to: Callable[[str], Awaitable[ResultT]]) -> 
 def parse_response(url: str, response: HttpResponse) -> Change:
     """Parse a response.
 
-    Raise `Refused` for an etcd error, or `OutcomeUnknownError` for a 5xx status.
+    Raise `RequestRejectedError` for an etcd error, or `OutcomeUnknownError` for a 5xx status.
     """
     if response.status >= 500:
         raise OutcomeUnknownError(

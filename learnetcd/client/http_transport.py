@@ -88,7 +88,10 @@ async def diagnose_wrong_scheme(url: str) -> AsyncIterator[None]:
 
 def is_closed_during_handshake(error: BaseException | None) -> bool:
     """Whether the server closed the connection during the TLS handshake."""
-    return isinstance(error and (error.__cause__ or error), ssl.SSLEOFError | ConnectionError)
+    if error is None:
+        return False
+    cause = error.__cause__ or error
+    return isinstance(cause, ssl.SSLEOFError | ConnectionError)
 
 
 async def speaks_tls(url: str) -> bool:

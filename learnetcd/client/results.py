@@ -1,10 +1,9 @@
 """The results that a request can return, and the errors that it can raise.
 
-    Change           success: Change("set", Node("/x", "1", modified_index=7), etcd_index=7)
-    Refused          rejected with an error code (101: the comparison failed); nothing changed
+    Change                    success: Change("set", Node("/x", "1", modified_index=7), ...)
+    RequestRejectedError      rejected with an error code (101: compare failed); nothing changed
     ClusterUnreachableError   no member received the request; nothing changed
-    Unknown          the outcome is unknown: the write may have been applied, or may still
-                     be applied later
+    OutcomeUnknownError       the write may have been applied, or may still be applied later
 
 The last case is easy to get wrong, because a write that timed out has not necessarily failed.
 Retrying it may apply it twice, and a program that abandons it may later find that it took effect.
@@ -150,9 +149,10 @@ def parse_error(fields: Mapping[str, Any]) -> RequestRejectedError:
 
 def parse_node(fields: Mapping[str, Any]) -> Node:
     """Parse a node and its children."""
+    value = None if fields.get("dir") else fields.get("value")
     return Node(
         fields.get("key", "/"),
-        None if fields.get("dir") else fields.get("value"),
+        value,
         fields.get("createdIndex", 0),
         fields.get("modifiedIndex", 0),
         fields.get("ttl"),

@@ -64,15 +64,13 @@ class Watch:
     async def _receive_from(self, url: str) -> Change | None:
         """Wait for an event from one member. Return None if none arrives in `POLL_TIMEOUT_S`."""
         query = f"wait=true&waitIndex={self.after + 1}&recursive={self._recursive}"
-        async with self._members.transport.stream(url, f"{self._address}?{query}", {}) as (
-            head,
-            body,
-        ):
+        path = f"{self._address}?{query}"
+        async with self._members.transport.stream(url, path, {}) as (head, body):
             chunks = []
-            with trio.move_on_after(POLL_TIMEOUT_S) as waiting:
+            with trio.move_on_after(POLL_TIMEOUT_S) as poll_scope:
                 while chunk := await body.read_chunk():
                     chunks.append(chunk)
-        if waiting.cancelled_caught:
+        if poll_scope.cancelled_caught:
             # The member found no matching change up to this index.
             self.after = max(self.after, etcd_index(head))
             self._members.fail_over(url)

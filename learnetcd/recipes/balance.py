@@ -22,6 +22,7 @@ requests to the same instance. nginx calls this smooth weighted round robin.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from math import inf
 
 import trio
 
@@ -43,7 +44,9 @@ class Backend:
 def parse_backend(node: Node) -> Backend:
     """Parse the value of an instance's key: `10.0.0.1:80`, or `10.0.0.1:80 weight=2`."""
     address, _, weight = (node.value or "").partition(" weight=")
-    return Backend(address, int(weight) if weight.isdecimal() else 1)
+    if weight.isdecimal():
+        return Backend(address, int(weight))
+    return Backend(address)
 
 
 class Balancer:
@@ -62,7 +65,7 @@ class Balancer:
         return [
             backend
             for backend in registered
-            if now >= self._failed_at.get(backend.address, -1e9) + EXCLUSION_S
+            if now >= self._failed_at.get(backend.address, -inf) + EXCLUSION_S
         ]
 
     def choose(self) -> Backend | None:

@@ -69,7 +69,11 @@ async def wait_at_barrier(client: AnyClient, barrier: str, name: str, parties: i
 
 def completed_rounds(files: Iterable[Node], parties: int) -> int:
     """Count how many times at least `parties` parties have arrived."""
-    values = [file.value or "" for file in files]
-    # Earlier versions write "here", which counts as one arrival.
-    arrivals = sorted((int(value) if value.isdecimal() else 1 for value in values), reverse=True)
+    arrivals = sorted(map(_count_arrivals, files), reverse=True)
     return arrivals[parties - 1] if len(arrivals) >= parties else 0
+
+
+def _count_arrivals(file: Node) -> int:
+    if file.value and file.value.isdecimal():
+        return int(file.value)
+    return 1  # earlier versions write "here"

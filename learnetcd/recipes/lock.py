@@ -89,5 +89,6 @@ class Storage:
 
     def write_naively(self, value: str, fence: int) -> None:
         """Write a value without checking the token."""
-        self.value, self.fence = value, fence
+        self.value = value
+        self.fence = fence
         self.writes.append((fence, value))

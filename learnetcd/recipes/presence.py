@@ -80,7 +80,8 @@ class Presence:
         while True:
             requested_at = now()
             if node := await self._try_create():
-                self.index, self._valid_until = node.created_index, requested_at + self.ttl_s
+                self.index = node.created_index
+                self._valid_until = requested_at + self.ttl_s
                 self._modified_index = node.modified_index
                 if self.is_valid:  # otherwise, it may have expired while we awaited the response
                     return
@@ -106,7 +107,8 @@ class Presence:
 
         Raise `KeyNotFoundError` or `CompareFailedError` if we no longer own the key.
         """
-        client, key = self._client, self.key
+        client = self._client
+        key = self.key
         if not isinstance(client, Client):  # on v3, a renewal never shortens a lease
             return (await client.refresh(key, self.ttl_s, previous=self.value)).node
         # On v2, the member that receives a refresh sets the deadline. If it froze just then, and
@@ -117,13 +119,13 @@ class Presence:
                     change = await client.refresh(key, self.ttl_s, previous=self.value, index=index)
                     self._modified_index = change.node.modified_index
                     return change.node
-            found = await client.get(key, quorum=True)
-            if found.node.value != self.value:
-                cause = f"[{self.value} != {found.node.value}]"
+            current = await client.get(key, quorum=True)
+            if current.node.value != self.value:
+                cause = f"[{self.value} != {current.node.value}]"
                 raise CompareFailedError(
-                    COMPARE_FAILED, MESSAGES[COMPARE_FAILED], cause, found.etcd_index
+                    COMPARE_FAILED, MESSAGES[COMPARE_FAILED], cause, current.etcd_index
                 )
-            self._modified_index = found.node.modified_index
+            self._modified_index = current.node.modified_index
 
     async def keep_alive(self) -> None:
         """Refresh the key until it is gone."""
@@ -131,7 +133,8 @@ class Presence:
         next_at = trio.current_time() + min(self.ttl_s / REFRESHES_PER_TTL, left_s / 2)
         while True:
             await trio.sleep_until(next_at)
-            requested_at, next_at = now(), trio.current_time() + self.ttl_s / REFRESHES_PER_TTL
+            requested_at = now()
+            next_at = trio.current_time() + self.ttl_s / REFRESHES_PER_TTL
             try:
                 with trio.fail_at(next_at):
                     is_ours = await self._extend_ttl()

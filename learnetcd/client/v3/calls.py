@@ -90,7 +90,8 @@ class Caller:
         headers: Mapping[str, str],
         idempotent: bool,
     ) -> MessageT:
-        members, body = self.members, to_json(request).encode()
+        members = self.members
+        body = to_json(request).encode()
 
         async def send_to(url: str) -> MessageT:
             response = await members.transport.request(url, "POST", f"/v3/{path}", headers, body)
@@ -105,8 +106,8 @@ class Caller:
         self._token = None  # a stale token would only produce "permission denied"
         headers = {**await self._headers(), **REQUIRE_LEADER_HEADERS}
         body = to_json(request).encode()
-        begin = self.members.transport.start_request
-        head, rest = await begin(url, "POST", f"/v3/{path}", headers, body)
+        transport = self.members.transport
+        head, rest = await transport.start_request(url, "POST", f"/v3/{path}", headers, body)
         return Stream(url, head.status, rest, response_type)
 
     # -- the user -----------------------------------------------------------------------------
@@ -175,10 +176,12 @@ def parse_message(url: str, status: int, body: bytes, response_type: type[Messag
 
 def error_for_response(url: str, status: int, body: bytes) -> ClientError:
     """Return the exception for an error."""
-    found = parse_status(body)
-    if found is not None and found.code not in UNKNOWN_OUTCOME_CODES:
-        return error_for_status(found)
+    rpc_status = parse_status(body)
+    if rpc_status is not None:
+        if rpc_status.code in UNKNOWN_OUTCOME_CODES:
+            return OutcomeUnknownError(f"{url}: {rpc_status.message}")
+        return error_for_status(rpc_status)
     text = body[:80].decode(errors="replace").strip()
-    if found is not None or status >= 500:
-        return OutcomeUnknownError(f"{url}: {found.message if found else f'{status} {text}'}")
+    if status >= 500:
+        return OutcomeUnknownError(f"{url}: {status} {text}")
     return NotEtcdError(f"{url} does not serve etcd's v3 API: it responded with {status} {text!r}")

@@ -67,8 +67,9 @@ class Client:
         credentials: Credentials = NO_CREDENTIALS,
     ) -> None:
         """Create a client from the members' client URLs. The arguments are as for v2."""
-        way = transport or HttpTransport(RESPONSE_TIMEOUT_S, credentials=credentials.certificates)
-        self._caller = Caller(Members(parse_urls(urls), way, timeout_s), credentials)
+        if transport is None:
+            transport = HttpTransport(RESPONSE_TIMEOUT_S, credentials=credentials.certificates)
+        self._caller = Caller(Members(parse_urls(urls), transport, timeout_s), credentials)
 
     async def __aenter__(self) -> Self:
         """Return the client."""
@@ -138,9 +139,8 @@ class Client:
         only_reads = all(isinstance(request, RangeRequest) for request in (*then, *otherwise))
         response = await self._caller.call("kv/txn", request, TxnResponse, idempotent=only_reads)
         results = tuple(map(result_of_operation, response.responses))
-        return TxnResult(
-            response.succeeded, response.header.revision if response.header else 0, results
-        )
+        revision = response.header.revision if response.header else 0
+        return TxnResult(response.succeeded, revision, results)
 
     def watch(
         self, key: Text, *, after: int, prefix: bool = False, previous: bool = False
@@ -189,14 +189,17 @@ def result_of_operation(operation: ResponseOp) -> KeyValueResult:
 
 
 def result_of_response(response: Response) -> KeyValueResult:
-    """Convert a protocol message to an `KeyValueResult`."""
-    found: tuple[KeyValue, ...]
+    """Convert a protocol message to a `KeyValueResult`."""
+    kvs: tuple[KeyValue, ...]
     match response:
         case PutResponse():
-            found, count = (response.prev_kv,) if response.prev_kv else (), 0
+            kvs = (response.prev_kv,) if response.prev_kv else ()
+            count = 0
         case DeleteRangeResponse():
-            found, count = response.prev_kvs, response.deleted
+            kvs = response.prev_kvs
+            count = response.deleted
         case _:
-            found, count = response.kvs, response.count
+            kvs = response.kvs
+            count = response.count
     revision = response.header.revision if response.header else 0
-    return KeyValueResult(revision, tuple(map(Pair.of, found)), count)
+    return KeyValueResult(revision, tuple(map(Pair.of, kvs)), count)

@@ -52,15 +52,15 @@ class Files:
         return Change("get", to_node(pair), None, revision)
 
     async def _read(self, key: str, quorum: bool) -> tuple[Pair, int]:
-        found = await self._client.get(clean(key), serializable=not quorum)
-        if found.pair is None:
-            raise v2_error(KEY_NOT_FOUND, key, found.revision)
-        return found.pair, found.revision
+        result = await self._client.get(clean(key), serializable=not quorum)
+        if result.pair is None:
+            raise v2_error(KEY_NOT_FOUND, key, result.revision)
+        return result.pair, result.revision
 
     async def files(self, directory: str, *, quorum: bool = False) -> tuple[list[Node], int]:
         """Return all files under a directory, sorted by key, and the revision of the read."""
-        found = await self._client.get(clean(directory), prefix=True, serializable=not quorum)
-        return [to_node(pair) for pair in found if is_file_in(directory, pair)], found.revision
+        result = await self._client.get(clean(directory), prefix=True, serializable=not quorum)
+        return [to_node(pair) for pair in result if is_file_in(directory, pair)], result.revision
 
     async def now(self) -> int:
         """Return the current revision."""
@@ -164,8 +164,9 @@ class Files:
         result = await self._client.txn(when=when, then=[request], otherwise=[get(clean(key))])
         if result:
             return result.results[0]
-        exists = result.results[0].pair is not None
-        raise v2_error(code if exists else KEY_NOT_FOUND, key, result.revision)
+        if result.results[0].pair is None:
+            raise v2_error(KEY_NOT_FOUND, key, result.revision)
+        raise v2_error(code, key, result.revision)
 
 
 class Changes:
@@ -185,7 +186,8 @@ class Changes:
         while True:
             change = await anext(self._watch)
             if is_file_in(self._key, change.pair):
-                name, revision = change.pair.key, change.pair.mod_revision
+                name = change.pair.key
+                revision = change.pair.mod_revision
                 if change.is_removal:
                     return Change("delete", Node(name, None, 0, revision), None, revision)
                 return Change("set", to_node(change.pair), None, revision)

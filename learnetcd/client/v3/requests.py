@@ -70,12 +70,15 @@ def get(
     if order_by not in ORDERS:
         raise unknown_name_error("order", order_by, ORDERS)
     low, end = key_range(key, prefix)
+    if after:
+        low = max(low, to_bytes(after) + b"\0")
+    sort_order = SortOrder.DESCEND if descending else SortOrder.NONE
     return RangeRequest(
-        max(low, to_bytes(after) + b"\0") if after else low,
+        low,
         end,
         limit=limit,
         revision=revision,
-        sort_order=SortOrder.DESCEND if descending else SortOrder.NONE,
+        sort_order=sort_order,
         sort_target=ORDERS[order_by],
         serializable=serializable,
     )
@@ -97,7 +100,9 @@ def key_range(key: Text, prefix: bool) -> tuple[bytes, bytes]:
     low = to_bytes(key)
     if not prefix:
         return low, b""
-    return low or b"\0", end_of_prefix(low) if low else OPEN_END
+    if not low:
+        return b"\0", OPEN_END  # all keys
+    return low, end_of_prefix(low)
 
 
 # --- conditions ---------------------------------------------------------------------------------

@@ -27,10 +27,8 @@ class Access:
     def transport(self, response_timeout_s: float = RESPONSE_TIMEOUT_S) -> HttpTransport:
         """Create a transport for one client."""
         # In the v3 API, the client obtains a token and sends that instead.
-        return HttpTransport(
-            response_timeout_s,
-            credentials=self.credentials.certificates if self.use_v3 else self.credentials,
-        )
+        credentials = self.credentials.certificates if self.use_v3 else self.credentials
+        return HttpTransport(response_timeout_s, credentials=credentials)
 
     def client(
         self, urls: Sequence[str], transport: Transport, timeout_s: float = TIMEOUT_S

@@ -49,8 +49,8 @@ from learnetcd.server.options.flag_values import InvalidValueError, read_url
 from learnetcd.server.shutdown import exit_with_signal
 
 SIZE = 3
-NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", *"abc")
-"""The programs that print lines, in the order of their colours."""
+NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", "a", "b", "c")
+"""The programs that print lines, in the order of their colors."""
 
 
 def run(args: Namespace) -> int:

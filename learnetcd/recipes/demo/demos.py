@@ -47,7 +47,8 @@ class DemoResult:
 
     def __str__(self) -> str:
         """Format the verdict as two sentences."""
-        return f"{'KEPT' if self.held else 'BROKEN'}: {self.guarantee}. {self.observed}."
+        verdict = "KEPT" if self.held else "BROKEN"
+        return f"{verdict}: {self.guarantee}. {self.observed}."
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +66,8 @@ class Demo:
 
 async def wait_for_instances(caller: Program, count: int) -> Mirror:
     """Wait until this many instances of the service `web` are listed."""
-    client, service = caller.client, discovery.service("web")
+    client = caller.client
+    service = discovery.service("web")
     return await retry(
         partial(coordinate.wait_until, client, service, lambda mirror: len(mirror.files) == count)
     )
@@ -73,7 +75,7 @@ async def wait_for_instances(caller: Program, count: int) -> Mirror:
 
 async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     """Are the running services listed, and no others?"""
-    serving = {name: runner.program(name) for name in "ab"}
+    instances = {name: runner.program(name) for name in "ab"}
 
     async def serve(program: Program) -> None:
         address = f"10.0.0.{ord(program.name) - ord('a') + 1}:80"
@@ -84,17 +86,17 @@ async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
             program.log(f"serves at {address}")
             await trio.sleep_forever()
 
-    for program in serving.values():
+    for program in instances.values():
         program.start(serve)
     caller = runner.program("caller")
-    mirror = await wait_for_instances(caller, len(serving))
+    mirror = await wait_for_instances(caller, len(instances))
     caller.log(f"finds {', '.join(mirror.values())}")
-    await runner.inject_fault(serving["a"])
+    await runner.inject_fault(instances["a"])
     await runner.settle(EXPIRY_S)
     # Use a linearizable read, since a member that just rejoined could return a stale list.
-    found, _ = await retry(partial(caller.client.files, discovery.service("web"), quorum=True))
-    listed = {file.name for file in found}
-    caller.log(f"finds {', '.join(file.value or '' for file in found)}")
+    files, _ = await retry(partial(caller.client.files, discovery.service("web"), quorum=True))
+    listed = {file.name for file in files}
+    caller.log(f"finds {', '.join(file.value or '' for file in files)}")
     expected = {"a", "b"} if runner.fault in (None, "leader") else {"b"}
     return DemoResult(
         listed == expected,
@@ -105,7 +107,8 @@ async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
 
 async def demo_pubsub(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does the subscriber get all messages, in order?"""
-    publisher, subscriber = runner.program("paper"), runner.program("reader")
+    publisher = runner.program("paper")
+    subscriber = runner.program("reader")
     received: list[str] = []
     begin = await retry(publisher.client.now)
 
@@ -136,27 +139,30 @@ async def demo_pubsub(runner: DemoRunner, naive: bool) -> DemoResult:
         await trio.sleep(0.2)
     await runner.settle(FAULT_DURATION_S)
     missed = [text for text in sent if text not in received]
+    observed = f"missed: {', '.join(missed)}" if missed else "it received them all"
     return DemoResult(
         received == sent,
         "the subscriber receives each message once, in order",
-        f"missed: {', '.join(missed)}" if missed else "it received them all",
+        observed,
     )
 
 
 async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does the caller stop sending requests to a dead instance?"""
-    serving = {f"10.0.0.{number}:80": runner.program(name) for number, name in enumerate("abc", 1)}
-    is_alive = dict.fromkeys(serving, True)
+    instances = {
+        f"10.0.0.{number}:80": runner.program(name) for number, name in enumerate("abc", 1)
+    }
+    is_alive = dict.fromkeys(instances, True)
 
     async def serve(program: Program) -> None:
-        address = next(address for address, server in serving.items() if server is program)
+        address = next(address for address, server in instances.items() if server is program)
         async with discovery.registered(program.client, "web", program.name, address, TTL_S):
             await trio.sleep_forever()
 
-    for program in serving.values():
+    for program in instances.values():
         program.start(serve)
     caller = runner.program("caller")
-    mirror = await wait_for_instances(caller, len(serving))
+    mirror = await wait_for_instances(caller, len(instances))
     if not naive:
         runner.nursery.start_soon(retry, mirror.follow)
     balancer = balance.Balancer(mirror)
@@ -178,14 +184,14 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
 
     caller.start(send_requests)
     await trio.sleep(0.65)
-    caller.log(
-        f"called {', '.join((f'{address} {count} times' for address, count in requests.items()))}"
-    )
+    totals = ", ".join(f"{address} {count} times" for address, count in requests.items())
+    caller.log(f"called {totals}")
     victim = "10.0.0.2:80"
-    await runner.inject_fault(serving[victim])
+    await runner.inject_fault(instances[victim])
     is_alive[victim] = runner.fault in (None, "leader")
     await runner.settle(EXPIRY_S)
-    requests_before, unanswered_before = requests[victim], unanswered
+    requests_before = requests[victim]
+    unanswered_before = unanswered
     await runner.run_for(EXPIRY_S)
     late = unanswered - unanswered_before
     return DemoResult(
@@ -197,8 +203,9 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
 
 async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does a worker start if the start signal comes just as it begins to wait?"""
-    starter, worker = runner.program("starter"), runner.program("worker")
-    started: list[float] = []
+    starter = runner.program("starter")
+    worker = runner.program("worker")
+    started = trio.Event()
     await retry(partial(starter.client.set, "/config/start", "no"))
 
     async def wait(program: Program) -> None:
@@ -211,7 +218,7 @@ async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
                 program.client, "/config/start", lambda current: current.values() == ["yes"]
             )
         program.log("starts")
-        started.append(trio.current_time())
+        started.set()
 
     worker.start(wait)
     await trio.sleep(0.5)
@@ -222,18 +229,19 @@ async def demo_coordinate(runner: DemoRunner, naive: bool) -> DemoResult:
     await runner.run_for(EXPIRY_S)
     runner.clear_fault(worker)
     await runner.settle(EXPIRY_S)
-    return DemoResult(
-        bool(started),
-        "a program that waits for a condition continues once it is true",
-        "the worker has started" if started else "the worker is still waiting for the start signal",
-    )
+    guarantee = "a program that waits for a condition continues once it is true"
+    if started.is_set():
+        return DemoResult(True, guarantee, "the worker has started")
+    return DemoResult(False, guarantee, "the worker is still waiting for the start signal")
 
 
 async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does a program write after a later holder of the lock has written?"""
     storage = lock.Storage()
+    write_to_storage = storage.write_naively if naive else storage.write
     turns: list[Program] = []
-    first, second = runner.program("a"), runner.program("b")
+    first = runner.program("a")
+    second = runner.program("b")
 
     async def write(program: Program) -> None:
         async with lock.locked(program.client, "db", program.name, TTL_S) as held:
@@ -241,7 +249,7 @@ async def demo_lock(runner: DemoRunner, naive: bool) -> DemoResult:
             await program.simulate_work(1)
             turns.append(program)
             try:
-                (storage.write_naively if naive else storage.write)(program.name, held.index)
+                write_to_storage(program.name, held.index)
             except lock.StaleTokenError as error:
                 program.log(f"is rejected: {error}")
             else:
@@ -279,14 +287,14 @@ async def demo_queue(runner: DemoRunner, naive: bool) -> DemoResult:
                 await program.simulate_work(1)
                 done.append(job.key)
                 continue
-            async with queue.claimed(program.client, "mail", program.name, TTL_S) as mine:
-                program.log(f"claims {mine.job.value}")
+            async with queue.claimed(program.client, "mail", program.name, TTL_S) as claim:
+                program.log(f"claims {claim.job.value}")
                 await program.simulate_work(1)
-                if await mine.mark_done():
-                    done.append(mine.job.key)
-                    program.log(f"finishes {mine.job.value}")
+                if await claim.mark_done():
+                    done.append(claim.job.key)
+                    program.log(f"finishes {claim.job.value}")
                 else:
-                    program.log(f"discards its work on {mine.job.value}, which is already done")
+                    program.log(f"discards its work on {claim.job.value}, which is already done")
 
     workers = [runner.program(name) for name in ("w1", "w2")]
     for worker in workers:
@@ -302,13 +310,13 @@ async def demo_queue(runner: DemoRunner, naive: bool) -> DemoResult:
 
 def check_queue_result(jobs: list[Node], done: list[str], remaining: list[Node]) -> DemoResult:
     """Check jobs by their keys. A job that is neither done nor in the queue was lost."""
-    noted = {job.key for job in remaining if queue.is_done(job)}
-    waiting = {job.key for job in remaining} - noted - set(done)
+    marked_done = {job.key for job in remaining if queue.is_done(job)}
+    waiting = {job.key for job in remaining} - marked_done - set(done)
     outcomes = {
-        "done": [job for job in jobs if job.key in noted.union(done)],
+        "done": [job for job in jobs if job.key in marked_done.union(done)],
         "done twice": [job for job in jobs if done.count(job.key) > 1],
         "not done yet": [job for job in jobs if job.key in waiting],
-        "lost": [job for job in jobs if job.key not in waiting.union(noted, done)],
+        "lost": [job for job in jobs if job.key not in waiting.union(marked_done, done)],
     }
     return DemoResult(
         not outcomes["done twice"] and not outcomes["lost"],
@@ -321,9 +329,17 @@ def check_queue_result(jobs: list[Node], done: list[str], remaining: list[Node])
     )
 
 
+@dataclass(frozen=True, slots=True)
+class _Action:
+    """A command that a program issued while it believed that it was the leader."""
+
+    term: int
+    program: str
+
+
 async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
     """Does a former leader issue a command after its successor has?"""
-    actions: list[tuple[int, str]] = []
+    actions: list[_Action] = []
     leaders: list[Program] = []
     has_leader = trio.Event()
 
@@ -334,7 +350,7 @@ async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
                 leaders.append(program)
                 has_leader.set()
                 while naive or leadership.is_valid:
-                    actions.append((leadership.index, program.name))
+                    actions.append(_Action(leadership.index, program.name))
                     await program.simulate_work(0.2)
                 program.log("can no longer be sure that it is the leader, and stops")
 
@@ -342,22 +358,25 @@ async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
         runner.program(name).start(campaign)
     await has_leader.wait()
     await trio.sleep(1)
-    victim, elected = leaders[-1], len(leaders)
+    victim = leaders[-1]
+    elected = len(leaders)
     await runner.inject_fault(victim)
     await runner.run_for(FAULT_DURATION_S)
     runner.clear_fault(victim)
     await runner.settle(EXPIRY_S)
-    late = [(old, new) for old, new in pairwise(actions) if new[0] < old[0]]
+    guarantee = "there is a leader, and no former leader acts after its successor"
+    for earlier, later in pairwise(actions):
+        if later.term < earlier.term:
+            observed = (
+                f"{later.program} acted in term {later.term} "
+                f"after {earlier.program} in {earlier.term}"
+            )
+            return DemoResult(False, guarantee, observed)
     # The victim may be its own successor: a new etcd leader gives its lease more time.
     succeeded = len(leaders) > elected
     has_successor = runner.fault in (None, "leader") or succeeded
-    return DemoResult(
-        not late and has_successor,
-        "there is a leader, and no former leader acts after its successor",
-        f"{late[0][1][1]} acted in term {late[0][1][0]} after {late[0][0][1]} in {late[0][0][0]}"
-        if late
-        else f"leaders: {', '.join(program.name for program in leaders)}",
-    )
+    names = ", ".join(program.name for program in leaders)
+    return DemoResult(has_successor, guarantee, f"leaders: {names}")
 
 
 DEMOS = {

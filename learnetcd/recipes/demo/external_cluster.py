@@ -100,14 +100,14 @@ class Monitor:
 async def require_no_demo_keys(etcd: AnyClient) -> None:
     """Fail if the cluster already has keys where the demo would write and later delete."""
     try:
-        found = [directory for directory in DEMO_DIRECTORIES if await exists(etcd, directory)]
+        occupied = [directory for directory in DEMO_DIRECTORIES if await exists(etcd, directory)]
     except RequestRejectedError as rejection:
         raise UserError(f"The cluster rejected the demo's request: {rejection}.") from rejection
     except ClientError as error:
         raise UserError(f"The cluster is not responding: {error}.") from error
-    if found:
+    if occupied:
         raise UserError(
-            f"The cluster already has keys under {', '.join(found)}, which the demo would "
+            f"The cluster already has keys under {', '.join(occupied)}, which the demo would "
             "overwrite. Use another cluster, or omit --endpoint."
         )
 

@@ -79,14 +79,15 @@ class SimulatedCluster:
 
     async def run(self, *, task_status: trio.TaskStatus[None]) -> None:
         """Run the cluster in the background. The caller waits until all members know a leader."""
-        is_waited_for = True
+        is_starting = True
         while True:
-            if is_waited_for and all(self.world.member(id).known_leader for id in self.members):
-                is_waited_for = False
+            if is_starting and all(self.world.member(id).known_leader for id in self.members):
+                is_starting = False
                 task_status.started()
             due = self.world.next_at()
             changed = self._changed
-            with trio.move_on_at(inf if due is None else self._began + due / 1000):
+            deadline = inf if due is None else self._began + due / 1000
+            with trio.move_on_at(deadline):
                 await changed.wait()
                 continue  # something else came first, and may have changed what comes next
             decision = self.world.next_decision()
@@ -121,9 +122,9 @@ class SimulatedCluster:
 @contextmanager
 def response_timeout() -> Iterator[None]:
     """Give up after as long as the client does on a real connection."""
-    with trio.move_on_after(RESPONSE_TIMEOUT_S) as waiting:
+    with trio.move_on_after(RESPONSE_TIMEOUT_S) as scope:
         yield
-    if waiting.cancelled_caught:
+    if scope.cancelled_caught:
         raise NoResponseError(f"no response within {RESPONSE_TIMEOUT_S:g} s")
 
 
@@ -204,7 +205,8 @@ class SimulatedTransport:
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[Result, int]:
         await trio.sleep(self.delay_s)
-        member, world = member_of(url), self.cluster.world
+        member = member_of(url)
+        world = self.cluster.world
         if member in self.unreachable or not world.alive(member):
             raise NotConnectedError(f"connection refused by {url}")
         if world.paused(member):
@@ -264,7 +266,8 @@ class WatchBody:
     async def read_chunk(self) -> bytes:
         """Wait for the next event. Return b"" at the end of the stream."""
         if self._rest:
-            rest, self._rest = self._rest, b""
+            rest = self._rest
+            self._rest = b""
             return rest
         record = await self._transport.wait_for_record(
             self._url,

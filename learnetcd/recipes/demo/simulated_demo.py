@@ -1,4 +1,4 @@
-"""Rehearsals: the demos on a simulated cluster, where 20 seconds pass in a moment.
+"""The demos on a simulated cluster, where 20 seconds pass in a moment.
 
     print(simulate_demo("lock", "paused", naive=True))
 
@@ -59,7 +59,8 @@ def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -
     results: list[DemoResult] = []
 
     async def run_demo(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
-        began, delays_s = trio.current_time(), (number * DELAY_S for number in count(1))
+        began = trio.current_time()
+        delays_s = (number * DELAY_S for number in count(1))
 
         def log(program: str, text: str) -> None:
             if program:
@@ -79,7 +80,8 @@ def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -
         )
         results.append(await DEMOS[name].run(runner, naive))
 
-    run_on_simulated_cluster(run_demo, members=(1, 2, 3) if fault == "leader" else (1,))
+    members = (1, 2, 3) if fault == "leader" else (1,)
+    run_on_simulated_cluster(run_demo, members=members)
     return SimulatedDemo(tuple(lines), results[0])
 
 
