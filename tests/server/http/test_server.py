@@ -1,5 +1,7 @@
 """What clients of the HTTP server see, over real sockets: requests, and the end of a connection."""
 
+import select
+
 import pytest
 import trio
 import trio.testing
@@ -135,6 +137,22 @@ async def test_client_disconnect_cancels_its_request(server):
     await server.driver.client(1)
     client.reset()
     await eventually(lambda: server.driver.cancelled == [1])
+    assert server.http.connections == {}
+
+
+@run
+async def test_a_client_may_leave_while_its_response_is_sent(server):
+    client = await server.connect()
+    await client.send_get("/later")
+    pending = await server.driver.client(1)
+    (only_connection,) = server.http.connections
+    client.reset()
+    # Wait for the reset without yielding to the poller, so that it is the send that finds it.
+    readable, _, _ = select.select([only_connection.transport.raw], [], [], TIMEOUT_S)
+    assert readable
+    assert only_connection.state is connection.State.WAITING
+    pending.on_reply(DONE)
+    assert only_connection.state is connection.State.CLOSED
     assert server.http.connections == {}
 
 
