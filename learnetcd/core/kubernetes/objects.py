@@ -28,12 +28,16 @@ MAX_DEPTH = 8
 
 def format_object_name(key: bytes, value: bytes) -> str:
     """Name the object that is stored under a key. Empty unless the value is from Kubernetes."""
-    obj, name = decode(value), parse_key(key)
+    obj = decode(value)
+    name = parse_key(key)
     if isinstance(obj, dict):
         metadata = obj["metadata"]
-        object_name = metadata.get("name") or (name.name if name else "")
+        name_in_key = name.name if name else ""
+        object_name = metadata.get("name") or name_in_key
         name = ObjectName(obj["kind"], str(metadata.get("namespace", "")), str(object_name))
-    return shorten(str(name), MAX_NAME_LENGTH) if obj and name else ""
+    if not obj or not name:
+        return ""
+    return shorten(str(name), MAX_NAME_LENGTH)
 
 
 def describe_contents(value: bytes) -> str:
@@ -46,7 +50,8 @@ def describe_contents(value: bytes) -> str:
         for path, text in flatten_main_fields(obj).items()
         if not path.startswith("metadata.")
     ]
-    return ("not encrypted: " if is_secret(obj) else "") + join_truncated(fields, MAX_FIELDS)
+    contents = join_truncated(fields, MAX_FIELDS)
+    return f"not encrypted: {contents}" if is_secret(obj) else contents
 
 
 def describe_changes(before: bytes, after: bytes) -> str:
@@ -80,11 +85,10 @@ def writer_name(value: bytes, before: bytes = b"") -> str:
 
 def summarize(value: bytes, before: bytes = b"") -> str:
     """Describe a version and its writer: the contents of the first, the changes of a later one."""
-    description = (
-        (describe_changes(before, value) or "other fields changed")
-        if before
-        else describe_contents(value)
-    )
+    if before:
+        description = describe_changes(before, value) or "other fields changed"
+    else:
+        description = describe_contents(value)
     manager = writer_name(value, before)
     return f"{description} (by {manager})".lstrip() if manager else description
 
@@ -92,10 +96,12 @@ def summarize(value: bytes, before: bytes = b"") -> str:
 def managed_fields(value: bytes) -> list[Object]:
     """Return the entries that record which program owns which fields."""
     obj = decode(value)
-    entries = obj["metadata"].get("managedFields") if isinstance(obj, dict) else None
-    return (
-        [entry for entry in entries if isinstance(entry, dict)] if isinstance(entries, list) else []
-    )
+    if not isinstance(obj, dict):
+        return []
+    entries = obj["metadata"].get("managedFields")
+    if not isinstance(entries, list):
+        return []
+    return [entry for entry in entries if isinstance(entry, dict)]
 
 
 def is_secret(obj: Object) -> bool:
@@ -130,16 +136,21 @@ def flatten(value: object, path: str = "", depth: int = 0) -> Iterator[tuple[str
     """Yield each leaf with its path: `("spec.containers[0].image", "nginx")`."""
     if isinstance(value, dict) and depth < MAX_DEPTH:
         for name, item in value.items():
-            yield from flatten(item, f"{path}.{name}" if path else name, depth + 1)
+            item_path = f"{path}.{name}" if path else name
+            yield from flatten(item, item_path, depth + 1)
     elif isinstance(value, list) and depth < MAX_DEPTH:
         for index, item in enumerate(value):
             yield from flatten(item, f"{path}[{index}]", depth + 1)
     elif isinstance(value, dict | list):
         yield path, "..."
+    elif isinstance(value, str) and value:
+        yield path, value
     else:
-        yield path, value if isinstance(value, str) and value else json.dumps(value)
+        yield path, json.dumps(value)
 
 
 def shorten(text: str, length: int) -> str:
     """Escape and truncate user text."""
-    return printable(text[:length]) + ("..." if len(text) > length else "")
+    if len(text) > length:
+        return printable(text[:length]) + "..."
+    return printable(text)

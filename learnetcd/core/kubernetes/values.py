@@ -162,9 +162,8 @@ def write_field(number: int, kind: Type, value: Json) -> bytes:
         return b"".join(write_field(number, kind.item, item) for item in value)
     if isinstance(kind, MapOf):
         pair: Schema = {1: ("key", Scalar.STRING), 2: ("value", kind.item)}
-        return b"".join(
-            write_field(number, pair, {"key": k, "value": value[k]}) for k in sorted(value)
-        )
+        entries = [{"key": key, "value": value[key]} for key in sorted(value)]
+        return b"".join(write_field(number, pair, entry) for entry in entries)
     if kind in NUMBERS:
         return varint.write(number << 3 | VARINT) + varint.write(value % (1 << 64))
     content = write_content(kind, value)

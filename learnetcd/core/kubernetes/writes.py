@@ -61,13 +61,15 @@ def parse_write(request: TxnRequest) -> Write | None:
     """Recognize one of the three transactions."""
     if len(request.compare) != 1 or len(request.success) != 1:
         return None
-    compare, operation = request.compare[0], request.success[0]
+    compare = request.compare[0]
+    operation = request.success[0]
     if (compare.target, compare.result) != (CompareTarget.MOD, CompareResult.EQUAL):
         return None
     if compare.range_end or any(other.request_range is None for other in request.failure):
         return None
     revision = compare.mod_revision or 0
-    put, delete = operation.request_put, operation.request_delete_range
+    put = operation.request_put
+    delete = operation.request_delete_range
     if put is not None and put.key == compare.key:
         name = objects.format_object_name(put.key, put.value)
         verb = "update" if revision else "create"
@@ -82,11 +84,13 @@ def describe_watch_event(event: Event) -> str:
     """Describe a watch event about an object. Empty for any other event."""
     if event.kv is None:
         return ""
-    key, value, before = event.kv.key, event.kv.value, event.prev_kv.value if event.prev_kv else b""
+    key, value = event.kv.key, event.kv.value
+    before = event.prev_kv.value if event.prev_kv else b""
     if event.type == EventType.DELETE:
         name = objects.format_object_name(key, before) if before else object_name_from_key(key)
-        return name and f"delete {name}"
-    if not (name := objects.format_object_name(key, value)):
+        return f"delete {name}" if name else ""
+    name = objects.format_object_name(key, value)
+    if not name:
         return ""
     changed = objects.describe_changes(before, value) if before else ""
     verb = "create" if event.kv.version == 1 else "update"

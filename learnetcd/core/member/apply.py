@@ -97,7 +97,9 @@ def apply_payload(member: Member, entry: Entry, payload: bytes, effects: list[Ef
 
 def apply_command(member: Member, entry: Entry, command: Command, effects: list[Effect]) -> None:
     """Execute a request, respond to any local client waiting for it, and notify watchers."""
-    store, request, now_ns = member.store, command.request, member.wall_ns
+    store = member.store
+    request = command.request
+    now_ns = member.wall_ns
     before = store.root
     result: Event | EtcdError | None
     if isinstance(request, KeyRequest):

@@ -210,10 +210,17 @@ def reply(
 
 
 def build_response(member: Member, result: Event | EtcdError | None) -> MemberResponse:
-    """Wrap a result in an `MemberResponse`, along with this member's indexes and term."""
-    event, error = (None, result) if isinstance(result, EtcdError) else (result, None)
+    """Wrap a result in a `MemberResponse`, along with this member's indexes and term."""
+    event: Event | None = None
+    error: EtcdError | None = None
+    if isinstance(result, EtcdError):
+        outcome = Outcome.REFUSED
+        error = result
+    else:
+        outcome = Outcome.DONE
+        event = result
     return MemberResponse(
-        Outcome.DONE if error is None else Outcome.REFUSED,
+        outcome,
         event,
         error,
         member.applied_index,

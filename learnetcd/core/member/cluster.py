@@ -40,9 +40,11 @@ from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import Directory, find, node_of
 from learnetcd.fast_dataclass import fast_dataclass
 
-MEMBERS, REMOVED = f"{CLUSTER}/members", f"{CLUSTER}/removed_members"
+MEMBERS = f"{CLUSTER}/members"
+REMOVED = f"{CLUSTER}/removed_members"
 VERSION = f"{CLUSTER}/version"
-RAFT_ATTRIBUTES, ATTRIBUTES = "raftAttributes", "attributes"
+RAFT_ATTRIBUTES = "raftAttributes"
+ATTRIBUTES = "attributes"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -84,8 +86,8 @@ def member_to_dict(member: ClusterMember) -> dict[str, object]:
 
 def members(store: Store) -> tuple[ClusterMember, ...]:
     """Return all members, sorted by ID."""
-    found = (_read_member(int(node.name, 16), store) for node in _child_nodes(store, MEMBERS))
-    return tuple(sorted(found, key=lambda member: member.id))
+    member_ids = sorted(int(node.name, 16) for node in _child_nodes(store, MEMBERS))
+    return tuple(_read_member(member_id, store) for member_id in member_ids)
 
 
 def removed_member_ids(store: Store) -> frozenset[int]:
@@ -120,7 +122,9 @@ def _child_nodes(store: Store, key: str) -> Iterator[Node]:
 
 def _read_value(store: Store, key: str) -> str:
     item = find(store.root, key)
-    return "" if item is None else node_of(item).value or ""
+    if item is None:
+        return ""
+    return node_of(item).value or ""
 
 
 # -- what members publish ---------------------------------------------------------------------
@@ -147,16 +151,20 @@ def publish(store: Store, request: ClusterRequest) -> Event | EtcdError | None:
 
 def encode_attributes(name: str, client_urls: tuple[str, ...]) -> str:
     """Serialize the attributes that a member publishes about itself, in etcd's format."""
-    pairs = [("name", event_json.encode_string(name))] if name else []
-    return event_json.encode_object(
-        pairs + ([("clientURLs", _encode_urls(client_urls))] if client_urls else [])
-    )
+    pairs = []
+    if name:
+        pairs.append(("name", event_json.encode_string(name)))
+    if client_urls:
+        pairs.append(("clientURLs", _encode_urls(client_urls)))
+    return event_json.encode_object(pairs)
 
 
 def encode_raft_attributes(peer_urls: tuple[str, ...], is_learner: bool) -> str:
     """Serialize a member's peer URLs and learner flag, in etcd's format."""
-    learner = [("isLearner", "true")] if is_learner else []
-    return event_json.encode_object([("peerURLs", _encode_urls(peer_urls)), *learner])
+    pairs = [("peerURLs", _encode_urls(peer_urls))]
+    if is_learner:
+        pairs.append(("isLearner", "true"))
+    return event_json.encode_object(pairs)
 
 
 def _encode_urls(urls: tuple[str, ...]) -> str:
@@ -192,7 +200,8 @@ def validate_against(
     listed: Iterable[ClusterMember], removed_ids: frozenset[int], change: ConfigChange
 ) -> str:
     """Return etcd's error for a change that is invalid for these members, or ""."""
-    members_by_id, details = {one.id: one for one in listed}, _parse_member_details(change)
+    members_by_id = {member.id: member for member in listed}
+    details = _parse_member_details(change)
     for single in change.changes:
         if reason := _validate_single_change(members_by_id, removed_ids, single, details):
             return f"membership: {reason}"

@@ -1,11 +1,11 @@
 """Commands: requests as they are stored in the log, in etcd's binary format.
 
     put /greeting=hi         08 07 12 03 50 55 54 1a 0b 2f 31 2f 67 ...    7, PUT, /1/greeting
-    put /x=1 with 5 s        ... Expiration: the member that takes it adds 5 s to its wall clock
+    put /x=1 with 5 s        ... Expiration: the receiving member's wall clock plus 5 s
     get /x, through the log  QGET
-    a write of the cluster   PUT below /0
-    users and roles          the same as of keys, below /2
-    let keys expire          SYNC, with the time by the leader's clock
+    cluster metadata         PUT below /0
+    users and roles          the same as for keys, below /2
+    expire keys              SYNC, with the time by the leader's clock
 
 Every member applies exactly the same bytes, so anything that could vary between members must be
 decided beforehand. For example, because clocks differ, the member that receives a request converts
@@ -31,7 +31,8 @@ from learnetcd.core.wire import etcdserverpb
 from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.fast_dataclass import fast_dataclass
 
-QUORUM_GET, SYNC = "QGET", "SYNC"
+QUORUM_GET = "QGET"
+SYNC = "SYNC"
 METHODS_BY_NAME = {method.value: method for method in Method}
 
 V2_PREFIX = re.compile(
@@ -65,12 +66,14 @@ class Command:
             return put.encode()
         prefix = namespace.CLIENTS
         if isinstance(request, AuthRequest):
-            prefix, request = namespace.AUTH, request.asked
+            prefix = namespace.AUTH
+            request = request.asked
         is_get = request.method is Method.GET
+        method = QUORUM_GET if is_get else request.method.value
         key = namespace.to_store_key(request.path, prefix)
         payload = etcdserverpb.Request(
             id=self.request_id,
-            method=QUORUM_GET if is_get else request.method.value,
+            method=method,
             path=key,
             val=request.value,
             dir=request.is_dir,
@@ -160,9 +163,10 @@ def survives_round_trip(request: KeyRequest, key: str) -> bool:
     The exceptions include a TTL and a key that is not normalized. Python can also represent
     non-ASCII text in two ways (PEP 383), only one of which survives the round trip.
     """
+    decoded_read = ReadKind.QUORUM if request.method is Method.GET else ReadKind.LOCAL
     return (
         request.ttl is None
-        and request.read is (ReadKind.QUORUM if request.method is Method.GET else ReadKind.LOCAL)
+        and request.read is decoded_read
         and key == namespace.CLIENTS + request.path
         and key.isascii()
         and request.value.isascii()
@@ -173,12 +177,9 @@ def survives_round_trip(request: KeyRequest, key: str) -> bool:
 def decode_uncached(payload: bytes) -> DecodedCommand:
     """Decode a payload without using the cache."""
     if not is_v2(payload):
-        v3_command = (
-            extract_command(InternalRaftRequest.decode(payload))
-            if V3_HEADER_TAG in payload
-            else None
-        )
-        return v3_command or UnknownCommand()
+        if V3_HEADER_TAG not in payload:
+            return UnknownCommand()
+        return extract_command(InternalRaftRequest.decode(payload)) or UnknownCommand()
     message = etcdserverpb.Request.decode(payload)
     if message.method == SYNC:
         return Expiry(message.time)
@@ -212,12 +213,17 @@ def may_hold_password(payload: bytes) -> bool:
 
 def to_key_request(message: etcdserverpb.Request, prefix: str = namespace.CLIENTS) -> KeyRequest:
     """Rebuild the client's request, removing the namespace prefix from its key."""
-    is_get = message.method == QUORUM_GET
+    if message.method == QUORUM_GET:
+        method = Method.GET
+        read = ReadKind.QUORUM
+    else:
+        method = METHODS_BY_NAME[message.method]
+        read = ReadKind.LOCAL
     return KeyRequest(
-        Method.GET if is_get else METHODS_BY_NAME[message.method],
+        method,
         message.path.removeprefix(prefix) or "/",
         message.val,
-        ReadKind.QUORUM if is_get else ReadKind.LOCAL,
+        read,
         message.dir,
         message.recursive,
         message.prev_exist,

@@ -39,9 +39,8 @@ def result_of(
 ) -> Event | EtcdError:
     """Execute a request and return its event or error, using the store's internal keys."""
     try:
-        return execute(
-            store, request, namespace.to_store_key(request.path, prefix), expires_ns, now_ns
-        )
+        path = namespace.to_store_key(request.path, prefix)
+        return execute(store, request, path, expires_ns, now_ns)
     except EtcdError as error:
         # Results are long-lived, and a traceback would keep the whole member alive.
         return error.with_traceback(None)
@@ -66,7 +65,8 @@ def execute(
     store: Store, request: KeyRequest, path: str, expires_ns: int | None, now_ns: int
 ) -> Event:
     """Execute a request on an internal path, raising `EtcdError` if it is rejected."""
-    is_dir, recursive = request.is_dir, request.recursive
+    is_dir = request.is_dir
+    recursive = request.recursive
     match request.method:
         case Method.GET:
             return store.get(path, recursive=recursive, now_ns=now_ns)
@@ -82,8 +82,9 @@ def execute(
                 now_ns=now_ns,
             )
         case Method.DELETE if request.prev_value or request.prev_index:
-            value, index = request.prev_value, request.prev_index
-            return store.compare_and_delete(path, prev_value=value, prev_index=index, now_ns=now_ns)
+            return store.compare_and_delete(
+                path, prev_value=request.prev_value, prev_index=request.prev_index, now_ns=now_ns
+            )
         case Method.DELETE:
             return store.delete(path, is_dir=is_dir, recursive=recursive, now_ns=now_ns)
         case _:
@@ -92,7 +93,9 @@ def execute(
 
 def put(store: Store, path: str, request: KeyRequest, expires_ns: int | None, now_ns: int) -> Event:
     """Write a key, subject to the request's conditions."""
-    value, is_dir, refresh = request.value, request.is_dir, request.refresh
+    value = request.value
+    is_dir = request.is_dir
+    refresh = request.refresh
     if request.prev_exist is False:
         return store.create(path, value, is_dir=is_dir, expires_ns=expires_ns, now_ns=now_ns)
     if request.prev_value or request.prev_index:

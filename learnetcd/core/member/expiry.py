@@ -70,7 +70,8 @@ def apply(member: Member, expiry: Expiry, effects: list[Effect], *, by_entry: bo
     # etcd #2802: using local clocks, members would have different stores at the same index.
     if not member.config.rules.let_expire.allows(ExpiryFacts(by_entry)):
         return
-    store, keys = member.store, []
+    store = member.store
+    keys = []
     before = store.root
     while (event := store.expire_next(expiry.cutoff_ns, now_ns=member.wall_ns)) is not None:
         keys.append(namespace.to_client_path(event.node.key))

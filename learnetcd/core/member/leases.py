@@ -67,7 +67,8 @@ MAX_REVOCATION_BYTES = 1024
 
 def start_clock_if_leader(member: Member, applied: Entry) -> None:
     """Start the lease clock if this member is the leader and has applied an entry of its term."""
-    raft, v3 = member.raft, member.v3
+    raft = member.raft
+    v3 = member.v3
     if v3.lease_clock is None and applied.term == raft.term and isinstance(raft.role, Leader):
         election_ms = member.config.election_ticks * member.config.tick_ms
         leases = v3.store.leases.all()
@@ -103,7 +104,9 @@ def update_clock(member: Member, request: object, response: object) -> None:
 
 def revoke_expired(member: Member) -> None:
     """Propose revoking each expired lease."""
-    clock, revoking, now_ms = member.v3.lease_clock, member.v3.revoking, member.now_ms
+    clock = member.v3.lease_clock
+    revoking = member.v3.revoking
+    now_ms = member.now_ms
     if clock is None:
         return
     due = []
@@ -157,7 +160,8 @@ def handle_request(member: Member, message: Message) -> Message:
     if isinstance(message, LeaseKeepAliveRequest):
         return keep_alive(member, clock, message.ID)
     assert isinstance(message, LeaseTimeToLiveRequest), f"{message} is not about the time of leases"
-    header, leases = ResponseHeader(revision=member.v3.store.revision), member.v3.store.leases
+    header = ResponseHeader(revision=member.v3.store.revision)
+    leases = member.v3.store.leases
     lease = leases.by_id.get(message.ID)
     if lease is None:
         return LeaseTimeToLiveResponse(header, message.ID, TTL=-1)

@@ -178,7 +178,8 @@ class Member:
         """The wall clock's offset from the member's clock, as of the last reading."""
         self.expiry_at: int | None = None
         """When to next propose the time; None unless this is the leader and a key can expire."""
-        hard_state, log = stored.hard_state, self.raft.log
+        hard_state = stored.hard_state
+        log = self.raft.log
         self.trace(
             MemberStarted(stored.snapshot.index, log.last_index, hard_state.term, hard_state.vote)
         )
@@ -349,6 +350,6 @@ class Member:
 
 def guard_tracer(tracer: Tracer) -> Tracer:
     """Wrap a tracer so that its failures cannot affect the member."""
-    return (
-        tracer if tracer is discard or isinstance(tracer, GuardedTracer) else GuardedTracer(tracer)
-    )
+    if tracer is discard or isinstance(tracer, GuardedTracer):
+        return tracer
+    return GuardedTracer(tracer)

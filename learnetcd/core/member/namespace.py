@@ -58,12 +58,9 @@ def to_client_path(key: str) -> str:
 def to_client_event(event: Event) -> Event:
     """Convert an event's keys to client paths."""
     previous = event.prev_node
-    return Event(
-        event.action,
-        to_client_node(event.node),
-        None if previous is None else to_client_node(previous),
-        event.is_refresh,
-    )
+    if previous is not None:
+        previous = to_client_node(previous)
+    return Event(event.action, to_client_node(event.node), previous, event.is_refresh)
 
 
 def to_client_node(node: Node) -> Node:

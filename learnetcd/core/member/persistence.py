@@ -53,14 +53,22 @@ def save(member: Member, batch: Save, effects: list[Effect]) -> None:
 
 def build_log_written_event(batch: Save) -> LogWritten:
     """Build the trace event that describes what a batch writes to the WAL."""
-    state = batch.hard_state
+    first, last = 1, 0  # an empty range
+    if batch.entries:
+        first = batch.entries[0].index
+        last = batch.entries[-1].index
+    term = vote = commit_index = 0
+    if state := batch.hard_state:
+        term = state.term
+        vote = state.vote
+        commit_index = state.commit_index
     return LogWritten(
         batch.batch,
-        first=batch.entries[0].index if batch.entries else 1,
-        last=batch.entries[-1].index if batch.entries else 0,
-        term=state.term if state else 0,
-        vote=state.vote if state else 0,
-        commit_index=state.commit_index if state else 0,
+        first=first,
+        last=last,
+        term=term,
+        vote=vote,
+        commit_index=commit_index,
         must_sync=batch.must_sync,
     )
 

@@ -3,7 +3,7 @@
     S1 leads, and dies      PUT a   proposed at S2, sent to S1: lost, and S2 never learns of it
     no leader               PUT b   held at S2
     S3 is elected           PUT b   proposed now
-    7 s after it was asked  PUT a   "request timed out, possibly due to previous leader failure"
+    7 s after it arrived    PUT a   "request timed out, possibly due to previous leader failure"
 
 While the cluster has no leader, a member holds new requests. An election takes a second or two, so
 the client sees a slow response instead of an error. A request that has already been proposed is
@@ -13,7 +13,7 @@ never proposed again, because it may be in some member's log and would then be a
 
     disk       sync (5) ............ | sync (6 7 8) ............ | sync (9 10 11 12)
     proposed   5                     | 6 7 8                     | 9 10 11 12
-    comes        PUT b, PUT c, PUT d |  PUT e, PUT f ...
+    arriving     PUT b, PUT c, PUT d |  PUT e, PUT f ...
 
 This adds no latency: entries 6 to 8 could not have reached the disk any sooner, and must be durable
 before their clients get a response. It saves work, because an append with three entries costs
@@ -101,8 +101,11 @@ def hold_reason(member: Member) -> str:
         return ""
     if member.raft.leader == NO_MEMBER:  # a leader may exist that this member has not heard from
         return "it does not know of a leader"
-    is_batching = member.unsaved and not member.config.wait_for_disk  # or else the core batches
-    return rejection_reason(member.raft) or ("its disk is busy" if is_batching else "")
+    if reason := rejection_reason(member.raft):
+        return reason
+    if member.unsaved and not member.config.wait_for_disk:  # otherwise the core batches
+        return "its disk is busy"
+    return ""
 
 
 def propose_held(member: Member) -> None:
@@ -114,7 +117,8 @@ def propose_held(member: Member) -> None:
     except ProposalDroppedError:
         # The core traces the reason. The client gets no error until its request times out.
         if member.config.hold_proposals:
-            member.held, member.held_for_others = held, forwarded
+            member.held = held
+            member.held_for_others = forwarded
 
 
 def refresh_leader(member: Member) -> None:
@@ -136,4 +140,5 @@ def timeout_error(member: Member, since_ms: int) -> EtcdError:
         leader_since_ms is not None
         and leader_since_ms - 2 * election_ms < since_ms < leader_since_ms
     )
-    return EtcdError(RAFT_INTERNAL, LEADER_FAILED if leader_failed else TIMED_OUT, 0)
+    cause = LEADER_FAILED if leader_failed else TIMED_OUT
+    return EtcdError(RAFT_INTERNAL, cause, 0)

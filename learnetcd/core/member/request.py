@@ -154,7 +154,8 @@ class WatchRequest:
         """Describe the request: `watch /x`, `watch /x (recursive, stream, since 7)`."""
         values = {"recursive": self.recursive, "stream": self.stream}
         options = [name for name, is_set in values.items() if is_set]
-        options += [f"since {self.since_index}"] if self.since_index else []
+        if self.since_index:
+            options.append(f"since {self.since_index}")
         return f"watch {self.key} ({', '.join(options)})" if options else f"watch {self.key}"
 
 
@@ -299,10 +300,9 @@ class V3MemberResponse(MemberResponse):
     def __str__(self) -> str:
         if self.refused is None:
             return f"{self.outcome.text}, {describe_response(self.response)}"
-        explanation = (
-            f" ({self.refused.because()})" if isinstance(self.refused, RuleViolationError) else ""
-        )
-        return f"{self.outcome.text}, {self.refused}{explanation}"
+        if isinstance(self.refused, RuleViolationError):
+            return f"{self.outcome.text}, {self.refused} ({self.refused.because()})"
+        return f"{self.outcome.text}, {self.refused}"
 
 
 def with_request_id(change: ConfigChange, request_id: int) -> ConfigChange:

@@ -92,7 +92,8 @@ def take_if_due(member: Member, effects: list[Effect]) -> None:
 def capture_snapshot(member: Member, index: int, term: int) -> Snapshot:
     """Capture both stores and the configuration as of this entry."""
     # Membership changes take effect when applied, so the configuration matches this index.
-    configuration, v3 = member.raft.configuration, member.v3.fork_for_snapshot(index)
+    configuration = member.raft.configuration
+    v3 = member.v3.fork_for_snapshot(index)
     return Snapshot(index, term, configuration, member.store.fork(), v3)
 
 

@@ -73,7 +73,8 @@ def commit_sole_voter_entries(stored: StoredState, member_id: int) -> StoredStat
     Its own disk formed the quorum, and it may have responded to a client before saving the commit
     index.
     """
-    configuration, commit_index = stored.snapshot.configuration, stored.hard_state.commit_index
+    configuration = stored.snapshot.configuration
+    commit_index = stored.hard_state.commit_index
     for entry in stored.entries:
         if entry.index > commit_index:
             if configuration.voters != (member_id,):

@@ -68,7 +68,8 @@ class V3State:
     def writable_store(self) -> Mvcc:
         """Return the store for modification, first copying it if it is shared with a fork."""
         if self.shares_store:
-            self.store, self.shares_store = self.store.fork(), False
+            self.store = self.store.fork()
+            self.shares_store = False
         return self.store
 
     def fork_for_snapshot(self, applied_index: int) -> Mvcc | None:

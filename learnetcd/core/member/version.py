@@ -1,7 +1,7 @@
 """The cluster version: the highest version that all members support.
 
     8e9e...: 3.4.45    2d2e...: 3.3.25    b7f1...: 3.4.45       the cluster speaks 3.3.0
-    8e9e...: 3.4.45    2d2e...: 3.4.45    b7f1...: 3.4.45       ... and 3.4.0 when it was replaced
+    8e9e...: 3.4.45    2d2e...: 3.4.45    b7f1...: 3.4.45       ... and 3.4.0 after the upgrade
 
 An operator upgrades a running cluster one member at a time. Until the last member has been
 upgraded, nothing may be written to the log that an old member would not understand. The leader
@@ -46,10 +46,13 @@ def version_to_write(agreed: str, versions: Sequence[str]) -> str:
     >>> version_to_write("3.3.0", ["3.4.45", "", "3.4.45"])
     ''
     """
-    current, lowest = parse_release(agreed), lowest_version(versions)
+    current = parse_release(agreed)
+    lowest = lowest_version(versions)
     if current is None:
         return format_release(lowest or MIN_VERSION)
-    return "" if lowest is None or lowest <= current else format_release(lowest)
+    if lowest is None or lowest <= current:
+        return ""
+    return format_release(lowest)
 
 
 def is_supported(version: str) -> bool:
@@ -57,9 +60,10 @@ def is_supported(version: str) -> bool:
 
     etcdserver/cluster_util.go, isCompatibleWithVers.
     """
-    found, ours = parse_release(version), parse_release(SERVER_VERSION)
+    theirs = parse_release(version)
+    ours = parse_release(SERVER_VERSION)
     assert ours is not None, "our own version is valid"
-    return found is None or MIN_VERSION <= found <= ours
+    return theirs is None or MIN_VERSION <= theirs <= ours
 
 
 def lowest_version(versions: Sequence[str]) -> Release | None:
@@ -79,4 +83,5 @@ def parse_release(version: str) -> Release | None:
 
 def format_release(release: Release) -> str:
     """Format a release as a cluster version, such as `3.4.0`."""
-    return f"{release[0]}.{release[1]}.0"
+    major, minor = release
+    return f"{major}.{minor}.0"

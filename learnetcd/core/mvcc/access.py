@@ -48,7 +48,8 @@ from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest, LeaseTimeToLiveR
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.text import text_to_bytes
 
-READ, WRITE = PermissionType.READ, PermissionType.WRITE
+READ = PermissionType.READ
+WRITE = PermissionType.WRITE
 
 
 def check(accounts: Accounts, leases: Leases, caller: Caller, request: Message) -> None:
@@ -84,8 +85,10 @@ def check(accounts: Accounts, leases: Leases, caller: Caller, request: Message) 
 
 ROOT_ONLY_REQUESTS = {
     *RESPONSE_TYPES,
-    *(auth.AuthUserGetRequest, auth.AuthUserListRequest),
-    *(auth.AuthRoleGetRequest, auth.AuthRoleListRequest),
+    auth.AuthUserGetRequest,
+    auth.AuthUserListRequest,
+    auth.AuthRoleGetRequest,
+    auth.AuthRoleListRequest,
 }
 """User and role requests. Users may still look up themselves and their own roles."""
 
@@ -131,7 +134,8 @@ def require_keys(
     accounts: Accounts, caller: Caller, kind: PermissionType, key: bytes, range_end: bytes = b""
 ) -> None:
     """Require read or write access to a key range."""
-    user, keys = accounts.users.get(text_to_bytes(caller.name)), key_range(key, range_end)
+    user = accounts.users.get(text_to_bytes(caller.name))
+    keys = key_range(key, range_end)
     is_permitted = user is not None and (
         ROOT in user.roles or allow(accounts.roles_of(user), kind, keys)
     )

@@ -106,8 +106,10 @@ def _build_add_rule(kind: str) -> Rule[NameFacts]:
     )
 
 
-FIND_USER, FIND_ROLE = _build_lookup_rule("user"), _build_lookup_rule("role")
-ADD_USER, ADD_ROLE = _build_add_rule("user"), _build_add_rule("role")
+FIND_USER = _build_lookup_rule("user")
+FIND_ROLE = _build_lookup_rule("role")
+ADD_USER = _build_add_rule("user")
+ADD_ROLE = _build_add_rule("role")
 
 # --- root ---------------------------------------------------------------------------------------
 
@@ -249,9 +251,12 @@ class AccessFacts:
 def _describe_access(facts: AccessFacts) -> str:
     """Describe the requested access, such as `read a to c`."""
     low, high = facts.keys
-    to = " and all later keys" if high is None else f" to {format_bytes(high)}"
-    is_single_key = high == low + b"\0"
-    return f"{facts.kind.name.lower()} {format_bytes(low)}{'' if is_single_key else to}"
+    access = f"{facts.kind.name.lower()} {format_bytes(low)}"
+    if high is None:
+        return f"{access} and all later keys"
+    if high == low + b"\0":  # a single key
+        return access
+    return f"{access} to {format_bytes(high)}"
 
 
 ACCESS: Rule[AccessFacts] = Rule(

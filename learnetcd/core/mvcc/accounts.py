@@ -159,7 +159,8 @@ class Accounts:
 
     def add_user(self, request: auth.AuthUserAddRequest, index: int) -> None:
         """Create a user with no roles."""
-        name, options = request.name, request.options or UserAddOptions()
+        name = request.name
+        options = request.options or UserAddOptions()
         require(ADD_USER, NameFacts(name, self.users.get(text_to_bytes(name)) is not None))
         password = b""
         if not options.no_password:
@@ -213,8 +214,8 @@ class Accounts:
 
     def roles_of(self, user: User) -> list[Role]:
         """Return those of a user's roles that exist."""
-        found = (self.roles.get(text_to_bytes(name)) for name in user.roles)
-        return [role for role in found if role is not None]
+        roles = (self.roles.get(text_to_bytes(name)) for name in user.roles)
+        return [role for role in roles if role is not None]
 
     def add_role(self, name: str) -> None:
         """Create a role with no permissions."""
@@ -237,7 +238,8 @@ class Accounts:
 
     def revoke_permission(self, request: auth.AuthRoleRevokePermissionRequest) -> None:
         """Revoke a role's permission for exactly this range."""
-        role, keys = self.role(request.role), (request.key, request.range_end)
+        role = self.role(request.role)
+        keys = (request.key, request.range_end)
         remaining = tuple(
             permission
             for permission in role.keyPermission

@@ -44,7 +44,8 @@ from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 
 def check(store: Mvcc, caller: Caller, request: Message) -> None:
     """Raise `RpcError` if the request must be neither proposed nor served."""
-    accounts, leases = store.accounts, store.leases
+    accounts = store.accounts
+    leases = store.leases
     if isinstance(request, AuthRoleGrantPermissionRequest) and has_empty_range(request.perm):
         access.require_root(accounts, caller)
         raise RpcError(AUTH_INVALID_MANAGEMENT)

@@ -3,10 +3,10 @@
 The file is a set of buckets, each a sorted map from bytes to bytes. The store uses seven:
 
     bucket      key                        value
-    key         revision                   KeyValue; of a tombstone only its key
+    key         revision                   KeyValue; for a tombstone, only its key
     lease       id, 8 bytes                Lease
     alarm       AlarmMember                (empty)
-    auth        authEnabled                one byte: 1 if clients must say who they are
+    auth        authEnabled                one byte: 1 if clients must authenticate
                 authRevision               8 bytes
     authUsers   name                       User
     authRoles   name                       Role
@@ -47,10 +47,17 @@ from learnetcd.core.wire.rpcpb.lease import Lease
 from learnetcd.core.wire.rpcpb.maintenance import AlarmMember
 from learnetcd.core.wire.rpcpb.values import KeyValue
 
-KEY, LEASE, ALARM, META = b"key", b"lease", b"alarm", b"meta"
-AUTH, USERS, ROLES = b"auth", b"authUsers", b"authRoles"
+KEY = b"key"
+LEASE = b"lease"
+ALARM = b"alarm"
+META = b"meta"
+AUTH = b"auth"
+USERS = b"authUsers"
+ROLES = b"authRoles"
 STORE_BUCKETS = (KEY, LEASE, ALARM, AUTH, USERS, ROLES, META)
-AUTH_ENABLED, AUTH_REVISION = b"authEnabled", b"authRevision"
+
+AUTH_ENABLED = b"authEnabled"
+AUTH_REVISION = b"authRevision"
 CONSISTENT_INDEX = b"consistent_index"
 SCHEDULED_COMPACTION = b"scheduledCompactRev"
 FINISHED_COMPACTION = b"finishedCompactRev"
@@ -74,7 +81,8 @@ class BucketWrite(NamedTuple):
 def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
     """Return the writes that bring a database containing `since` up to date with `store`."""
     since = since or empty_database()
-    keys, before = store.keys, since.keys
+    keys = store.keys
+    before = since.keys
     writes = []
     for revision, record in keys.records.changes_since(before.records):
         if record is None:
@@ -112,11 +120,14 @@ def remaining_compaction_writes(
     """
     if meta.get(SCHEDULED_COMPACTION) == meta.get(FINISHED_COMPACTION):
         return []
-    removed = (key for key, _ in records if store.keys.records.get(read_revision(key)[0]) is None)
-    finished = BucketWrite(
-        META, FINISHED_COMPACTION, Revision(store.keys.compact_revision).encode()
-    )
-    return [*(BucketWrite(KEY, key, None) for key in removed), finished]
+    writes = []
+    for key, _ in records:
+        revision, _is_tombstone = read_revision(key)
+        if store.keys.records.get(revision) is None:
+            writes.append(BucketWrite(KEY, key, None))
+    finished = Revision(store.keys.compact_revision).encode()
+    writes.append(BucketWrite(META, FINISHED_COMPACTION, finished))
+    return writes
 
 
 def empty_database() -> Mvcc:
@@ -133,9 +144,11 @@ def account_changes(accounts: Accounts, since: Accounts) -> Iterator[BucketWrite
     if accounts.revision != since.revision:
         yield BucketWrite(AUTH, AUTH_REVISION, UNSIGNED.pack(accounts.revision))
     for name, user in accounts.users.changes_since(since.users):
-        yield BucketWrite(USERS, name, None if user is None else user.encode())
+        value = None if user is None else user.encode()
+        yield BucketWrite(USERS, name, value)
     for name, role in accounts.roles.changes_since(since.roles):
-        yield BucketWrite(ROLES, name, None if role is None else role.encode())
+        value = None if role is None else role.encode()
+        yield BucketWrite(ROLES, name, value)
 
 
 # --- reading ------------------------------------------------------------------------------------
@@ -172,7 +185,8 @@ def load(
 
 def load_accounts(buckets: Mapping[bytes, Iterable[tuple[bytes, bytes]]]) -> Accounts:
     """Load users and roles."""
-    accounts, auth_bucket = Accounts(), dict(buckets.get(AUTH, ()))
+    accounts = Accounts()
+    auth_bucket = dict(buckets.get(AUTH, ()))
     accounts.enabled = auth_bucket.get(AUTH_ENABLED) == b"\1"
     if AUTH_REVISION in auth_bucket:
         (accounts.revision,) = UNSIGNED.unpack(auth_bucket[AUTH_REVISION])
@@ -185,14 +199,18 @@ def load_accounts(buckets: Mapping[bytes, Iterable[tuple[bytes, bytes]]]) -> Acc
 
 def restore_compaction(keys: KeySpace, meta: Mapping[bytes, bytes]) -> None:
     """Restore the compact revision, and finish any compaction that a crash interrupted."""
-    never = Revision(NEVER_COMPACTED)
-    scheduled, finished = (
-        read_revision(meta[name])[0] if name in meta else never
-        for name in (SCHEDULED_COMPACTION, FINISHED_COMPACTION)
-    )
+    scheduled = _compaction_revision(meta, SCHEDULED_COMPACTION)
+    finished = _compaction_revision(meta, FINISHED_COMPACTION)
     keys.compact_revision = finished.main
     # Compaction may have removed the newest records, if they were tombstones. Their revisions must
     # not be reused.
     keys.revision = max(keys.revision, finished.main, scheduled.main)
     if scheduled > finished:
         keys.compact(scheduled.main)
+
+
+def _compaction_revision(meta: Mapping[bytes, bytes], name: bytes) -> Revision:
+    if name not in meta:
+        return Revision(NEVER_COMPACTED)
+    revision, _ = read_revision(meta[name])
+    return revision

@@ -51,4 +51,5 @@ def encode_record(record: Record) -> tuple[bytes, bytes]:
 
 def encode_record_key(record: Record) -> bytes:
     """Encode a record's key for the `key` bucket."""
-    return record.revision.encode() + (TOMBSTONE if record.is_tombstone else b"")
+    key = record.revision.encode()
+    return key + TOMBSTONE if record.is_tombstone else key

@@ -45,17 +45,17 @@ class Tree:
 
 def find_containing(tree: Tree | None, key: bytes) -> list[int]:
     """The numbers of all intervals that contain a key."""
-    found: list[int] = []
+    numbers: list[int] = []
     while tree is not None and (tree.reach is None or key < tree.reach):
         keys = tree.interval.keys
         if key < keys.low:
             tree = tree.left  # the ranges on the right begin even later
             continue
-        found += find_containing(tree.left, key)
+        numbers += find_containing(tree.left, key)
         if keys.high is None or key < keys.high:
-            found.append(tree.interval.number)
+            numbers.append(tree.interval.number)
         tree = tree.right
-    return found
+    return numbers
 
 
 def insert(tree: Tree | None, interval: Interval) -> Tree | None:

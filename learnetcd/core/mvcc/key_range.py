@@ -39,7 +39,9 @@ def key_range(key: bytes, range_end: bytes) -> KeyRange:
     """Convert a request's key and range end to a `KeyRange`."""
     if not range_end:
         return KeyRange(key, key + b"\0")  # there is no key between the two
-    return KeyRange(key, None if range_end == OPEN_END else range_end)
+    if range_end == OPEN_END:
+        return KeyRange(key, None)
+    return KeyRange(key, range_end)
 
 
 def end_of_prefix(prefix: bytes) -> bytes:
@@ -51,4 +53,6 @@ def end_of_prefix(prefix: bytes) -> bytes:
     b'b'
     """
     stripped = prefix.rstrip(b"\xff")
-    return stripped[:-1] + bytes([stripped[-1] + 1]) if stripped else OPEN_END
+    if not stripped:
+        return OPEN_END
+    return stripped[:-1] + bytes([stripped[-1] + 1])

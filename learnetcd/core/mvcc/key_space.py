@@ -176,7 +176,8 @@ class KeySpace:
         self._store_record(revision, kv, before)
 
     def _store_record(self, revision: Revision, kv: KeyValue, before: Record | None) -> None:
-        record = Record(revision, kv, None if before is None else before.revision)
+        previous = None if before is None else before.revision
+        record = Record(revision, kv, previous)
         self.records[revision] = record
         self.newest[kv.key] = record
         if before is not None and not before.is_tombstone:
@@ -208,7 +209,10 @@ class KeySpace:
         """Make the revisions before `revision` unreadable. Their records stay until `sweep`."""
         # Before its own revision, the last compaction left at most one record per key, which only a
         # newer record can supersede.
-        start = Revision(self.compact_revision + (0 if self.keeps_tombstones else 1))
+        if self.keeps_tombstones:
+            start = Revision(self.compact_revision)
+        else:
+            start = Revision(self.compact_revision + 1)
         if self.unswept is None or (self.keeps_tombstones and start < self.unswept):
             self.unswept = start
         self.compact_revision = revision
@@ -234,7 +238,8 @@ class KeySpace:
             self.unswept = Revision(batch[-1].revision.main, batch[-1].revision.sub + 1)
         if next(self.records.items(self.unswept, end), None) is None:
             self.unswept = None
-        count, removed_keys = len(self.records), []
+        count = len(self.records)
+        removed_keys = []
         first_kept = Revision(self.compact_revision) if self.keeps_tombstones else end
         for record in batch:
             replaced = None if record.previous is None else self.records.get(record.previous)

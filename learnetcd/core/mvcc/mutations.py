@@ -39,21 +39,25 @@ def check_key(keys: KeySpace, request: PutRequest) -> None:
 
 def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
     """Write a key. Both checks must have passed."""
-    value, lease = request.value, request.lease
+    value = request.value
+    lease = request.lease
     if request.ignore_value or request.ignore_lease:
         # Differs: a transaction can delete all keys from `a` onward and then put `b` with
         # `ignore_value`, which neither our checks nor etcd's detect. We write an empty value; in
         # etcd, all members crash.
         existing = keys.get(request.key) or KeyValue()
-        value = existing.value if request.ignore_value else value
-        lease = existing.lease if request.ignore_lease else lease
+        if request.ignore_value:
+            value = existing.value
+        if request.ignore_lease:
+            lease = existing.lease
     before = keys.put(request.key, value, lease)
     if before is not None and before.lease:
         leases.detach(before.lease, request.key)
     if lease:
         leases.attach(lease, request.key)
     header = ResponseHeader(revision=keys.current_revision)
-    return PutResponse(header, before if request.prev_kv else None)
+    prev_kv = before if request.prev_kv else None
+    return PutResponse(header, prev_kv)
 
 
 def delete_range(
@@ -64,7 +68,8 @@ def delete_range(
     for kv in existing:
         delete(keys, leases, kv)
     header = ResponseHeader(revision=keys.current_revision)
-    return DeleteRangeResponse(header, len(existing), tuple(existing) if request.prev_kv else ())
+    prev_kvs = tuple(existing) if request.prev_kv else ()
+    return DeleteRangeResponse(header, len(existing), prev_kvs)
 
 
 def delete(keys: KeySpace, leases: Leases, kv: KeyValue) -> None:

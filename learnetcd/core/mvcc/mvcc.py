@@ -238,7 +238,8 @@ class Mvcc:
 
     def _check_access(self, request: InternalRaftRequest) -> None:
         """Reject a request that its caller lacks permission for."""
-        header, inner = request.header or RequestHeader(), inner_request(request)
+        header = request.header or RequestHeader()
+        inner = inner_request(request)
         assert inner is not None, f"an entry without a request: {request}"
         caller = Caller(header.username, header.auth_revision)
         access.check(self.accounts, self.leases, caller, inner)

@@ -264,15 +264,17 @@ def _comparison_holds(facts: CompareFacts) -> bool:
 
 def _holds_for(compare: Compare, kv: KeyValue) -> bool:
     actual, expected = _operands(compare, kv)
-    # etcd 3.4 treats an unknown operator as true.
-    return compare.result not in RELATIONS or RELATIONS[compare.result][1](actual, expected)
+    if compare.result not in RELATIONS:
+        return True  # etcd 3.4 treats an unknown operator as true
+    _, holds = RELATIONS[compare.result]
+    return holds(actual, expected)
 
 
 def _operands(compare: Compare, kv: KeyValue) -> tuple[Any, Any]:
     """Return the key's actual value for the target, and the value in the request."""
     if compare.target not in TARGETS:
         return 0, 0  # etcd 3.4 treats an unknown target as equal
-    name = TARGETS[compare.target][1]
+    _, name = TARGETS[compare.target]
     actual = getattr(kv, name)
     # An operand that is missing, or set in another target's field, counts as 0 or empty.
     return actual, getattr(compare, name) or type(actual)()
@@ -294,7 +296,8 @@ def _describe_comparison(facts: CompareFacts) -> str:
         return f"{key} does not exist, so any comparison with its value is false"
     else:
         state = f"{key} does not exist, so its {target} counts as 0"
-    return f"{state}, which is {'' if _comparison_holds(facts) else 'not '}{relation} {expected}"
+    verb = "is" if _comparison_holds(facts) else "is not"
+    return f"{state}, which {verb} {relation} {expected}"
 
 
 COMPARE: Rule[CompareFacts] = Rule(

@@ -99,11 +99,11 @@ class SortedMap(Generic[Key, Value]):
         """The values that `items(low, high)` gives, copied a row at a time."""
         first = bisect_right(self._starts, low)
         last = len(self._rows) - 1 if high is None else bisect_right(self._starts, high)
-        found: list[Value] = []
+        values: list[Value] = []
         for row in self._rows[first : last + 1]:
             end = len(row.keys) if high is None else bisect_left(row.keys, high)
-            found += row.values[bisect_left(row.keys, low) : end]
-        return found
+            values += row.values[bisect_left(row.keys, low) : end]
+        return values
 
     def count(self, low: Key, high: Key | None = None) -> int:
         """Count the items that `items(low, high)` would yield, without visiting them."""
@@ -131,7 +131,8 @@ class SortedMap(Generic[Key, Value]):
         self._count += 1
         if len(keys) > MAX_ROW_LENGTH:
             # An appended key starts a new row, so that ascending keys fill rows completely.
-            self._split(row_index, at if at == MAX_ROW_LENGTH else MAX_ROW_LENGTH // 2)
+            split_at = at if at == MAX_ROW_LENGTH else MAX_ROW_LENGTH // 2
+            self._split(row_index, split_at)
 
     def __delitem__(self, key: Key) -> None:
         row_index = bisect_right(self._starts, key)
@@ -173,7 +174,8 @@ class SortedMap(Generic[Key, Value]):
 
         Only rows that differ are examined. `fork` must not have been modified since it was made.
         """
-        old_rows, new_rows = ({id(row) for row in version._rows} for version in (fork, self))
+        old_rows = {id(row) for row in fork._rows}
+        new_rows = {id(row) for row in self._rows}
         before: dict[Key, Value] = {}
         for row in fork._rows:
             if id(row) not in new_rows:

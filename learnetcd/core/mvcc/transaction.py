@@ -61,7 +61,8 @@ class Branch:
         """The operations in order, each transaction with the branch that it takes."""
         nested = iter(self.nested)
         for operation in self.operations:
-            yield operation, None if operation.request_txn is None else next(nested)
+            branch = None if operation.request_txn is None else next(nested)
+            yield operation, branch
 
 
 def choose_branch(keys: KeySpace, request: TxnRequest) -> Branch:
@@ -149,8 +150,8 @@ def run_operations(
             deleted = delete_range(keys, leases, operation.request_delete_range)
             response = ResponseOp(response_delete_range=deleted)
         elif operation.request_range is not None:
-            found = read_range(keys, operation.request_range) if reads else None
-            response = ResponseOp(response_range=found)
+            range_response = read_range(keys, operation.request_range) if reads else None
+            response = ResponseOp(response_range=range_response)
         elif inner is not None:
             # A nested response has a header, but it is empty.
             nested_response = TxnResponse(

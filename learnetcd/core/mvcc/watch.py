@@ -210,7 +210,8 @@ class WatcherHub:
             for watcher_id in self._watchers.keys() - self._behind.keys():
                 self.mark_unsynced(watcher_id, max(first, self._next[watcher_id]))
         if len(self._watchers) == len(self._behind):
-            self._position, self._is_lagging = Revision(keys.revision + 1), False
+            self._position = Revision(keys.revision + 1)
+            self._is_lagging = False
             return []
         self._position = self._read(keys, self._position, keys.revision, behind=False)
         self._is_lagging = self._position.main <= keys.revision
@@ -265,6 +266,7 @@ class WatcherHub:
         Return the position of the first record that was not read.
         """
         end = Revision(last + 1)
+        catch_up_start = start if behind else None
         for position, record in keys.records.items(start, end):
             if self.budget <= 0:
                 return position
@@ -273,12 +275,11 @@ class WatcherHub:
             # Watchers share the event, with or without `prev_kv`.
             events_by_prev_kv: dict[bool, Event] = {}
             for watcher in watchers:
-                if not self._is_next_event_for(watcher, record, start if behind else None):
+                if not self._is_next_event_for(watcher, record, catch_up_start):
                     continue
                 if watcher.prev_kv not in events_by_prev_kv:
-                    events_by_prev_kv[watcher.prev_kv] = build_event(
-                        record, keys if watcher.prev_kv else None
-                    )
+                    event = build_event(record, keys) if watcher.prev_kv else build_event(record)
+                    events_by_prev_kv[watcher.prev_kv] = event
                 if watcher.id not in self._held:
                     self._held[watcher.id] = []
                     self.budget -= OPERATION_COST
@@ -328,9 +329,8 @@ class WatcherHub:
 
 def build_event(record: Record, keys: KeySpace | None = None) -> Event:
     """Build the event for a record. If `keys` is given, include the previous value."""
-    return Event(
-        event_type_of(record), record.kv, None if keys is None else previous_kv(record, keys)
-    )
+    prev_kv = None if keys is None else previous_kv(record, keys)
+    return Event(event_type_of(record), record.kv, prev_kv)
 
 
 def event_type_of(record: Record) -> EventType:

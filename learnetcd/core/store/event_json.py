@@ -74,8 +74,11 @@ def format_float(value: float) -> str:
     mantissa, _, exponent = repr(value).partition("e")
     if not exponent:
         return mantissa.removesuffix(".0")
-    digits, power = mantissa.replace(".", ""), int(exponent)
-    return "0." + "0" * (-power - 1) + digits if power < 0 else digits.ljust(power + 1, "0")
+    digits = mantissa.replace(".", "")
+    power = int(exponent)
+    if power < 0:
+        return "0." + "0" * (-power - 1) + digits
+    return digits.ljust(power + 1, "0")
 
 
 # -- what clients see -------------------------------------------------------------------------

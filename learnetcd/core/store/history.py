@@ -93,11 +93,9 @@ class History:
     def event(self, index: int) -> Event:
         """Return the event at `index`, which must still be in the history."""
         block, position = divmod(index - self._first_block_index, BLOCK_SIZE)
-        return (
-            self._blocks[block][position]
-            if block < len(self._blocks)
-            else self._last_block[position]
-        )
+        if block < len(self._blocks):
+            return self._blocks[block][position]
+        return self._last_block[position]
 
     def scan(self, key: str, since_index: int, *, recursive: bool) -> Event | None:
         """Return the first event at or after `since_index` that matches a watch, or None."""

@@ -25,9 +25,9 @@ MAX_CACHED_LENGTH = 512
 
 def clean(path: str) -> str:
     """Normalize a path: make it absolute, resolve `.` and `..`, and drop extra slashes."""
-    return (
-        _clean_cached(path) if len(path) <= MAX_CACHED_LENGTH else _clean_cached.__wrapped__(path)
-    )
+    if len(path) > MAX_CACHED_LENGTH:
+        return _clean_cached.__wrapped__(path)  # bypass the cache
+    return _clean_cached(path)
 
 
 @lru_cache(maxsize=4096)  # every member sees the same few keys in request after request
@@ -53,7 +53,8 @@ def child(directory: str, name: str) -> str:
 
 def is_below(key: str, directory: str) -> bool:
     """Whether a key is inside a directory, at any depth."""
-    return key != directory and key.startswith(directory if directory == ROOT else f"{directory}/")
+    prefix = ROOT if directory == ROOT else f"{directory}/"
+    return key != directory and key.startswith(prefix)
 
 
 def is_hidden_from(watched: str, key: str) -> bool:

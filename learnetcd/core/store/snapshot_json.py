@@ -179,7 +179,8 @@ def _read_item(document: dict[str, Any], key: str) -> Item:
         raise ValueError(f"{key[:40]!r}... has more than {MAX_DEPTH} parts")
     created = _read_number(document, "CreatedIndex")
     modified = _read_number(document, "ModifiedIndex")
-    expires, child_documents = _parse_time(document["ExpireTime"]), document["Children"]
+    expires = _parse_time(document["ExpireTime"])
+    child_documents = document["Children"]
     if child_documents is None:
         return Node(key, _read_string(document, "Value"), created, modified, expires_ns=expires)
     children: HashTrie[Item] = HashTrie()
@@ -187,7 +188,8 @@ def _read_item(document: dict[str, Any], key: str) -> Item:
         if "/" in name:
             raise ValueError(f"{name!r} in {key} is not a valid name")
         children = children.with_item(name, _read_item(child_document, child(key, name)))
-    return Directory(Node(key, None, created, modified, True, expires), children)
+    node = Node(key, None, created, modified, is_dir=True, expires_ns=expires)
+    return Directory(node, children)
 
 
 def _read_events(document: dict[str, Any], etcd_index: int) -> list[Event]:
@@ -203,31 +205,29 @@ def _read_events(document: dict[str, Any], etcd_index: int) -> list[Event]:
 
 
 def _read_event(document: dict[str, Any]) -> Event:
-    action, previous = document["action"], document.get("prevNode")
+    action = document["action"]
     if action not in ACTIONS:
         raise ValueError(f"unknown event action {action!r}")
-    return Event(
-        cast(Action, action),
-        _read_node(document["node"]),
-        None if previous is None else _read_node(previous),
-        document.get("refresh") is True,
-    )
+    node = _read_node(document["node"])
+    previous = None
+    if document.get("prevNode") is not None:
+        previous = _read_node(document["prevNode"])
+    is_refresh = document.get("refresh") is True
+    return Event(cast(Action, action), node, previous, is_refresh)
 
 
 def _read_node(document: dict[str, Any]) -> Node:
     key = _read_string(document, "key")
-    expires, ttl = document.get("expiration"), document.get("ttl", 0)
+    expires = document.get("expiration")
+    ttl = document.get("ttl", 0)
     if clean(key) != key or type(ttl) is not int:
         raise ValueError(f"an event at {key!r} with {ttl!r} seconds left")
-    return Node(
-        key,
-        _read_string(document, "value") if "value" in document else None,
-        _read_number(document, "createdIndex"),
-        _read_number(document, "modifiedIndex"),
-        document.get("dir") is True,
-        None if expires is None else _parse_time(expires),
-        ttl,
-    )
+    value = _read_string(document, "value") if "value" in document else None
+    created = _read_number(document, "createdIndex")
+    modified = _read_number(document, "modifiedIndex")
+    is_dir = document.get("dir") is True
+    expires_ns = None if expires is None else _parse_time(expires)
+    return Node(key, value, created, modified, is_dir, expires_ns, ttl)
 
 
 def _read_string(document: dict[str, Any], name: str) -> str:

@@ -36,7 +36,8 @@ PREFIXES: dict[Action, str] = {
 }
 """The prefix of each action's counter names, which end in `Success` or `Fail`."""
 
-EXPIRED, WATCHERS = "expireCount", "watchers"
+EXPIRED = "expireCount"
+WATCHERS = "watchers"
 
 SUCCESS_COUNTERS: dict[Action, str] = {
     action: f"{prefix}Success" for action, prefix in PREFIXES.items()

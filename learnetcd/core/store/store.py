@@ -142,7 +142,8 @@ class Store:
     def get(self, path: str, *, recursive: bool = False, now_ns: int = 0) -> Event:
         """Read a file, or list a directory's children (with `recursive`, all its descendants)."""
         item = self._require_item(clean(path))
-        return Event("get", build_listing(item, now_ns, depth=None if recursive else 1))
+        depth = None if recursive else 1
+        return Event("get", build_listing(item, now_ns, depth=depth))
 
     # -- writing ------------------------------------------------------------------------------
 
@@ -278,7 +279,8 @@ class Store:
         index = self.etcd_index + 1
         if expires_ns is not None and expires_ns < YEAR_2000_NS:
             expires_ns = None
-        node = Node(key, None if is_dir else value, index, index, is_dir, expires_ns)
+        stored_value = None if is_dir else value
+        node = Node(key, stored_value, index, index, is_dir, expires_ns)
         item: Item = empty_directory(node) if is_dir else node
         for missing in range(len(names) - 1, depth, -1):
             parent = Node("/" + "/".join(names[:missing]), None, index, index, is_dir=True)
@@ -321,7 +323,8 @@ class Store:
         now_ns: int,
     ) -> Event:
         """Modify an existing node, preserving its created index."""
-        old, index = node_of(item), self.etcd_index + 1
+        old = node_of(item)
+        index = self.etcd_index + 1
         new_value = old.value if refresh or old.is_dir else value
         changed = replace(old, value=new_value, modified_index=index, expires_ns=expires_ns)
         if isinstance(item, Directory):

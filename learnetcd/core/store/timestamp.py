@@ -54,7 +54,10 @@ def parse_ns(text: str) -> int:
     seconds = days * DAY + hour * 3600 + minute * 60 + second
     if sign:
         offset_s = int(zone_hours) * 3600 + int(zone_minutes) * 60
-        seconds += -offset_s if sign == "+" else offset_s
+        if sign == "+":
+            seconds -= offset_s
+        else:
+            seconds += offset_s
     return seconds * SECOND_NS + int((fraction or "0").ljust(9, "0"))
 
 

@@ -78,7 +78,8 @@ class VoteGranted(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        votes, candidate = "would vote" if self.pre_vote else "votes", name(self.candidate)
+        votes = "would vote" if self.pre_vote else "votes"
+        candidate = name(self.candidate)
         return f"{me} {votes} for {candidate} in term {self.term}: {self.verdict.because()}."
 
 
@@ -111,9 +112,13 @@ class VoteCounted(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         voter = name(self.voter)
-        what = "its own vote" if voter == me else f"{voter}'s vote"
-        what = what if self.granted else f"a rejection from {voter}"
-        return f"{me} counts {what}: {count(self.votes, 'vote')} so far, {self.needed} needed."
+        if not self.granted:
+            response = f"a rejection from {voter}"
+        elif voter == me:
+            response = "its own vote"
+        else:
+            response = f"{voter}'s vote"
+        return f"{me} counts {response}: {count(self.votes, 'vote')} so far, {self.needed} needed."
 
 
 @fast_dataclass(slots=True)
@@ -142,8 +147,8 @@ class ElectionLost(TraceEvent):
     pre_vote: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "pre-vote" if self.pre_vote else "election"
-        return f"{me} loses the {what} for term {self.term}: too many members rejected it."
+        phase = "pre-vote" if self.pre_vote else "election"
+        return f"{me} loses the {phase} for term {self.term}: too many members rejected it."
 
 
 @fast_dataclass(slots=True)
@@ -262,9 +267,8 @@ class QuorumChecked(TraceEvent):
     needed: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        active = (
-            f"{count(len(self.heard), 'active member')} ({join_member_names(self.heard, name)})"
-        )
+        names = join_member_names(self.heard, name)
+        active = f"{count(len(self.heard), 'active member')} ({names})"
         return f"{me} checks its quorum: it has {active} and needs {self.needed}."
 
 

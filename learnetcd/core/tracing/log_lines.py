@@ -25,4 +25,6 @@ def describe_leader_change(before: int, now: int) -> tuple[str, int]:
     """Return the message for a change, and the leader that it refers to. 0 means no leader."""
     if not now:
         return "lost leader", before
-    return ("changed leader" if before else "elected leader"), now
+    if not before:
+        return "elected leader", now
+    return "changed leader", now

@@ -75,12 +75,12 @@ class AppendSent(TraceEvent):
     commit_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = describe_entries(self.first, self.last)
+        contents = describe_entries(self.first, self.last)
         if self.previous_index:
-            what += f", previous entry {self.previous_index}@{self.previous_term}"
+            contents += f", previous entry {self.previous_index}@{self.previous_term}"
         if self.commit_index:
-            what += f", commit index {self.commit_index}"
-        return f"{me} sends AppendEntries to {name(self.member)}: {what}."
+            contents += f", commit index {self.commit_index}"
+        return f"{me} sends AppendEntries to {name(self.member)}: {contents}."
 
 
 @fast_dataclass(slots=True)
@@ -126,14 +126,14 @@ class EntriesAccepted(TraceEvent):
     already_there: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = (
-            f"{'already has' if self.already_there else 'appends'} "
-            f"{describe_entries(self.first, self.last)}"
-        )
         if self.last < self.first:
-            what = "accepts an empty AppendEntries"
+            action = "accepts an empty AppendEntries"
+        elif self.already_there:
+            action = f"already has {describe_entries(self.first, self.last)}"
+        else:
+            action = f"appends {describe_entries(self.first, self.last)}"
         why = f": their logs match up to entry {self.previous_index}" if self.previous_index else ""
-        return f"{me} {what} from {name(self.leader)}{why}."
+        return f"{me} {action} from {name(self.leader)}{why}."
 
 
 @fast_dataclass(slots=True)
@@ -210,8 +210,8 @@ class MatchAdvanced(TraceEvent):
     def sentence(self, me: str, name: Name = member_name) -> str:
         if name(self.member) == me:
             return f"{me} counts its own copy: its log is on disk up to entry {self.match_index}."
-        what = f"the log up to entry {self.match_index}"
-        return f"{me} learns that {name(self.member)} has {what} on disk."
+        extent = f"the log up to entry {self.match_index}"
+        return f"{me} learns that {name(self.member)} has {extent} on disk."
 
 
 @fast_dataclass(slots=True)
@@ -246,8 +246,8 @@ class EntryCommitted(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "entry" if self.first == self.last else "up to entry"
-        return f"{me} commits {what} {self.last}: {self.verdict.because()}."
+        extent = "entry" if self.first == self.last else "up to entry"
+        return f"{me} commits {extent} {self.last}: {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)

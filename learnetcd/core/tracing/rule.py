@@ -58,12 +58,13 @@ class Verdict(Generic[Facts]):
 
     def reasons(self) -> tuple[tuple[bool, str], ...]:
         """A (holds, explanation) pair for each clause."""
-        return tuple(
-            (True, clause.met(self.facts))
-            if clause.holds(self.facts)
-            else (False, clause.unmet(self.facts))
-            for clause in self.rule.clauses
-        )
+        reasons = []
+        for clause in self.rule.clauses:
+            if clause.holds(self.facts):
+                reasons.append((True, clause.met(self.facts)))
+            else:
+                reasons.append((False, clause.unmet(self.facts)))
+        return tuple(reasons)
 
     def because(self) -> str:
         """Explain the decision: the unmet clauses if it is a rejection, otherwise all of them."""
@@ -106,4 +107,5 @@ class Rule(Generic[Facts]):
         omitted = {RENAMED.get(name, name) for name in names}
         unknown = omitted - {clause.name for clause in self.clauses}
         assert not unknown, f"rule {self.name!r} has no clause {sorted(unknown)}"
-        return replace(self, clauses=tuple(c for c in self.clauses if c.name not in omitted))
+        remaining = tuple(clause for clause in self.clauses if clause.name not in omitted)
+        return replace(self, clauses=remaining)

@@ -47,12 +47,17 @@ class LogWritten(TraceEvent):
     must_sync: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = [describe_entries(self.first, self.last)] if self.first <= self.last else []
-        what += [f"term {self.term}"] if self.term else []
-        what += [f"its vote for {name(self.vote)}"] if self.term and self.vote else []
-        what += [f"commit index {self.commit_index}"] if self.term and self.commit_index else []
+        contents = []
+        if self.first <= self.last:
+            contents.append(describe_entries(self.first, self.last))
+        if self.term:
+            contents.append(f"term {self.term}")
+            if self.vote:
+                contents.append(f"its vote for {name(self.vote)}")
+            if self.commit_index:
+                contents.append(f"commit index {self.commit_index}")
         sync = "fsync pending" if self.must_sync else "no fsync needed"
-        return f"{me} writes {join_with_and(what)} to its WAL ({sync})."
+        return f"{me} writes {join_with_and(contents)} to its WAL ({sync})."
 
 
 @fast_dataclass(slots=True)
@@ -82,9 +87,9 @@ class EntryApplied(TraceEvent):
     """The store's event, or its error."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "a no-op" if self.command is None else self.command
+        command = "a no-op" if self.command is None else self.command
         failure = f", which fails ({self.result})" if isinstance(self.result, Exception) else ""
-        return f"{me} applies entry {self.index}: {what}{failure}."
+        return f"{me} applies entry {self.index}: {command}{failure}."
 
 
 @fast_dataclass(slots=True)

@@ -34,8 +34,8 @@ class BranchTaken(TraceEvent):
         return "then" if self.succeeded else "else"
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        found = "; ".join(text for _, text in self.comparisons) or "there are no comparisons"
-        return f"{me} takes the transaction's {self.branch} branch: {found}."
+        reasons = "; ".join(text for _, text in self.comparisons) or "there are no comparisons"
+        return f"{me} takes the transaction's {self.branch} branch: {reasons}."
 
 
 @fast_dataclass(slots=True)
@@ -106,7 +106,8 @@ class LeaseEnded(TraceEvent):
         lease = format_lease_id(self.lease)
         if not self.keys:
             return f"{me} revokes lease {lease}, which has no keys."
-        keys = f"{'keys' if self.keys[1:] else 'key'} {describe_keys(self.keys)}"
+        noun = "key" if len(self.keys) == 1 else "keys"
+        keys = f"{noun} {describe_keys(self.keys)}"
         return f"{me} revokes lease {lease} and deletes {keys} at revision {self.revision}."
 
 

@@ -83,23 +83,25 @@ def generate_trailing_zeros_shortcut(fields: tuple[Field, ...], position: int) -
     if rest and all(field.kind.has_zero_value for field in rest):
         zeros = b"".join(varint.write(field.key) + varint.write(0) for field in rest)
         values = [f"value{field.number}" for field in fields[:position]]
-        values += [
-            "None" if field.is_optional else f"zero{field.number}" for field in fields[position:]
-        ]
+        for field in fields[position:]:
+            if field.is_optional:
+                values.append("None")
+            else:
+                values.append(f"zero{field.number}")
         yield f" if data[at:end] == {zeros!r}: return {', '.join(values)}"
 
 
 def generate_field_reader(field: Field) -> Iterator[str]:
     """Generate code that decodes one field, and gives up if a required field is missing."""
     key = varint.write(field.key)
-    found = f"data[at] == {key[0]}" if len(key) == 1 else f"data[at:at+{len(key)}] == {key!r}"
+    has_key = f"data[at] == {key[0]}" if len(key) == 1 else f"data[at:at+{len(key)}] == {key!r}"
     if field.is_optional or field.is_defaulted:
         default = "None" if field.is_optional else f"zero{field.number}"
         yield f" value{field.number} = {default}"
-        yield f" if at < end and {found}:"
+        yield f" if at < end and {has_key}:"
         yield from (f"  {line}" for line in generate_value_reader(field, len(key)))
     else:
-        yield f" if not {found}: return None"
+        yield f" if not {has_key}: return None"
         yield from (f" {line}" for line in generate_value_reader(field, len(key)))
 
 

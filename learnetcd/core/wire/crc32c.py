@@ -31,7 +31,10 @@ ALL_ONES = 0xFFFFFFFF
 def _crc_table_entry(byte: int) -> int:
     """Divide one byte, bit by bit."""
     for _ in range(8):
-        byte = byte >> 1 ^ (DIVISOR if byte & 1 else 0)
+        lowest_bit = byte & 1
+        byte >>= 1
+        if lowest_bit:
+            byte ^= DIVISOR
     return byte
 
 

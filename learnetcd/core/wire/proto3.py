@@ -214,9 +214,9 @@ class Codec:
     def generate(self) -> None:
         """Generate the functions from the field table."""
         names: dict[str, Any] = {
-            "made": self.message,
-            "long": read_varint,
-            "skip": skip_field,
+            "message_class": self.message,
+            "read_varint": read_varint,
+            "skip_field": skip_field,
             "varint": varint.write,
             "FieldDecodeError": FieldDecodeError,
         }
@@ -229,7 +229,8 @@ class Codec:
                 names[f"codec{row.number}"] = CODECS[row.type]
         lines = [*generate_reader_code(self.rows), *generate_writer_code(self.rows)]
         exec("\n".join(lines), names)  # the source is generated from our own tables
-        self.read, self.write = names["read"], names["write"]
+        self.read = names["read"]
+        self.write = names["write"]
 
 
 class Codecs(dict[type[Message], Codec]):
@@ -262,18 +263,18 @@ def skip_field(data: bytes, key: int, at: int) -> int:
     groups = 0
     while True:
         match key & 7:
-            case 0:
+            case 0:  # a varint
                 _, at = read_varint(data, at)
-            case 1:
+            case 1:  # 64 bits
                 at += 8
-            case 2:
+            case 2:  # length-delimited
                 length, at = read_varint(data, at)
                 at += length
-            case 3:
+            case 3:  # the start of a group
                 groups += 1
-            case 4 if groups:
+            case 4 if groups:  # the end of a group
                 groups -= 1
-            case 5:
+            case 5:  # 32 bits
                 at += 4
             case other:
                 raise FieldDecodeError(at, f"invalid wire type {other}")
@@ -291,12 +292,14 @@ def generate_reader_code(table: tuple[Row, ...]) -> Iterator[str]:
     yield " while at < end:"
     yield "  key = data[at]"
     yield "  at += 1"
-    yield "  if key > 127: key, at = long(data, at - 1)"
+    yield "  if key > 127: key, at = read_varint(data, at - 1)"
     yield "  if key < 8: raise FieldDecodeError(at, 'a field has the number 0')"
-    yield "  if key & 5: at = skip(data, key, at); continue"  # neither VARINT nor LENGTH_DELIMITED
+    yield "  if key & 5:"  # neither VARINT nor LENGTH_DELIMITED
+    yield "   at = skip_field(data, key, at)"
+    yield "   continue"
     yield "  number = data[at]"
     yield "  at += 1"
-    yield "  if number > 127: number, at = long(data, at - 1)"
+    yield "  if number > 127: number, at = read_varint(data, at - 1)"
     yield "  if key & 2:"  # LENGTH_DELIMITED
     yield "   start = at"
     yield "   at += number"
@@ -309,13 +312,13 @@ def generate_reader_code(table: tuple[Row, ...]) -> Iterator[str]:
         if is_packed(row):
             yield f"  elif key == {row.number << 3 | LENGTH_DELIMITED}:"
             yield "   while start < at:"
-            yield "    number, start = long(data, start)"
+            yield "    number, start = read_varint(data, start)"
             yield f"    value{row.number}.append({read_expression(row)})"
     yield " if at > end: raise FieldDecodeError(end, 'the data ends inside a field')"
     for row in table:
         if row.presence is Presence.REPEATED:
             yield f" value{row.number} = tuple(value{row.number})"
-    yield f" return made({', '.join(f'value{row.number}' for row in table)})"
+    yield f" return message_class({', '.join(f'value{row.number}' for row in table)})"
 
 
 def zero_expression(row: Row) -> str:

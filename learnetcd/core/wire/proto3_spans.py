@@ -23,14 +23,17 @@ def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -
     while at < len(data):
         begin = at
         key, at = read_varint(data, at)
-        row = rows.get(key >> 3)
-        name = path + (row.name if row is not None else f"field {key >> 3}")
-        if row is None or key & 7 not in (VARINT, LENGTH_DELIMITED):
+        field_number = key >> 3
+        wire_type = key & 7
+        row = rows.get(field_number)
+        field_name = f"field {field_number}" if row is None else row.name
+        name = path + field_name
+        if row is None or wire_type not in (VARINT, LENGTH_DELIMITED):
             at = skip_field(data, key, at)
             yield Span(name, start + begin, at - begin, data[begin:at])
             continue
         number, at = read_varint(data, at)
-        if key & 7 == VARINT:
+        if wire_type == VARINT:
             yield Span(name, start + begin, at - begin, varint_to_value(row.type, number))
             continue
         content = data[at : at + number]
@@ -48,4 +51,6 @@ def varint_to_value(kind: object, number: int) -> object:
         return next((name for name in kind if name == number), number)
     if kind is BOOL:
         return bool(number)
-    return number - (number >> 63 << 64) if kind is INT64 else number
+    if kind is INT64:
+        return number - (number >> 63 << 64)  # two's complement
+    return number

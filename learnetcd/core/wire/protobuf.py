@@ -122,7 +122,8 @@ def _uint_kind(bits: int) -> FieldKind:
             raise ValueError(f"{number} does not fit into {bits} bits")
         return number
 
-    return FieldKind(f"uint{bits}", VARINT, check_fits, None if bits == 64 else check_fits)
+    unpack = None if bits == 64 else check_fits  # a varint always fits into 64 bits
+    return FieldKind(f"uint{bits}", VARINT, check_fits, unpack)
 
 
 def _to_bool(number: int) -> bool:
@@ -237,18 +238,21 @@ class Protobuf:
 
     def encode_chunks(self) -> list[bytes]:
         """Encode the message as a list of chunks, to avoid copying large values."""
-        found: list[bytes] = []
+        chunks: list[bytes] = []
         for field in self.TABLE:
             value = getattr(self, field.name)
-            for item in value if field.is_list else () if value is None else (value,):
-                found.append(varint.write(field.key))
+            if value is None:
+                continue
+            items = value if field.is_list else (value,)
+            for item in items:
+                chunks.append(varint.write(field.key))
                 if not field.is_length_delimited:
-                    found.append(varint.write(field.kind.pack(item)))
+                    chunks.append(varint.write(field.kind.pack(item)))
                     continue
                 is_nested = field.kind.nested is not None
                 content = item.encode_chunks() if is_nested else [field.kind.pack(item)]
-                found += [varint.write(sum(map(len, content))), *content]
-        return found
+                chunks += [varint.write(sum(map(len, content))), *content]
+        return chunks
 
     @classmethod
     def decode(cls, data: bytes) -> Self:
@@ -287,9 +291,9 @@ def spans(message: type[Protobuf], data: bytes) -> list[Span]:
     >>> [(span.name, span.offset, span.length) for span in spans(HardState, HardState(1).encode())]
     [('term', 0, 2), ('vote', 2, 2), ('commit', 4, 2)]
     """
-    found: list[Span] = []
-    _Reader(data, found).message(message, 0, len(data), "")
-    return found
+    collected: list[Span] = []
+    _Reader(data, collected).message(message, 0, len(data), "")
+    return collected
 
 
 class _Reader:
@@ -300,13 +304,15 @@ class _Reader:
 
     __slots__ = ("_data", "_spans")
 
-    def __init__(self, data: bytes, found: list[Span] | None = None) -> None:
+    def __init__(self, data: bytes, collected: list[Span] | None = None) -> None:
         self._data = data
-        self._spans = found
+        self._spans = collected
 
     def message(self, message: type[ProtobufT], start: int, end: int, path: str) -> ProtobufT:
         """Decode the message between two offsets."""
-        data, by_key, zeros = self._data, message.TABLE.by_key, message.TABLE.zeros
+        data = self._data
+        by_key = message.TABLE.by_key
+        zeros = message.TABLE.zeros
         values: dict[str, Any] = {}
         number = 0  # the previous field's number
         at = start
@@ -323,14 +329,16 @@ class _Reader:
                 is_list = field.is_list
                 if field.number <= number and not (is_list and field.number == number):
                     raise ValueError(f"{field.name} is out of order or repeated")
-                number, at = field.number, value_at
+                number = field.number
+                at = value_at
                 if is_list:
                     items = values.setdefault(field.name, [])
                     name = f"{path}{field.name}[{len(items)}]"
                     value, at = self._value(field, key_at, value_at, end, name)
                     items.append(value)
                 elif self._spans is None and at < end and data[at] == 0 and key in zeros:
-                    values[field.name], at = zeros[key], at + 1
+                    values[field.name] = zeros[key]
+                    at = at + 1
                 else:
                     name = path + field.name
                     values[field.name], at = self._value(field, key_at, value_at, end, name)
@@ -348,7 +356,8 @@ class _Reader:
         content: Any  # a number, replaced below by bytes if the field is length-delimited
         content, after = varint.read(self._data, value_at, end)
         if kind.wire_type == LENGTH_DELIMITED:
-            content_at, after = after, after + content
+            content_at = after
+            after = after + content
             if after > end:
                 reason = f"{field.name} has {content} bytes, but {end - content_at} are left"
                 raise ValueError(reason)

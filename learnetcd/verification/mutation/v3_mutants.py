@@ -87,8 +87,8 @@ V3_MUTANTS = (
         "includes the end of a range in the range",
         API_SEMANTICS,
         module="core.mvcc.key_range",
-        old="None if range_end == OPEN_END else range_end)",
-        new='None if range_end == OPEN_END else range_end + b"\\0")',
+        old="return KeyRange(key, range_end)",
+        new='return KeyRange(key, range_end + b"\\0")',
     ),
     v3_mutant(
         "V08",

@@ -51,8 +51,10 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
 
 def finish(member: Member, entry: Entry, execution: Execution, effects: list[Effect]) -> None:
     """Adopt the store of an executed command, and notify its client and the watchers."""
-    member.v3.store, member.v3.shares_store = execution.store, False
-    command, result = execution.command, execution.result
+    member.v3.store = execution.store
+    member.v3.shares_store = False
+    command = execution.command
+    result = execution.result
     request = command.request.message
     member.trace(EntryApplied(entry.index, entry.term, command.request, result))
     if isinstance(execution.event, BranchTaken):

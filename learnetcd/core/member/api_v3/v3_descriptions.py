@@ -108,11 +108,9 @@ def describe_key_range(key: bytes, end: bytes) -> str:
         return format_bytes(key)
     if end == end_of_prefix(key):
         return f"{format_bytes(key)}*"
-    return (
-        f"all keys from {format_bytes(key)}"
-        if end == b"\0"
-        else f"{format_bytes(key)} to {format_bytes(end)}"
-    )
+    if end == b"\0":
+        return f"all keys from {format_bytes(key)}"
+    return f"{format_bytes(key)} to {format_bytes(end)}"
 
 
 def describe_txn(request: TxnRequest) -> Iterator[str]:
@@ -128,16 +126,14 @@ def describe_txn(request: TxnRequest) -> Iterator[str]:
 def describe_compare(compare: Compare) -> str:
     """A condition, as `etcdctl txn` has it: `version(a)=0`."""
     _, field = TARGETS.get(compare.target, ("nothing", "version"))
-    operand = (
-        format_bytes(compare.value or b"")
-        if field == "value"
-        else str(getattr(compare, field) or 0)
-    )
+    if field == "value":
+        operand = format_bytes(compare.value or b"")
+    else:
+        operand = str(getattr(compare, field) or 0)
     keys = describe_key_range(compare.key, compare.range_end)
-    return (
-        f"{field.removesuffix('_revision')}({keys}){COMPARE_SYMBOLS.get(compare.result, '?')}"
-        f"{operand}"
-    )
+    target = field.removesuffix("_revision")
+    symbol = COMPARE_SYMBOLS.get(compare.result, "?")
+    return f"{target}({keys}){symbol}{operand}"
 
 
 def describe_operation(operation: RequestOp) -> str:
@@ -152,7 +148,8 @@ def describe_alarm_request(request: AlarmRequest) -> str:
     if request.action == AlarmAction.GET:
         return "list alarms"
     kind = getattr(request.alarm, "name", request.alarm)  # show an unknown type as a number
-    return f"{'raise' if request.action == AlarmAction.ACTIVATE else 'disarm'} the alarm {kind}"
+    verb = "raise" if request.action == AlarmAction.ACTIVATE else "disarm"
+    return f"{verb} the alarm {kind}"
 
 
 def describe_lease_request(message: Message) -> str:
@@ -251,5 +248,7 @@ def describe_event(event: Event) -> str:
     if object_text := writes.describe_watch_event(event):
         return object_text
     if event.type == EventType.DELETE:
-        return f"delete {format_bytes(event.kv.key) if event.kv else ''}"
-    return f"put {describe_key_value(event.kv) if event.kv else ''}"
+        key = format_bytes(event.kv.key) if event.kv else ""
+        return f"delete {key}"
+    pair = describe_key_value(event.kv) if event.kv else ""
+    return f"put {pair}"

@@ -115,7 +115,8 @@ class V3Command:
     """The message that is stored in the log entry."""
 
     def __post_init__(self) -> None:
-        message, caller = self.request.message, self.request.caller
+        message = self.request.message
+        caller = self.request.caller
         fields: dict[str, Any] = {FIELDS[type(message)]: message}
         header = RequestHeader(self.request_id, *caller)
         self.raft_request = InternalRaftRequest(header=header, **fields)
@@ -130,7 +131,8 @@ class V3Command:
 
 def extract_command(raft_request: InternalRaftRequest) -> V3Command | None:
     """Extract the command from an entry's message, or None if this release does not know it."""
-    message, header = inner_request(raft_request), raft_request.header or RequestHeader()
+    message = inner_request(raft_request)
+    header = raft_request.header or RequestHeader()
     if message is None:
         return None
     caller = Caller(header.username, header.auth_revision)

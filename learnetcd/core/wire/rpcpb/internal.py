@@ -105,5 +105,8 @@ FIELDS: dict[type[Message], str] = {
 
 def inner_request(written: InternalRaftRequest) -> Message | None:
     """The wrapped request, or None if this version does not recognize it."""
-    found = (getattr(written, name) for name in FIELDS.values())
-    return next((request for request in found if request is not None), None)
+    for name in FIELDS.values():
+        request: Message | None = getattr(written, name)
+        if request is not None:
+            return request
+    return None
