@@ -34,10 +34,13 @@ from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import Directory, find, node_of
 from learnetcd.fast_dataclass import fast_dataclass
 
-ENABLED, USERS, ROLES = "/enabled", "/users", "/roles"
+ENABLED = "/enabled"
+USERS = "/users"
+ROLES = "/roles"
 """The paths below `/2`."""
 
-ROOT, GUEST = "root", "guest"
+ROOT = "root"
+GUEST = "guest"
 ALL_KEYS = ("/*",)
 
 Names = tuple[str, ...] | None
@@ -53,7 +56,9 @@ class Permissions:
 
     def allow(self, key: str, *, recursive: bool, write: bool) -> bool:
         """Whether a pattern matches this key and, if recursive, everything under it."""
-        patterns = (self.write if write else self.read) or ()
+        patterns = self.write if write else self.read
+        if not patterns:
+            return False
         return any(matches(pattern, key, recursive=recursive) for pattern in patterns)
 
     def __bool__(self) -> bool:
@@ -124,10 +129,10 @@ def find_user(store: Store, name: str) -> User | None:
     text = stored_value(store, child(USERS, name)) if name else None
     if text is None:
         return None
-    found = json.loads(text)
-    roles = found.get("roles")
-    account = User(str(found.get("user")), str(found.get("password") or ""), parse_name_list(roles))
-    return with_root_role(account)
+    document = json.loads(text)
+    password = str(document.get("password") or "")
+    roles = parse_name_list(document.get("roles"))
+    return with_root_role(User(str(document.get("user")), password, roles))
 
 
 def with_root_role(account: User) -> User:
@@ -144,10 +149,10 @@ def find_role(store: Store, name: str) -> Role | None:
     text = stored_value(store, child(ROLES, name)) if name else None
     if text is None:
         return None
-    found = json.loads(text)
-    kv = (found.get("permissions") or {}).get("kv") or {}
+    document = json.loads(text)
+    kv = (document.get("permissions") or {}).get("kv") or {}
     permissions = Permissions(parse_name_list(kv.get("read")), parse_name_list(kv.get("write")))
-    return Role(str(found.get("role")), permissions)
+    return Role(str(document.get("role")), permissions)
 
 
 def parse_name_list(value: list[str] | None) -> Names:
@@ -199,9 +204,9 @@ def may_access(
         # (v2http/client_auth.go, hasGuestAccess).
         return guests is not None and guests.permissions.allow(key, recursive=False, write=write)
     for name in account.roles or ():
-        found = find_role(store, name)
-        if found is ROOT_ROLE:
+        role = find_role(store, name)
+        if role is ROOT_ROLE:
             return True
-        if found and found.permissions.allow(key, recursive=recursive, write=write):
+        if role and role.permissions.allow(key, recursive=recursive, write=write):
             return True
     return False

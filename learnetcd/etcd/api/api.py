@@ -132,4 +132,5 @@ def handle_not_found(request: HttpRequest, path: str) -> HttpResponse:
 
 def handle_options_asterisk(request: HttpRequest) -> HttpResponse:
     """`OPTIONS *` asks whether the server is there (RFC 9110 §9.3.7). Only OPTIONS may use `*`."""
-    return HttpResponse(200 if request.method == "OPTIONS" else 400, ())
+    status = 200 if request.method == "OPTIONS" else 400
+    return HttpResponse(status, ())

@@ -77,8 +77,9 @@ def list_accounts(call: Call) -> Result:
     """GET /v2/auth/users, /v2/auth/roles."""
     if call.request.method != "GET":
         return method_not_allowed("GET")
-    wants_users = call.path.startswith(PREFIX + USERS)
-    return run_as_root(call, partial(list_users if wants_users else list_roles, call))
+    if call.path.startswith(PREFIX + USERS):
+        return run_as_root(call, partial(list_users, call))
+    return run_as_root(call, partial(list_roles, call))
 
 
 def run_as_root(call: Call, handler: Callable[[], Result]) -> Result:
@@ -215,7 +216,9 @@ def change_user(call: Call, change: UserChange) -> Result:
         request = put(child(USERS, change.name), after.as_json(), new=False)
         return write_account(call, request, json_line_response(user_json(after)))
 
-    return hash_password_then(call, change.password, write) if change.password else write(user.hash)
+    if change.password:
+        return hash_password_then(call, change.password, write)
+    return write(user.hash)
 
 
 def user_json(user: User) -> str:

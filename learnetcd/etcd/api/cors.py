@@ -53,8 +53,9 @@ def request_host(request: HttpRequest) -> str:
     host = request.headers.get("host", "")
     name, colon, port = host.rpartition(":")
     # In a bracketed IPv6 address such as [::1], the last colon is not a port separator.
-    has_port = bool(colon) and "]" not in port
-    return (name if has_port else host).strip("[]")
+    if colon and "]" not in port:
+        host = name
+    return host.strip("[]")
 
 
 def misdirected_response(host: str) -> HttpResponse:

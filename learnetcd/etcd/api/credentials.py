@@ -81,8 +81,8 @@ def reload_user(store: Store, user: User) -> User | None:
 
 def parse_basic_auth(header: str) -> tuple[str, str] | None:
     """Parse a Basic Authorization header, returning None if it is malformed."""
-    scheme, encoded = header[:6], header[6:]
-    if scheme.lower() != "basic ":
+    scheme, _, encoded = header.partition(" ")
+    if scheme.lower() != "basic":
         return None
     try:
         text = base64.b64decode(encoded, validate=True).decode("utf-8", "surrogateescape")

@@ -52,6 +52,7 @@ def raft_status(call: Call) -> dict[str, object]:
     raft = call.member.raft
     role = raft.role
     progress = role.progress if isinstance(role, Leader) else {}
+    transfer_target = role.transfer_target if isinstance(role, Leader) else 0
     followers = {
         format_id(member): {
             "match": follower.match_index,
@@ -69,7 +70,7 @@ def raft_status(call: Call) -> dict[str, object]:
         "raftState": state_name(role),
         "applied": call.member.applied_index,
         "progress": followers,
-        "leadtransferee": format_id(role.transfer_target if isinstance(role, Leader) else 0),
+        "leadtransferee": format_id(transfer_target),
     }
 
 

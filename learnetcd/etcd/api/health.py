@@ -36,7 +36,9 @@ from learnetcd.etcd.api.responses import not_found, plain_error, text_response
 TIMEOUT_MS = 1000
 """A short timeout, because a health check must respond quickly."""
 
-SERIALIZABLE, LINEARIZABLE, CORRUPTION = "serializable_read", "linearizable_read", "data_corruption"
+SERIALIZABLE = "serializable_read"
+LINEARIZABLE = "linearizable_read"
+CORRUPTION = "data_corruption"
 CHECKS = {"livez": (SERIALIZABLE,), "readyz": (CORRUPTION, SERIALIZABLE, LINEARIZABLE)}
 
 
@@ -67,18 +69,22 @@ def health_from_response(meters: Meters, response: MemberResponse) -> HttpRespon
 def health_response(meters: Meters, *, is_healthy: bool) -> HttpResponse:
     """Count the check, and build its response."""
     meters.health_checks[is_healthy] += 1
-    return (
-        text_response('{"health":"true"}') if is_healthy else plain_error(503, '{"health":"false"}')
-    )
+    if is_healthy:
+        return text_response('{"health":"true"}')
+    return plain_error(503, '{"health":"false"}')
 
 
 def handle_probe(call: Call) -> Result:
     """GET /livez, GET /readyz, and their subpaths."""
-    endpoint, slash, only = call.path[1:].partition("/")
+    endpoint, slash, single_check = call.path[1:].partition("/")
     query = parse_qs(call.request.query, keep_blank_values=True)
-    if slash and only not in CHECKS[endpoint]:
+    if not slash:
+        excluded = query.get("exclude", [])
+        names = [name for name in CHECKS[endpoint] if name not in excluded]
+    elif single_check in CHECKS[endpoint]:
+        names = [single_check]
+    else:
         return not_found()
-    names = [only] if slash else [n for n in CHECKS[endpoint] if n not in query.get("exclude", ())]
     # The store is in memory, so a serializable read succeeds whenever this function runs.
     errors = dict.fromkeys(names, "")
     is_corrupt = any(alarm.alarm == AlarmType.CORRUPT for alarm in call.member.v3.store.alarms)
@@ -99,10 +105,14 @@ def handle_probe(call: Call) -> Result:
 
 def probe_response(errors: dict[str, str], is_verbose: bool) -> HttpResponse:
     """Build the response from each check's error, which is empty if it passed."""
-    lines = "".join(
-        f"[-]{name} failed: {error}\n" if error else f"[+]{name} ok\n"
-        for name, error in errors.items()
-    )
+    report = ""
+    for name, error in errors.items():
+        if error:
+            report += f"[-]{name} failed: {error}\n"
+        else:
+            report += f"[+]{name} ok\n"
     if any(errors.values()):
-        return plain_error(503, lines)
-    return text_response(f"{lines}ok\n" if is_verbose else "ok\n")
+        return plain_error(503, report)
+    if is_verbose:
+        return text_response(f"{report}ok\n")
+    return text_response("ok\n")

@@ -125,7 +125,8 @@ def with_timeout_cause(call: Call, waited_s: float, response: MemberResponse) ->
 
 def stayed_connected_to_leader(call: Call, seconds: float) -> bool:
     """Whether this member stayed connected to the leader, or its quorum, for `seconds`."""
-    member, connected_for_s = call.member, call.facts.connected_for_s
+    member = call.member
+    connected_for_s = call.facts.connected_for_s
     leader = member.raft.leader
     if leader == NO_MEMBER:
         return True  # no known leader to be disconnected from

@@ -92,7 +92,8 @@ def build_submission(
     call: Call, form: Form, key_request: KeyRequest | WatchRequest, user: User | None
 ) -> Submission:
     """Build the submission on behalf of a user, or a guest (None)."""
-    request, facts = call.request, call.facts
+    request = call.request
+    facts = call.facts
     meters = facts.meters
     omit_node = parse_bool(form, "noValueOnSuccess")
     if isinstance(key_request, WatchRequest):
@@ -108,7 +109,8 @@ def build_submission(
 
 def submit_if_allowed(call: Call, form: Form, key_request: KeyRequest | WatchRequest) -> Result:
     """Build the submission if the request's user has access to the key."""
-    member, request = call.member, call.request
+    member = call.member
+    request = call.request
     not_allowed = error_response(call.facts.cluster_header, NOT_ALLOWED)
 
     def submit_as_user(user: User | None) -> Result:
@@ -178,11 +180,12 @@ def parse_request(method: str, key: str, form: Form) -> KeyRequest | WatchReques
         check_refresh(form, ttl)
     if wait and not quorum:
         return WatchRequest(key, recursive, stream, since_index)
+    read = ReadKind.QUORUM if quorum else ReadKind.LOCAL
     return KeyRequest(
         METHODS[method],
         key,
         form.get("value", ""),
-        ReadKind.QUORUM if quorum else ReadKind.LOCAL,
+        read,
         is_dir=is_dir,
         recursive=recursive,
         prev_exist=prev_exist,

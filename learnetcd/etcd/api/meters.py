@@ -106,7 +106,8 @@ class CallCounts:
 
     def record_end(self, status: Status | None, seconds: float) -> None:
         """Count a finished call; it has no status if the client canceled it."""
-        self.handled[Code.CANCELED if status is None else status.code] += 1
+        code = Code.CANCELED if status is None else status.code
+        self.handled[code] += 1
         self.duration.observe(seconds)
 
 
@@ -203,7 +204,9 @@ def count_operations(response: object) -> tuple[int, int, int]:
     ranges = puts = deletes = 0
     for operation in response.responses:
         more_ranges, more_puts, more_deletes = count_operations(operation.response)
-        ranges, puts, deletes = ranges + more_ranges, puts + more_puts, deletes + more_deletes
+        ranges += more_ranges
+        puts += more_puts
+        deletes += more_deletes
     return ranges, puts, deletes
 
 
@@ -254,7 +257,8 @@ class Meters:
         term, last = self.last_heartbeats.get(heartbeat.receiver, (0, now_ms))
         self.last_heartbeats[heartbeat.receiver] = heartbeat.term, now_ms
         late_ms = max(0, now_ms - last - 2 * interval_ms) if term == heartbeat.term else 0
-        self.late_heartbeats += late_ms > 0
+        if late_ms > 0:
+            self.late_heartbeats += 1
         return late_ms
 
     def record_response(self, method: str, status: int, seconds: float) -> None:

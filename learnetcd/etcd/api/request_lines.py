@@ -92,8 +92,12 @@ def _condition_params(request: KeyRequest) -> dict[str, str]:
 
 def _form_fields(request: KeyRequest) -> dict[str, str]:
     """The value and its time to live, for the body."""
-    parameters = {} if request.is_dir or request.refresh else {"value": request.value}
-    return parameters | ({} if request.ttl is None else {"ttl": str(request.ttl)})
+    fields = {}
+    if not request.is_dir and not request.refresh:
+        fields["value"] = request.value
+    if request.ttl is not None:
+        fields["ttl"] = str(request.ttl)
+    return fields
 
 
 def as_bytes(request: HttpRequest, host: str) -> bytes:

@@ -84,7 +84,8 @@ class RequestTrace:
         event = traced.event
         if not self._first_input:
             if isinstance(event, RequestReceived) and event.request is self.request:
-                self._id, self._first_input = event.request_id, traced.input_number
+                self._id = event.request_id
+                self._first_input = traced.input_number
                 self._received.append(traced)
         elif not self.is_over and len(self._received) < MAX_EVENTS:
             self._received.append(traced)
@@ -92,7 +93,8 @@ class RequestTrace:
 
     def events(self) -> list[TracedEvent]:
         """The events of the story, in the order in which they happened."""
-        entry, matched = self._last_applied_index(), set[int]()
+        entry = self._last_applied_index()
+        matched: set[int] = set()
         return [
             traced for traced in self._received if self._belongs_to_request(traced, entry, matched)
         ]

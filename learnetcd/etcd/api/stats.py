@@ -1,7 +1,7 @@
 """Stats: three small reports on one member, older and simpler than `/metrics`.
 
     GET /v2/stats/self      its name, its role, its start time and the leader
-    GET /v2/stats/leader    how its followers answer; 403 from a follower
+    GET /v2/stats/leader    latency and failures for each follower; 403 from a follower
     GET /v2/stats/store     how often each operation of the store was used
 
 Source: etcd 3.4 etcdserver/api/v2stats, etcdserver/api/v2http/client.go (statsHandler).
@@ -31,17 +31,20 @@ from learnetcd.etcd.api.responses import json_error, json_response
 
 def self_stats(call: Call) -> HttpResponse:
     """GET /v2/stats/self."""
-    member, meters = call.member, call.facts.meters
+    member = call.member
+    meters = call.facts.meters
     meters.refresh_leader(member)
     since_ns = meters.leader_since_ns
+    leader = format_id(meters.leader) if meters.leader != NO_MEMBER else ""
+    uptime_ns = member.wall_ns - since_ns if since_ns else 0
     report = {
         "name": call.facts.name,
         "id": format_id(member.id),
         "state": state_name(member.raft.role),
         "startTime": timestamp.format_ns(call.facts.started_ns),
         "leaderInfo": {
-            "leader": format_id(meters.leader) if meters.leader != NO_MEMBER else "",
-            "uptime": format_duration(member.wall_ns - since_ns if since_ns else 0),
+            "leader": leader,
+            "uptime": format_duration(uptime_ns),
             "startTime": timestamp.format_ns(since_ns),
         },
         "recvAppendRequestCnt": meters.appends_received,
@@ -75,9 +78,6 @@ def describe_follower(stats: SendStats) -> dict[str, object]:
 def store_stats(call: Call) -> HttpResponse:
     """GET /v2/stats/store."""
     return json_response(encode_value(call.member.statistics))
-
-
-# -- words ------------------------------------------------------------------------------------
 
 
 def state_name(role: Role) -> str:

@@ -45,7 +45,9 @@ from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.memory_files import MemoryFiles
 from learnetcd.fast_dataclass import fast_dataclass
 
-CLUSTER, MEMBERS, REMOVED = b"cluster", b"members", b"members_removed"
+CLUSTER = b"cluster"
+MEMBERS = b"members"
+REMOVED = b"members_removed"
 BUCKETS = (*buckets.STORE_BUCKETS, CLUSTER, MEMBERS, REMOVED)
 
 Copies = dict[tuple[bytes, bytes], bytes]
@@ -108,15 +110,17 @@ def empty_database(index: int) -> bytes:
 
 def copy(file: Readable) -> Iterator[bytes]:
     """Yield an equivalent copy of a database, in chunks."""
-    return ReadTransaction(file, file.path, newest_meta(file)).copy() if file.size() else iter(())
+    if not file.size():
+        return iter(())
+    return ReadTransaction(file, file.path, newest_meta(file)).copy()
 
 
 def consistent_index_of(data: bytes) -> int | None:
     """The database's consistent index, or None if it is missing or unreadable."""
     try:
         file = MemoryDatabase(data)
-        found = ReadTransaction(file, file.path, newest_meta(file)).bucket(buckets.META)
-        index = found.get(buckets.CONSISTENT_INDEX)
+        meta = ReadTransaction(file, file.path, newest_meta(file)).bucket(buckets.META)
+        index = meta.get(buckets.CONSISTENT_INDEX)
     except CorruptDataError:
         return None
     return None if index is None else int.from_bytes(index, "big")
@@ -187,21 +191,21 @@ class Backend:
             _, data, self._saved = self._received
             self._received = None
             self._database.replace([data])
-            self._copies, self._unswept = (
-                self._read_cluster_records(),
-                self._read_unfinished_compaction(),
-            )
+            self._copies = self._read_cluster_records()
+            self._unswept = self._read_unfinished_compaction()
         elif self.size and store.consistent_index < self.index:
             return  # the file is already more recent
         changes: list[Change] = [*self._unswept, *buckets.changes(store, since=self._saved)]
-        copies = (
-            cluster_records(snapshot.state) if isinstance(snapshot.state, Store) else self._copies
-        )
+        copies = self._copies
+        if isinstance(snapshot.state, Store):
+            copies = cluster_records(snapshot.state)
         for location in {**self._copies, **copies}:
             if self._copies.get(location) != copies.get(location):
                 changes.append((*location, copies.get(location)))
         self._database.commit(changes, BUCKETS)
-        self._saved, self._copies, self._unswept = store, copies, []
+        self._saved = store
+        self._copies = copies
+        self._unswept = []
 
         if self._received is not None and self._received[0] < snapshot.index:
             self._received = None  # superseded
@@ -209,8 +213,8 @@ class Backend:
     def covers_index(self, index: int) -> bool:
         """Whether etcd can use this database to start from a snapshot at `index`."""
         with self.read() as tx:
-            found = tx.bucket(buckets.META).get(buckets.CONSISTENT_INDEX)
-        return found is not None and int.from_bytes(found, "big") >= index
+            stored = tx.bucket(buckets.META).get(buckets.CONSISTENT_INDEX)
+        return stored is not None and int.from_bytes(stored, "big") >= index
 
     def advance_index(self, index: int) -> None:
         """Advance the consistent index to `index` without changing any v3 keys."""

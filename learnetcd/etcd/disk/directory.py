@@ -112,14 +112,14 @@ class SnapshotName:
 
 def segments(files: Files, directory: Directory) -> list[SegmentName]:
     """List the WAL segments, oldest first."""
-    found = map(_SEGMENT.fullmatch, _list_names(files, directory.wal))
-    return sorted(SegmentName(int(match[1], 16), int(match[2], 16)) for match in found if match)
+    matches = map(_SEGMENT.fullmatch, _list_names(files, directory.wal))
+    return sorted(SegmentName(int(match[1], 16), int(match[2], 16)) for match in matches if match)
 
 
 def snapshots(files: Files, directory: Directory) -> list[SnapshotName]:
     """List the snapshot files, oldest first."""
-    found = map(_SNAPSHOT.fullmatch, _list_names(files, directory.snap))
-    return sorted(SnapshotName(int(match[1], 16), int(match[2], 16)) for match in found if match)
+    matches = map(_SNAPSHOT.fullmatch, _list_names(files, directory.snap))
+    return sorted(SnapshotName(int(match[1], 16), int(match[2], 16)) for match in matches if match)
 
 
 def _list_names(files: Files, folder: str) -> list[str]:

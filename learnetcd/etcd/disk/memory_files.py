@@ -179,9 +179,9 @@ class MemoryFiles:
 
     def after_power_cut(self, survives: SurvivalChoice) -> MemoryFiles:
         """Return the files found after a power failure. `survives` picks the surviving pieces."""
-        found = MemoryFiles()
-        found._root = _surviving_folder(self._root, survives)
-        return found
+        files = MemoryFiles()
+        files._root = _surviving_folder(self._root, survives)
+        return files
 
     def content(self) -> tuple[object, ...]:
         """All visible names and contents, as a value that can be compared or hashed."""
@@ -258,17 +258,17 @@ class MemoryFiles:
     # --- path lookup ----------------------------------------------------------------------------
 
     def _lookup(self, path: str) -> _Bytes | _Folder:
-        found: _Bytes | _Folder = self._root
+        item: _Bytes | _Folder = self._root
         for part in _path_components(path):
-            if not isinstance(found, _Folder) or part not in found.current:
+            if not isinstance(item, _Folder) or part not in item.current:
                 raise FileNotFoundError(errno.ENOENT, "No such file or directory", path)
-            found = found.current[part]
-        return found
+            item = item.current[part]
+        return item
 
     def _folder(self, path: str) -> _Folder:
-        found = self._lookup(path)
-        assert isinstance(found, _Folder), f"{path} is not a folder"
-        return found
+        item = self._lookup(path)
+        assert isinstance(item, _Folder), f"{path} is not a folder"
+        return item
 
     def _split_path(self, path: str) -> tuple[_Folder, str]:
         """Split a path into its parent directory and its last component."""
@@ -289,15 +289,16 @@ def _path_components(path: str) -> list[str]:
 
 
 def _folder_contents(folder: _Folder) -> tuple[object, ...]:
-    found: list[object] = []
+    contents: list[object] = []
     for name, child in folder.current.items():
         if isinstance(child, _Folder):
-            found.append((name, _folder_contents(child)))
-        else:  # forks share the durable bytes, so Python hashes them only once
-            found.append(
-                (name, child.durable if child.current == child.durable else bytes(child.current))
-            )
-    return tuple(found)
+            contents.append((name, _folder_contents(child)))
+        elif child.current == child.durable:
+            # Forks share the durable bytes, so Python hashes them only once.
+            contents.append((name, child.durable))
+        else:
+            contents.append((name, bytes(child.current)))
+    return tuple(contents)
 
 
 def _unlock(folder: _Folder) -> None:
@@ -317,15 +318,15 @@ def _surviving_folder(folder: _Folder, survives: SurvivalChoice) -> _Folder:
         if not survives():
             break
         names = after
-    found = _Folder()
+    survivor = _Folder()
     for name, content in sorted(names.items()):
         if isinstance(content, _Folder):
-            found.current[name] = _surviving_folder(content, survives)
+            survivor.current[name] = _surviving_folder(content, survives)
         else:
             data = _surviving_bytes(content, survives)
-            found.current[name] = _Bytes(bytearray(data), data)
-    found.durable = dict(found.current)
-    return found
+            survivor.current[name] = _Bytes(bytearray(data), data)
+    survivor.durable = dict(survivor.current)
+    return survivor
 
 
 def _surviving_bytes(content: _Bytes, survives: SurvivalChoice) -> bytes:

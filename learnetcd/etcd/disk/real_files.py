@@ -122,7 +122,9 @@ class RealFiles:
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
         """Open a file for reading and writing. With `create`, create it if it is missing."""
-        flags = os.O_RDWR | os.O_CLOEXEC | (os.O_CREAT if create else 0)
+        flags = os.O_RDWR | os.O_CLOEXEC
+        if create:
+            flags |= os.O_CREAT
         return RealFile(path, os.open(path, flags, mode))
 
     def read(self, path: str) -> bytes:

@@ -153,7 +153,8 @@ def _decode_length(length_field: bytes, offset: int) -> tuple[int, int]:
     """Decode a length field into the record's size and padding."""
     size = int.from_bytes(length_field[:7], "little")
     padding = -size % 8
-    if length_field[7] != (0x80 | padding if padding else 0):
+    padding_byte = 0x80 | padding if padding else 0
+    if length_field[7] != padding_byte:
         raise CorruptRecordError(offset, f"{length_field.hex(' ')} is not a valid record length")
     if size + padding >= MAX_BYTES:
         raise CorruptRecordError(offset, f"invalid record size of {size} bytes")

@@ -112,11 +112,10 @@ def recover(
         raise CorruptDataError(directory.wal, None, "no WAL files found")
     markers = _find_snapshot_markers(directory, wal_scan)
     selected, broken = snapshots.newest(files, directory, markers)
-    snapshot = (
-        Snapshot(0, 0, Configuration(()))
-        if selected is None
-        else _decode_snapshot(directory, selected)
-    )
+    if selected is None:
+        snapshot = Snapshot(0, 0, Configuration(()))
+    else:
+        snapshot = _decode_snapshot(directory, selected)
     first_segment = _first_segment(directory, wal_scan, snapshot.index)
     replay = Replay(snapshot)
     for record in wal_scan.records:
@@ -152,10 +151,8 @@ def _decode_snapshot(directory: Directory, selected: raftpb.Snapshot) -> Snapsho
 
 def _find_snapshot_markers(directory: Directory, wal_scan: Scan) -> list[SnapshotName]:
     """The snapshots that have a marker in the WAL, up to the commit index."""
-    record_types = RecordType.STATE, RecordType.SNAPSHOT
-    states, saved = (
-        [record for record in wal_scan.records if record.type is kind] for kind in record_types
-    )
+    states = [record for record in wal_scan.records if record.type is RecordType.STATE]
+    saved = [record for record in wal_scan.records if record.type is RecordType.SNAPSHOT]
     commit_index = _decode_record(directory, states[-1], raftpb.HardState).commit if states else 0
     markers = [_decode_record(directory, record, walpb.Snapshot) for record in saved]
     return [
@@ -171,13 +168,13 @@ def _first_segment(directory: Directory, wal_scan: Scan, index: int) -> SegmentN
     if candidates:
         return candidates[-1]
     first = wal_scan.segments[0]
-    between = f", and files between {wal_scan.gap} and it are missing" if wal_scan.gap else ""
-    newest = (
-        (f"the latest valid snapshot is at index {index}")
-        if index
-        else "there is no valid snapshot"
-    )
-    reason = f"the WAL starts after entry {first.index - 1}{between}; {newest}"
+    reason = f"the WAL starts after entry {first.index - 1}"
+    if wal_scan.gap:
+        reason += f", and files between {wal_scan.gap} and it are missing"
+    if index:
+        reason += f"; the latest valid snapshot is at index {index}"
+    else:
+        reason += "; there is no valid snapshot"
     raise CorruptDataError(f"{directory.wal}/{first}", None, reason)
 
 

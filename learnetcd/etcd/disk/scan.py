@@ -109,10 +109,10 @@ def scan(
 
     Raises `CorruptDataError` if it cannot be trusted.
     """
-    found = segments(files, directory)
-    result = Scan(found[_start_of_consecutive_segments(found) :])
-    if len(result.segments) < len(found):
-        result.gap = found[-len(result.segments) - 1]
+    names = segments(files, directory)
+    result = Scan(names[_start_of_consecutive_segments(names) :])
+    if len(result.segments) < len(names):
+        result.gap = names[-len(result.segments) - 1]
     for segment in result.segments:
         path = f"{directory.wal}/{segment}"
         is_last = segment == result.segments[-1]
@@ -147,14 +147,14 @@ def _records(
 ) -> Iterator[DecodedRecord]:
     """Yield the records of one segment, updating the running checksum."""
     at = 0
-    while (found := unpack_record(data, at)) is not None:
-        result.running = checksum_after(found, result.running, rules)
-        if at == 0 and segment.sequence == 0 and found.record.crc:
+    while (decoded := unpack_record(data, at)) is not None:
+        result.running = checksum_after(decoded, result.running, rules)
+        if at == 0 and segment.sequence == 0 and decoded.record.crc:
             raise CorruptRecordError(
-                0, f"the WAL's first checksum must be 0, not {found.record.crc:08x}"
+                0, f"the WAL's first checksum must be 0, not {decoded.record.crc:08x}"
             )
-        yield found
-        at = found.end
+        yield decoded
+        at = decoded.end
     if at == 0:
         raise CorruptRecordError(0, "the file is empty")
 

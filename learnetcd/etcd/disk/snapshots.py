@@ -84,10 +84,10 @@ def decode(data: bytes) -> raftpb.Snapshot:
         envelope = snappb.Snapshot.decode(data)
         if not envelope.data:
             raise UnreadableSnapshotError("the file contains no snapshot")
-        found = checksum(envelope.data)
-        if found != envelope.crc:
+        computed = checksum(envelope.data)
+        if computed != envelope.crc:
             raise UnreadableSnapshotError(
-                f"checksum mismatch: computed {found:08x}, stored {envelope.crc:08x}"
+                f"checksum mismatch: computed {computed:08x}, stored {envelope.crc:08x}"
             )
     except MalformedMessageError as error:
         raise UnreadableSnapshotError(str(error)) from None

@@ -134,7 +134,8 @@ class Storage:
 
     def purge(self, max_wals: int = MAX_WALS, max_snapshots: int = MAX_SNAPSHOTS) -> None:
         """Delete the oldest files in excess of these limits. A limit of 0 keeps all files."""
-        purge_segments(self._files, self.directory, self.wal.held[0][0], max_wals)
+        oldest_held, _ = self.wal.held[0]
+        purge_segments(self._files, self.directory, oldest_held, max_wals)
         purge_snapshots(self._files, self.directory, self.wal.snapshot, max_snapshots)
 
     def close(self) -> None:
@@ -167,10 +168,9 @@ def create(
         opened.callback(backend.close)
         # Check only after locking, because another process might have started in the meantime.
         assert is_new(files, directory), f"{directory.wal} already contains a WAL"
-        first = Window(
-            entries=list(map(mapping.to_entry, stored.entries)),
-            hard_state=mapping.to_hard_state(stored.hard_state) if stored.entries else None,
-        )
+        first = Window(entries=list(map(mapping.to_entry, stored.entries)))
+        if stored.entries:
+            first.hard_state = mapping.to_hard_state(stored.hard_state)
         wal = Wal(files, directory, metadata.encode(), segment_bytes)
         opened.callback(wal.close)
         wal.begin(first)
@@ -237,7 +237,8 @@ def open_storage(
 
 def _catch_up_database(files: Files, backend: Backend, recovered: RecoveredState) -> None:
     """Bring the database up to date with the snapshot, if it lags behind."""
-    snapshot, received_path = recovered.stored.snapshot, recovered.v3.received_path
+    snapshot = recovered.stored.snapshot
+    received_path = recovered.v3.received_path
     if received_path:
         backend.hold_received_database(snapshot.index, files.read(received_path))
     if not backend.size or backend.index < snapshot.index:

@@ -50,6 +50,14 @@ from learnetcd.etcd.disk.window import could_share_one_sync
 
 SECTOR = 512
 
+_PADDING_MASK = 0x07
+"""The bits in the last byte of a length field that count the record's padding."""
+
+# The protobuf keys of a record's three fields.
+_TYPE_KEY = 0x08
+_CRC_KEY = 0x10
+_DATA_KEY = 0x1A
+
 _NOT_ZERO = re.compile(rb"[^\0]")
 
 
@@ -73,7 +81,8 @@ def is_torn(data: bytes, corruption: CorruptRecordError) -> bool:
             return False
         kinds += head.kinds
         # An intact header confirms the length field, so the record's end can be trusted.
-        start = corruption.end if head.is_intact else start
+        if head.is_intact:
+            start = corruption.end
     return could_share_one_sync(kinds + _record_types_after(data, start))
 
 
@@ -82,8 +91,8 @@ def has_holes(data: bytes, start: int, end: int) -> bool:
     if end > len(data):
         return True
     # Up to seven zero bytes of padding may spill into the next sector. They are not a hole.
-    end -= data[start - 1] & 0x07
-    return any(not any(data[a:b]) for a, b in _split_into_sectors(start, end))
+    end -= data[start - 1] & _PADDING_MASK
+    return any(not any(data[low:high]) for low, high in _split_into_sectors(start, end))
 
 
 def _split_into_sectors(start: int, end: int) -> list[tuple[int, int]]:
@@ -99,7 +108,7 @@ class _RecordHeader:
         self.kinds: list[int] = []
         self.contradicts = False
         self.is_intact = False
-        padding = data[start - 1] & 0x07
+        padding = data[start - 1] & _PADDING_MASK
         written = data[: self._first_hole(data, start, end)]
         with suppress(IndexError):  # the header runs into a hole, so the rest is unknown
             self._read(written, start, end - padding)
@@ -107,14 +116,14 @@ class _RecordHeader:
     @staticmethod
     def _first_hole(data: bytes, start: int, end: int) -> int:
         """The offset of the record's first hole, or of its end if there is none."""
-        for a, b in _split_into_sectors(start, min(end, len(data))):
-            if not any(data[a:b]):
-                return a
+        for low, high in _split_into_sectors(start, min(end, len(data))):
+            if not any(data[low:high]):
+                return low
         return min(end, len(data))
 
     def _read(self, data: bytes, at: int, end: int) -> None:
         """Parse `08 TYPE 10 CRC 1a SIZE`, and check that SIZE bytes of data end the record."""
-        for key in (0x08, 0x10, 0x1A):
+        for key in (_TYPE_KEY, _CRC_KEY, _DATA_KEY):
             if data[at] != key:
                 self.contradicts = True
                 return
@@ -124,7 +133,7 @@ class _RecordHeader:
                 # A varint that is cut short by a hole is not evidence of corruption.
                 self.contradicts = len(data) - at > varint.MAX_BYTES
                 return
-            if key == 0x08:
+            if key == _TYPE_KEY:
                 if value not in TYPES:
                     self.contradicts = True
                     return
@@ -145,8 +154,11 @@ def _record_types_after(data: bytes, start: int) -> list[int]:
     while (match := _NOT_ZERO.search(data, at)) is not None:
         at = match.start() - match.start() % LENGTH_BYTES
         chain, end = _scan_valid_records(data, at)
-        kinds += chain if len(chain) > 1 else []
-        at = end if len(chain) > 1 else at + LENGTH_BYTES
+        if len(chain) > 1:
+            kinds += chain
+            at = end
+        else:
+            at += LENGTH_BYTES
     return kinds
 
 
@@ -155,10 +167,10 @@ def _scan_valid_records(data: bytes, at: int) -> tuple[list[int], int]:
     kinds: list[int] = []
     running: int | None = None
     try:
-        while (found := unpack_record(data, at)) is not None:
-            running = found.record.crc if running is None else verify_checksum(found, running)
-            kinds.append(found.type)
-            at = found.end
+        while (decoded := unpack_record(data, at)) is not None:
+            running = decoded.record.crc if running is None else verify_checksum(decoded, running)
+            kinds.append(decoded.type)
+            at = decoded.end
     except CorruptRecordError:
         pass  # the next hole
     return kinds, at

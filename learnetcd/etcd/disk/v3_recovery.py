@@ -75,7 +75,9 @@ def find(
         apply(store, missing)
         store.consistent_index = snapshot.index
     is_used = not store.is_new or store.consistent_index > snapshot.index
-    return RecoveredV3(saved, store if is_used else None)
+    if not is_used:
+        return RecoveredV3(saved, None)
+    return RecoveredV3(saved, store)
 
 
 def has_used_v3(log: list[Entry], index: int) -> bool:
@@ -131,12 +133,12 @@ def _read_consistently(files: Files, path: str, read: Callable[[File], ResultT])
         for _ in range(MAX_ATTEMPTS):
             before = newest_meta(file)
             try:
-                found = read(file)
+                result = read(file)
             except CorruptDataError:
                 if newest_meta(file) == before:
                     raise
             if newest_meta(file) == before:
-                return found
+                return result
     except CorruptDataError as error:
         raise CorruptDataError(
             path,
@@ -159,6 +161,8 @@ def _entries_between(index: int, snapshot: Snapshot, log: Iterable[Entry]) -> li
     # A later entry replaces an earlier one with the same index. It also invalidates the entries
     # after it, but those were rewritten too, since the log reached the snapshot's committed entry.
     latest = {entry.index: entry for entry in log}
-    missing = [latest.get(at) for at in range(index + 1, snapshot.index + 1)]
-    found = [entry for entry in missing if entry is not None]
-    return found if len(found) == len(missing) and found[-1].term == snapshot.term else None
+    needed = range(index + 1, snapshot.index + 1)
+    entries = [latest[at] for at in needed if at in latest]
+    if len(entries) < len(needed) or entries[-1].term != snapshot.term:
+        return None
+    return entries

@@ -97,7 +97,8 @@ class Wal:
     @property
     def segment(self) -> SegmentName:
         """The segment currently being written."""
-        return self.held[-1][0]
+        name, _ = self.held[-1]
+        return name
 
     # --- public interface ------------------------------------------------------------------
 
@@ -148,7 +149,8 @@ class Wal:
     def release(self) -> None:
         """Unlock the segments that the newest snapshot has made unnecessary."""
         while len(self.held) > 1 and self.held[1][0].index <= self.snapshot.index:
-            self.held.pop(0)[1].close()
+            _, file = self.held.pop(0)
+            file.close()
 
     def close(self) -> None:
         """Close all segments. Unsynced data is lost."""
@@ -188,7 +190,7 @@ class Wal:
         assert could_share_one_sync(kind for kind, _ in records), f"no window: {window}"
         data = self._pack_records(records)
         self._reserve(len(data))
-        file = self.held[-1][1]
+        _, file = self.held[-1]
         file.write(self._end, data)
         file.sync()
         self._end += len(data)
@@ -232,7 +234,7 @@ class Wal:
         """Ensure that the file has room for `size` more bytes, followed by eight zeros."""
         needed = self._end + size + LENGTH_BYTES
         if needed > self._size:
-            file = self.held[-1][1]
+            _, file = self.held[-1]
             self._size = max(needed, self._segment_bytes)
             file.preallocate(self._size)
             # Sync before writing, or a power failure could keep the data but lose the zeros.
@@ -242,7 +244,8 @@ class Wal:
 
     def _cut(self) -> None:
         """Finish the current segment and start a new one."""
-        old_file, old_end = self.held[-1][1], self._end
+        _, old_file = self.held[-1]
+        old_end = self._end
         name = SegmentName(self.segment.sequence + 1, self.last_written + 1)
         path = f"{self._directory.wal}/{NEXT_FILE}"
         file = self._new_file(path, self._segment_header())
@@ -275,12 +278,14 @@ class Wal:
         except BaseException:
             file.close()
             raise
-        self._end, self._size = len(head), size
+        self._end = len(head)
+        self._size = size
         return file
 
     def begin(self, first: Window) -> None:
         """Atomically create the WAL directory and its first segment, which contains `first`."""
-        files, directory = self._files, self._directory
+        files = self._files
+        directory = self._directory
         if files.exists(directory.temporary_wal):
             files.remove_folder(directory.temporary_wal)  # left by an interrupted first start
         files.make_folder(directory.temporary_wal, PRIVATE_FOLDER)
@@ -308,9 +313,10 @@ class Wal:
         self.hard_state = mapping.to_hard_state(recovered.stored.hard_state)
         self.last_written = recovered.last_written
         self._running_crc = recovered.scan.running
-        self._end, self._size = recovered.scan.end, recovered.scan.size
+        self._end = recovered.scan.end
+        self._size = recovered.scan.size
         with self.fail_permanently():
-            file = self.held[-1][1]
+            _, file = self.held[-1]
             if recovered.scan.remains:
                 # Leftover bytes would follow the new records and look like corruption.
                 file.write(self._end, bytes(recovered.scan.remains))

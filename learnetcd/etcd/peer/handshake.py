@@ -155,7 +155,8 @@ def first_rejection(checks: tuple[Check, ...], caller: Caller) -> Rejection | No
 
 def identify_caller(caller: Caller) -> ClusterMember | None:
     """The caller's ID and peer URLs, or None if either is missing or the caller is rejected."""
-    member_id, peer_urls = parse_id(caller.header(FROM)), caller.header(PEER_URLS)
+    member_id = parse_id(caller.header(FROM))
+    peer_urls = caller.header(PEER_URLS)
     if member_id is None or not peer_urls or first_rejection(REQUEST_CHECKS, caller):
         return None
     return ClusterMember(member_id, peer_urls=tuple(peer_urls.split(",")))
@@ -163,6 +164,6 @@ def identify_caller(caller: Caller) -> ClusterMember | None:
 
 def parse_own_version(version: str) -> tuple[int, int]:
     """Parse one of our own version constants."""
-    found = parse_release(version)
-    assert found is not None, f"invalid version {version!r}"
-    return found
+    release = parse_release(version)
+    assert release is not None, f"invalid version {version!r}"
+    return release

@@ -31,7 +31,8 @@ from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.etcd.api import responses
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Submission
 
-RENEW_PATH, TIME_TO_LIVE_PATH = "/leases", "/leases/internal"
+RENEW_PATH = "/leases"
+TIME_TO_LIVE_PATH = "/leases/internal"
 PATHS = (RENEW_PATH, TIME_TO_LIVE_PATH)
 PROTOBUF = ("Content-Type", "application/protobuf")
 TIMEOUT_MS = 1000

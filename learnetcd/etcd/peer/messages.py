@@ -79,12 +79,13 @@ def to_wire(message: Message) -> raftpb.Message:
     match message:
         case RequestVote() | RequestPreVote():
             type_ = MessageType.VOTE if isinstance(message, RequestVote) else MessageType.PRE_VOTE
+            context = CAMPAIGN_TRANSFER if message.transfer else None
             return replace(
                 base,
                 type=type_,
                 index=message.last_index,
                 log_term=message.last_term,
-                context=CAMPAIGN_TRANSFER if message.transfer else None,
+                context=context,
             )
         case RequestVoteReply():
             return replace(base, type=MessageType.VOTE_RESP, reject=not message.granted)
@@ -110,8 +111,9 @@ def to_wire(message: Message) -> raftpb.Message:
             )
         case Heartbeat():
             context = encode_uint64(message.read_round) if message.read_round else None
-            type_, commit = MessageType.HEARTBEAT, message.commit_index
-            return replace(base, type=type_, commit=commit, context=context)
+            return replace(
+                base, type=MessageType.HEARTBEAT, commit=message.commit_index, context=context
+            )
         case HeartbeatReply():
             context = encode_uint64(message.read_round) if message.read_round else None
             return replace(base, type=MessageType.HEARTBEAT_RESP, context=context)
@@ -126,12 +128,13 @@ def to_wire(message: Message) -> raftpb.Message:
             # etcd 3.4 raft/raft.go, stepLeader: "from" holds the target of the transfer.
             return replace(base, type=MessageType.TRANSFER_LEADER, from_=message.target)
         case ForwardRead():
-            return replace(
-                base, type=MessageType.READ_INDEX, entries=wrap_read_context(message.context)
-            )
+            entries = wrap_read_context(message.context)
+            return replace(base, type=MessageType.READ_INDEX, entries=entries)
         case ForwardReadReply():
-            entries, index = wrap_read_context(message.context), message.read_index
-            return replace(base, type=MessageType.READ_INDEX_RESP, index=index, entries=entries)
+            entries = wrap_read_context(message.context)
+            return replace(
+                base, type=MessageType.READ_INDEX_RESP, index=message.read_index, entries=entries
+            )
         case _:
             raise AssertionError(f"{type(message).__name__} has no equivalent in etcd")
 
@@ -151,7 +154,9 @@ def wrap_read_context(context: int) -> tuple[raftpb.Entry, ...]:
 
 def from_wire(message: raftpb.Message) -> Message | None:
     """Convert a message from etcd's form. None for a link heartbeat, which is only a keepalive."""
-    sender, receiver, term = message.from_, message.to, message.term
+    sender = message.from_
+    receiver = message.to
+    term = message.term
     match message.type:
         case MessageType.VOTE:
             transfer = message.context == CAMPAIGN_TRANSFER
@@ -166,7 +171,8 @@ def from_wire(message: raftpb.Message) -> Message | None:
         case MessageType.APP:
             return append_from_wire(message)
         case MessageType.APP_RESP:
-            hint_index, hint_term = message.reject_hint, message.log_term
+            hint_index = message.reject_hint
+            hint_term = message.log_term
             return AppendEntriesReply(
                 sender, receiver, term, message.index, message.reject, hint_index, hint_term
             )
@@ -211,8 +217,17 @@ def append_from_wire(message: raftpb.Message) -> AppendEntries:
     for expected_index, entry in enumerate(entries, message.index + 1):
         if entry.index != expected_index:
             raise malformed_error(f"expected entry {expected_index}, found entry {entry}")
-    previous, commit_index = (message.index, message.log_term), message.commit
-    return AppendEntries(message.from_, message.to, message.term, *previous, entries, commit_index)
+    previous_index = message.index
+    previous_term = message.log_term
+    return AppendEntries(
+        message.from_,
+        message.to,
+        message.term,
+        previous_index,
+        previous_term,
+        entries,
+        message.commit,
+    )
 
 
 def payloads_of(message: raftpb.Message) -> tuple[bytes | ConfigChange, ...]:

@@ -82,7 +82,8 @@ class ReceiveBuffer:
         end = self._at + count
         if end > len(self._data):
             raise IncompleteFrame
-        taken, self._at = self._data[self._at : end], end
+        taken = self._data[self._at : end]
+        self._at = end
         return taken
 
     def take_number(self) -> int:
@@ -193,7 +194,8 @@ class AppendEncoder:
         if not continued:
             return bytes([AppendFrame.FULL]) + add_length_prefix(messages.encode(append))
         entries = b"".join(add_length_prefix(to_entry(entry).encode()) for entry in append.entries)
-        count, commit_index = encode_uint64(len(append.entries)), encode_uint64(append.commit_index)
+        count = encode_uint64(len(append.entries))
+        commit_index = encode_uint64(append.commit_index)
         return bytes([AppendFrame.CONTINUED]) + count + entries + commit_index
 
 
@@ -230,7 +232,8 @@ class AppendDecoder(Decoder):
                 raise messages.malformed_error(f"unknown frame type {kind}; expected 0, 1 or 2")
 
     def _read_continuation(self) -> AppendEntries:
-        incoming, end = self._incoming, self._end
+        incoming = self._incoming
+        end = self._end
         entries = []
         for offset in range(1, incoming.take_number() + 1):
             entry = from_entry(raftpb.Entry.decode(incoming.take_length_prefixed()))

@@ -22,12 +22,15 @@ def split_into_fragments(
     response: WatchResponse, max_bytes: int = MAX_MESSAGE_BYTES
 ) -> Iterator[WatchResponse]:
     """Split a response. An event that exceeds the limit by itself gets its own fragment."""
-    events, size = response.events, len(replace(response, events=()).encode())
-    begin, filled = 0, size
-    for at, event in enumerate(events):
-        length = len(event.encode())
-        if at > begin and filled + length >= max_bytes:
-            yield replace(response, fragment=True, events=events[begin:at])
-            begin, filled = at, size
-        filled += length
-    yield replace(response, events=events[begin:])
+    events = response.events
+    empty_size = len(replace(response, events=()).encode())
+    start = 0
+    size = empty_size
+    for index, event in enumerate(events):
+        event_size = len(event.encode())
+        if index > start and size + event_size >= max_bytes:
+            yield replace(response, fragment=True, events=events[start:index])
+            start = index
+            size = empty_size
+        size += event_size
+    yield replace(response, events=events[start:])

@@ -26,8 +26,10 @@ def parse_status(body: bytes) -> Status | None:
         fields = json.loads(body)
         if isinstance(fields.get("error"), dict):
             fields = fields["error"]
-        text, number = fields["message"], fields.get("grpc_code", fields.get("code"))
-        code = Code(number)
+        message = fields["message"]
+        code = Code(fields.get("grpc_code", fields.get("code")))
     except (ValueError, LookupError, TypeError, AttributeError):
         return None
-    return Status(code, f"{text} {CERTIFICATE_HINT}" if text == "connection closed" else text)
+    if message == "connection closed":
+        return Status(code, f"{message} {CERTIFICATE_HINT}")
+    return Status(code, message)

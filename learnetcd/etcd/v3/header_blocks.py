@@ -33,6 +33,14 @@ OVERHEAD = 32
 MAX_HEADERS_SIZE = 1 << 20
 """The limit for the decoded headers of one call, as for HTTP/1.1."""
 
+# The first bits of a header say how it is encoded, and the remaining bits begin a number.
+INDEXED = 0b1000_0000
+LITERAL_WITH_INDEXING = 0b0100_0000
+TABLE_SIZE_UPDATE = 0b0010_0000
+
+HUFFMAN_ENCODED = 0b1000_0000
+"""A flag in the first byte of a string."""
+
 NO_TABLE = b"\x20"
 """Sets the table's size to 0. After that, no limit that the client sets can concern us."""
 
@@ -49,7 +57,9 @@ def encode_string(text: str) -> bytes:
     while rest >= 0x80:
         length.append(0x80 | rest & 0x7F)
         rest >>= 7
-    return bytes(length if rest < 0 else [*length, rest]) + text.encode("latin-1")
+    if rest >= 0:
+        length.append(rest)
+    return bytes(length) + text.encode("latin-1")
 
 
 class IncompleteNumber(Exception):
@@ -78,7 +88,9 @@ class StringDecoder:
         elif not self._is_huffman:
             self._text += data
         elif data:
-            state, flags, text = self._state, 0, self._text
+            state = self._state
+            flags = 0
+            text = self._text
             for byte in data:
                 for bits in (byte >> 4, byte & 0x0F):
                     state, flags, symbol = HUFFMAN_TABLE[state * 16 + bits]
@@ -86,7 +98,8 @@ class StringDecoder:
                         raise ProtocolError(COMPRESSION_ERROR, "invalid Huffman code")
                     if flags & HUFFMAN_EMIT_SYMBOL:
                         text.append(symbol)
-            self._state, self._is_complete = state, bool(flags & HUFFMAN_COMPLETE)
+            self._state = state
+            self._is_complete = bool(flags & HUFFMAN_COMPLETE)
 
     def finish(self) -> str:
         """Return the string, with one character per byte."""
@@ -133,7 +146,9 @@ class HeaderDecoder:
         if self._is_in_literal or self._at < len(self._block):
             raise ProtocolError(COMPRESSION_ERROR, "the header block ends too early")
         result = self._headers, self._is_too_large
-        self._headers, self._headers_size, self._is_too_large = {}, 0, False
+        self._headers = {}
+        self._headers_size = 0
+        self._is_too_large = False
         return result
 
     # -- the table ----------------------------------------------------------------------------
@@ -164,14 +179,15 @@ class HeaderDecoder:
     def _read_header(self) -> None:
         """Read a header that is in the table, or the start of one that is not."""
         first = self._block[self._at]
-        if first & 0x80:
+        if first & INDEXED:
             name, value = self._table_entry(self._read_integer(0x7F))
             self._store_header(name, value)
-        elif first & 0x60 == 0x20:
+        elif first & TABLE_SIZE_UPDATE and not first & LITERAL_WITH_INDEXING:
             self._resize(self._read_integer(0x1F))
         else:
-            self._adds_row = bool(first & 0x40)
-            index = self._read_integer(0x3F if self._adds_row else 0x0F)
+            self._adds_row = bool(first & LITERAL_WITH_INDEXING)
+            index_mask = 0x3F if self._adds_row else 0x0F
+            index = self._read_integer(index_mask)
             self._name = self._table_entry(index)[0] if index else None
             self._is_in_literal = True
 
@@ -179,14 +195,15 @@ class HeaderDecoder:
         """Read as much of a header's name or value as has arrived."""
         string = self._string
         if string is None:
-            is_huffman = bool(self._block[self._at] & 0x80)
+            is_huffman = bool(self._block[self._at] & HUFFMAN_ENCODED)
             string = self._string = StringDecoder(self._read_integer(0x7F), is_huffman)
         data = self._block[self._at : self._at + string.missing]
         self._at += len(data)
         string.feed(data)
         if string.missing:
             return
-        self._string, text = None, string.finish()
+        text = string.finish()
+        self._string = None
         if self._name is None:
             self._name = text
             return
@@ -201,7 +218,7 @@ class HeaderDecoder:
             self._is_too_large = True
             return
         self._headers_size = size
-        if name not in self._headers:  # of a repeated header, Go also uses the first
+        if name not in self._headers:  # if a header is repeated, the first wins, as in Go
             self._headers[name] = value
 
     def _read_integer(self, mask: int) -> int:

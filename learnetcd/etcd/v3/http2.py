@@ -92,20 +92,22 @@ class Http2:
 
     def receive(self, data: bytes) -> Iterator[Http2Event]:
         """Yield what the client's bytes mean, frame by frame, or raise `ProtocolError`."""
-        data, at = self._received + self._skip_preface(data), 0
-        while len(data) - at >= frames.FRAME_HEADER_SIZE:
-            length_and_kind, flags, stream_id = frames.FRAME_HEADER.unpack_from(data, at)
-            length, kind = length_and_kind >> 8, length_and_kind & 0xFF
+        data = self._received + self._skip_preface(data)
+        offset = 0
+        while len(data) - offset >= frames.FRAME_HEADER_SIZE:
+            length_and_kind, flags, stream_id = frames.FRAME_HEADER.unpack_from(data, offset)
+            length = length_and_kind >> 8
+            kind = length_and_kind & 0xFF
             stream_id &= frames.MAX_31_BITS
             frames.check_frame(kind, stream_id, length)
-            start = at + frames.FRAME_HEADER_SIZE
+            start = offset + frames.FRAME_HEADER_SIZE
             if len(data) < start + length:
                 break
-            at = start + length
-            event = self._on_frame(kind, flags, stream_id, data[start:at])
+            offset = start + length
+            event = self._on_frame(kind, flags, stream_id, data[start:offset])
             if event is not None:
                 yield event
-        self._received = data[at:]
+        self._received = data[offset:]
 
     def _skip_preface(self, data: bytes) -> bytes:
         size = min(len(self._preface), len(data))
@@ -117,7 +119,8 @@ class Http2:
     def _on_frame(self, kind: int, flags: int, stream_id: int, payload: bytes) -> Http2Event | None:
         if not self.has_settings and kind != frames.SETTINGS:
             raise ProtocolError(PROTOCOL_ERROR, "the first frame must be SETTINGS")
-        if self._block_stream_id != (stream_id if kind == frames.CONTINUATION else 0):
+        continued_stream_id = stream_id if kind == frames.CONTINUATION else 0
+        if self._block_stream_id != continued_stream_id:
             raise ProtocolError(PROTOCOL_ERROR, "the frames of a header block must be contiguous")
         match kind:
             case frames.HEADERS:
@@ -125,8 +128,9 @@ class Http2:
                 self._block_is_last = bool(flags & frames.END_STREAM)
                 return self._on_header_block(flags, frames.content(kind, flags, payload))
             case frames.DATA:
-                data, is_last = frames.content(kind, flags, payload), flags & frames.END_STREAM
-                return self._on_data(DataReceived(stream_id, data, len(payload), bool(is_last)))
+                data = frames.content(kind, flags, payload)
+                is_last = bool(flags & frames.END_STREAM)
+                return self._on_data(DataReceived(stream_id, data, len(payload), is_last))
             case frames.CONTINUATION:
                 return self._on_header_block(flags, payload)
             case frames.RST_STREAM if self._stream(stream_id) is not None:
@@ -135,9 +139,8 @@ class Http2:
             case frames.SETTINGS if not flags & frames.ACK:
                 return self._on_settings(payload)
             case frames.WINDOW_UPDATE:
-                return self._on_window_update(
-                    stream_id, int.from_bytes(payload) & frames.MAX_31_BITS
-                )
+                increment = int.from_bytes(payload) & frames.MAX_31_BITS
+                return self._on_window_update(stream_id, increment)
             case frames.PING if not flags & frames.ACK:
                 self._send(frames.PING, frames.ACK, 0, payload)
                 return PingReceived()
@@ -156,7 +159,8 @@ class Http2:
         self._decoder.feed(piece)
         if not flags & frames.END_HEADERS:
             return None
-        stream_id, is_last = self._block_stream_id, self._block_is_last
+        stream_id = self._block_stream_id
+        is_last = self._block_is_last
         headers, is_too_large = self._decoder.finish()
         self._block_size = self._block_stream_id = 0
         if stream_id > self._last_stream_id and stream_id % 2 == 1:
@@ -201,7 +205,8 @@ class Http2:
         if has_changed:
             for stream in self._streams.values():
                 stream.windows.grant(window - self._initial_window)
-        self._initial_window, self.has_settings = window, True
+        self._initial_window = window
+        self.has_settings = True
         self._send(frames.SETTINGS, frames.ACK, 0, b"")
         return WindowChanged(None) if has_changed else None
 
@@ -263,8 +268,9 @@ class Http2:
         stream = self._streams.get(stream_id)
         if stream is None:
             return  # the client has reset it
-        block = b"" if stream.has_headers else RESPONSE_HEADERS
-        block += SUCCESS_TRAILERS if status is DONE else encode_headers(trailers(status))
+        block = SUCCESS_TRAILERS if status is DONE else encode_headers(trailers(status))
+        if not stream.has_headers:
+            block = RESPONSE_HEADERS + block
         self._send_block(stream_id, frames.END_STREAM, block)
         self._remove_stream(stream_id, stream)
 
@@ -277,7 +283,9 @@ class Http2:
         kind = frames.HEADERS
         while len(block) > frames.MAX_PAYLOAD:
             self._send(kind, flags, stream_id, block[: frames.MAX_PAYLOAD])
-            kind, flags, block = frames.CONTINUATION, 0, block[frames.MAX_PAYLOAD :]
+            kind = frames.CONTINUATION
+            flags = 0
+            block = block[frames.MAX_PAYLOAD :]
         self._send(kind, flags | frames.END_HEADERS, stream_id, block)
 
     def _remove_stream(self, stream_id: int, stream: Stream) -> None:

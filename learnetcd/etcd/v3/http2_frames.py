@@ -64,7 +64,8 @@ CANCEL = 8
 COMPRESSION_ERROR = 9
 ENHANCE_YOUR_CALM = 11
 
-FIXED_SIZES = {PRIORITY: 5, RST_STREAM: 4, PING: 8, WINDOW_UPDATE: 4}
+PRIORITY_SIZE = 5
+FIXED_SIZES = {PRIORITY: PRIORITY_SIZE, RST_STREAM: 4, PING: 8, WINDOW_UPDATE: 4}
 FOR_CONNECTION = (SETTINGS, PING, GOAWAY)
 FOR_STREAM = (DATA, HEADERS, PRIORITY, RST_STREAM, CONTINUATION)
 
@@ -87,17 +88,19 @@ def check_frame(kind: int, stream_id: int, length: int) -> None:
     """Raise `ProtocolError` if a frame header is invalid, whatever the connection's state."""
     if length > MAX_PAYLOAD or length != FIXED_SIZES.get(kind, length):
         raise ProtocolError(FRAME_SIZE_ERROR, f"a frame of type {kind} has {length} bytes")
-    if kind == PUSH_PROMISE or kind in (FOR_CONNECTION if stream_id else FOR_STREAM):
+    is_misplaced = (kind in FOR_CONNECTION) if stream_id else (kind in FOR_STREAM)
+    if kind == PUSH_PROMISE or is_misplaced:
         raise ProtocolError(PROTOCOL_ERROR, f"a frame of type {kind} is on stream {stream_id}")
 
 
 def content(kind: int, flags: int, payload: bytes) -> bytes:
     """Return the payload of a DATA or HEADERS frame without its padding and priority."""
-    start = 5 if kind == HEADERS and flags & HAS_PRIORITY else 0
+    start = PRIORITY_SIZE if kind == HEADERS and flags & HAS_PRIORITY else 0
     end = len(payload)
     if flags & PADDED:
         start += 1
-        end -= payload[0] if payload else 0
+        if payload:
+            end -= payload[0]  # the length of the padding
     if start > end:
         raise ProtocolError(PROTOCOL_ERROR, "a frame is shorter than its padding and priority")
     return payload[start:end]

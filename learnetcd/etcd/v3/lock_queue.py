@@ -43,9 +43,9 @@ def join(name: bytes, lease: int, value: bytes = b"") -> TxnRequest:
 
 def key_from_join_response(joined: TxnResponse) -> KeyValue:
     """The client's key, from the response to `join`."""
-    found = joined.responses[-1].response_range
-    assert found is not None, "both branches end with a range"
-    return found.kvs[0]
+    response = joined.responses[-1].response_range
+    assert response is not None, "both branches end with a range"
+    return response.kvs[0]
 
 
 def compare_create_revision(key: bytes, revision: int) -> Compare:

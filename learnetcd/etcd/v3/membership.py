@@ -63,13 +63,12 @@ def parse_change(
             kind = ChangeKind.ADD_LEARNER if request.isLearner else ChangeKind.ADD_VOTER
             error = check_add(member, facts, target, members)
         case MemberRemoveRequest():
-            kind, target = ChangeKind.REMOVE, ClusterMember(request.ID)
+            kind = ChangeKind.REMOVE
+            target = ClusterMember(request.ID)
             error = check_remove(member, facts, request.ID, members)
         case MemberUpdateRequest():
-            kind, target = (
-                ChangeKind.UPDATE,
-                ClusterMember(request.ID, peer_urls=validated_peer_urls(request)),
-            )
+            kind = ChangeKind.UPDATE
+            target = ClusterMember(request.ID, peer_urls=validated_peer_urls(request))
         case _:
             raise AssertionError(f"{request} is not a membership change")
     if error is not None:

@@ -54,10 +54,15 @@ def to_json(message: Message) -> str:
         if value is None or not (value or row.presence is Presence.UNION):
             continue
         is_list = row.presence is Presence.REPEATED
+        items = value if is_list else (value,)
         texts = []
-        for item in value if is_list else (value,):
-            texts.append(to_json(item) if isinstance(item, Message) else scalar_to_json(row, item))
-        pairs.append((row.name, f"[{','.join(texts)}]" if is_list else texts[0]))
+        for item in items:
+            if isinstance(item, Message):
+                texts.append(to_json(item))
+            else:
+                texts.append(scalar_to_json(row, item))
+        encoded = f"[{','.join(texts)}]" if is_list else texts[0]
+        pairs.append((row.name, encoded))
     return encode_object(pairs)
 
 
@@ -71,8 +76,9 @@ def scalar_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many type
         return "true" if value else "false"
     if isinstance(value, IntEnum):
         return f'"{value.name}"'
-    # A 64-bit integer, a 32-bit integer, or an unknown enum value.
-    return f'"{value}"' if row.type is not UINT32 and not isinstance(row.type, type) else str(value)
+    if row.type is UINT32 or isinstance(row.type, type):  # the latter is an unknown enum value
+        return str(value)
+    return f'"{value}"'  # a 64-bit integer
 
 
 # --- reading ------------------------------------------------------------------------------------
@@ -110,12 +116,14 @@ def from_json(message: type[MessageT], body: bytes) -> MessageT:
 
 def all_from_json(message: type[MessageT], body: bytes) -> Iterator[MessageT]:
     """Parse each message in a body. A streaming request may contain several."""
-    text, at = body.decode("utf-8", "replace"), 0
-    while found := NOT_SPACE.search(text, at):
-        at = found.start()
+    text = body.decode("utf-8", "replace")
+    offset = 0
+    while first_character := NOT_SPACE.search(text, offset):
         try:
-            value, at = DECODER.raw_decode(text, at)
-            yield read_message(message, {} if value is None else value, message.__name__)
+            document, offset = DECODER.raw_decode(text, first_character.start())
+            if document is None:
+                document = {}
+            yield read_message(message, document, message.__name__)
         except InvalidJsonError:
             raise
         except RecursionError:
@@ -133,14 +141,14 @@ def read_message(
     if not isinstance(document, dict):
         raise mismatch_error("an object", document, field_name)
     values: dict[str, Any] = {}
-    member = ""  # the union field that is set
+    union_field = ""
     for row in CODECS[message].rows:
         value = document.get(camel_case(row.name), document.get(row.name))
         if value is None:
             continue
         if row.presence is Presence.UNION:
-            values.pop(member, None)
-            member = row.name
+            values.pop(union_field, None)
+            union_field = row.name
         if row.presence is not Presence.REPEATED:
             values[row.name] = read_value(row, value, row.name, depth)
         elif isinstance(value, list):
@@ -216,6 +224,6 @@ def read_number(kind: str, value: object, field_name: str) -> int:
 def mismatch_error(expected: str, found: object, field_name: str) -> InvalidJsonError:
     """Build an error that states what was expected and what was found."""
     text = json.dumps(found)
-    return InvalidJsonError(
-        f"{field_name} must be {expected}, not {text[:60]}{'...' if len(text) > 60 else ''}"
-    )
+    if len(text) > MAX_QUOTED_LENGTH:
+        text = text[:MAX_QUOTED_LENGTH] + "..."
+    return InvalidJsonError(f"{field_name} must be {expected}, not {text}")

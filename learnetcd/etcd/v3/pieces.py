@@ -37,18 +37,19 @@ def encode_into(pieces: list[bytes], message: Message) -> Iterator[None]:
     A nested message begins with its length, so nothing can be sent before the list is complete.
     """
     for row, values in fields_of(message):
-        for run in [values] if is_packed(row) else group_values(values):
-            if isinstance(run, Message):
+        groups = [values] if is_packed(row) else group_values(values)
+        for group in groups:
+            if isinstance(group, Message):
                 head = len(pieces)
-                pieces.append(b"")
-                yield from encode_into(pieces, run)
+                pieces.append(b"")  # a placeholder until the length is known
+                yield from encode_into(pieces, group)
+                tag = row.number << 3 | LENGTH_DELIMITED
                 length = sum(map(len, pieces[head:]))
-                pieces[head] = varint.write(row.number << 3 | LENGTH_DELIMITED) + varint.write(
-                    length
-                )
+                pieces[head] = varint.write(tag) + varint.write(length)
             else:
-                only = {row.name: run if row.presence is Presence.REPEATED else run[0]}
-                pieces.append(type(message)(**only).encode())
+                value = group if row.presence is Presence.REPEATED else group[0]
+                partial_message = type(message)(**{row.name: value})
+                pieces.append(partial_message.encode())
                 yield
 
 
@@ -65,22 +66,31 @@ def iter_json_chunks(message: Message) -> Iterator[bytes]:
 
 
 def iter_json_fragments(message: Message) -> Iterator[str]:
-    """The JSON of a message, in texts of any length."""
+    """The JSON of a message, in strings of any length."""
     yield "{"
     for position, (row, values) in enumerate(fields_of(message)):
-        opening, closing = "[]" if row.presence is Presence.REPEATED else ("", "")
-        yield f'{"," if position else ""}"{row.name}":{opening}'
-        for number, run in enumerate(group_values(values)):
+        is_list = row.presence is Presence.REPEATED
+        opening, closing = ("[", "]") if is_list else ("", "")
+        comma = "," if position else ""
+        yield f'{comma}"{row.name}":{opening}'
+        for number, group in enumerate(group_values(values)):
             yield "," if number else ""
-            if isinstance(run, Message):
-                yield from iter_json_fragments(run)
+            if isinstance(group, Message):
+                yield from iter_json_fragments(group)
             else:
-                yield ",".join(
-                    to_json(item) if isinstance(item, Message) else scalar_to_json(row, item)
-                    for item in run
-                )
+                yield _group_to_json(row, group)
         yield closing
     yield "}"
+
+
+def _group_to_json(row: Row, group: tuple[Any, ...]) -> str:
+    texts = []
+    for item in group:
+        if isinstance(item, Message):
+            texts.append(to_json(item))
+        else:
+            texts.append(scalar_to_json(row, item))
+    return ",".join(texts)
 
 
 def fields_of(message: Message) -> Iterator[tuple[Row, tuple[Any, ...]]]:
@@ -88,23 +98,27 @@ def fields_of(message: Message) -> Iterator[tuple[Row, tuple[Any, ...]]]:
     for row in CODECS[type(message)].rows:
         value = getattr(message, row.name)
         if value or (value is not None and row.presence is Presence.UNION):
-            yield row, value if row.presence is Presence.REPEATED else (value,)
+            values = value if row.presence is Presence.REPEATED else (value,)
+            yield row, values
 
 
 def group_values(values: tuple[Any, ...]) -> Iterator[tuple[Any, ...] | Message]:
     """Group values into tuples that weigh about one piece. A large message comes by itself."""
-    begin = total = 0
-    for at, value in enumerate(values):
+    start = 0
+    total = 0
+    for index, value in enumerate(values):
         value_weight = weight(value, PIECE_WEIGHT)
         total += value_weight
         if value_weight > PIECE_WEIGHT and isinstance(value, Message):
-            if begin < at:
-                yield values[begin:at]
+            if start < index:
+                yield values[start:index]
             yield value
-            begin, total = at + 1, 0
-        elif total > PIECE_WEIGHT or at == len(values) - 1:
-            yield values[begin : at + 1]
-            begin, total = at + 1, 0
+            start = index + 1
+            total = 0
+        elif total > PIECE_WEIGHT or index == len(values) - 1:
+            yield values[start : index + 1]
+            start = index + 1
+            total = 0
 
 
 def weight(value: object, limit: int) -> int:
@@ -118,7 +132,8 @@ def weight(value: object, limit: int) -> int:
         if isinstance(inner, bytes | str):
             total += len(inner)
         elif inner is not None:
-            for item in inner if isinstance(inner, tuple) else (inner,):
+            items = inner if isinstance(inner, tuple) else (inner,)
+            for item in items:
                 if total > limit:
                     return total
                 total += weight(item, limit - total)

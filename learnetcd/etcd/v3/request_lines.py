@@ -82,11 +82,9 @@ def etcdctl_command(message: Message, url: str, *flags: str) -> str:
     command = shlex.join(["etcdctl", "--endpoints", url, *flags, *args])
     command = f"ETCDCTL_API=3 {command}"
     if isinstance(message, TxnRequest):
-        return (
-            f"printf {shlex.quote(format_txn(message))} | {command}"
-            if etcdctl_supports(message)
-            else ""
-        )
+        if not etcdctl_supports(message):
+            return ""
+        return f"printf {shlex.quote(format_txn(message))} | {command}"
     return command if args else ""
 
 
@@ -126,7 +124,8 @@ def etcdctl_args(message: Message) -> list[str | bytes]:
         case LeaseKeepAliveRequest():
             return ["lease", "keep-alive", "--once", f"{message.ID:x}"]
         case LeaseTimeToLiveRequest():
-            return ["lease", "timetolive", f"{message.ID:x}", *(["--keys"] if message.keys else [])]
+            keys_flag = ["--keys"] if message.keys else []
+            return ["lease", "timetolive", f"{message.ID:x}", *keys_flag]
         case LeaseLeasesRequest():
             return ["lease", "list"]
         case _:
@@ -161,11 +160,9 @@ def etcdctl_supports(request: TxnRequest) -> bool:
 
 def format_txn(request: TxnRequest) -> str:
     r"""What `etcdctl txn` reads, for printf: `version("x") = "0"\n\nput x 1\n\nget x\n\n`."""
-    parts = (
-        map(format_comparison, request.compare),
-        *(map(format_operation, branch) for branch in (request.success, request.failure)),
-    )
-    lines = [line for part in parts for line in (*part, "")]
+    lines = [*map(format_comparison, request.compare), ""]
+    lines += [*map(format_operation, request.success), ""]
+    lines += [*map(format_operation, request.failure), ""]
     return "".join(line.replace("\\", "\\\\").replace("%", "%%") + "\\n" for line in lines)
 
 
@@ -176,11 +173,10 @@ def format_comparison(compare: Compare) -> str:
     if name == "value":
         text = to_text(compare.value or b"")
     else:
-        text = format(getattr(compare, field) or 0, "x" if name == "lease" else "d")
-    return (
-        f"{name}({go_string(to_text(compare.key))}) {COMPARE_SYMBOLS[compare.result]} "
-        f"{go_string(text)}"
-    )
+        number = getattr(compare, field) or 0
+        text = f"{number:x}" if name == "lease" else f"{number:d}"
+    key = go_string(to_text(compare.key))
+    return f"{name}({key}) {COMPARE_SYMBOLS[compare.result]} {go_string(text)}"
 
 
 def format_operation(operation: RequestOp) -> str:

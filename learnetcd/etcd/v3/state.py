@@ -46,7 +46,8 @@ def check_learner(member: Member, request: type[Message], *, is_linearizable: bo
 
 def status(member: Member) -> StatusResponse:
     """Build this member's status response."""
-    leader, v3 = member.raft.leader, member.v3
+    leader = member.raft.leader
+    v3 = member.v3
     without_leader = (errors.NO_LEADER.message,) if leader == NO_MEMBER else ()
     return StatusResponse(
         header=header(member),
@@ -64,7 +65,8 @@ def status(member: Member) -> StatusResponse:
 
 def checksum(store: Mvcc) -> int:
     """Compute a checksum of the database contents, excluding the consistent index."""
-    crc, bucket = 0, b""
+    crc = 0
+    bucket = b""
     for write in sorted(changes(store), key=lambda change: (change.bucket, change.key)):
         if write.bucket != bucket:
             bucket = write.bucket

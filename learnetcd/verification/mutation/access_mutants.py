@@ -104,8 +104,8 @@ ACCOUNTS = (
         "treats read permission as write permission",
         ACCESS_CONTROL,
         module="etcd.api.accounts",
-        old="        patterns = (self.write if write else self.read) or ()\n",
-        new="        patterns = self.read or ()\n",
+        old="        patterns = self.write if write else self.read\n",
+        new="        patterns = self.read\n",
     ),
     auth_mutant(
         "A10",

@@ -41,11 +41,10 @@ def handled_calls(call: Call) -> Labelled:
 
 def latency_histograms(call: Call) -> Labelled:
     """A histogram for each method, with `--metrics=extensive` only."""
-    return (
-        per_method_reader(lambda counts: counts.duration)(call)
-        if call.facts.extensive_metrics
-        else {}
-    )
+    if not call.facts.extensive_metrics:
+        return {}
+    read_durations = per_method_reader(lambda counts: counts.duration)
+    return read_durations(call)
 
 
 def per_peer_reader(

@@ -15,7 +15,11 @@ def store_counts(suffix: str) -> Callable[[Call], Labelled]:
     def read(call: Call) -> Labelled:
         counters = call.member.store.statistics.counters
         counts = {action: counters[f"{prefix}{suffix}"] for action, prefix in PREFIXES.items()}
-        return {f'action="{a}"': count for a, count in counts.items() if count and a != "get"}
+        return {
+            f'action="{action}"': count
+            for action, count in counts.items()
+            if count and action != "get"
+        }
 
     return read
 
@@ -33,12 +37,16 @@ def received_requests(call: Call) -> Labelled:
 def failed_requests(call: Call) -> Labelled:
     """Failed key requests, by status and method."""
     failures = call.facts.meters.failed
-    return {f'code="{status}",method="{method}"': n for (method, status), n in failures.items()}
+    return {
+        f'code="{status}",method="{method}"': count for (method, status), count in failures.items()
+    }
 
 
 def success_latencies(call: Call) -> Labelled:
     """The latency of successful key requests, by method."""
-    return {f'method="{method}"': took for method, took in call.facts.meters.succeeded.items()}
+    return {
+        f'method="{method}"': latency for method, latency in call.facts.meters.succeeded.items()
+    }
 
 
 # fmt: off

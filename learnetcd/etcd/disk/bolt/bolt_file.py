@@ -116,8 +116,12 @@ class BoltFile:
         """Free the pages that earlier commits replaced and that no reader needs."""
         readers = list(self._readers.values())  # copy, because other threads add and remove readers
         oldest = min(readers, default=self._meta.txid)
-        while self._pending_free and self._pending_free[0][0] <= oldest:
-            for first, length in self._pending_free.popleft()[1]:
+        while self._pending_free:
+            txid, runs = self._pending_free[0]
+            if txid > oldest:
+                break
+            self._pending_free.popleft()
+            for first, length in runs:
                 self._free.free(first, length)
 
     def close(self) -> None:

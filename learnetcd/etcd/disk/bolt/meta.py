@@ -23,8 +23,10 @@ from learnetcd.etcd.disk.bolt.page import HEADER, META
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.fast_dataclass import fast_dataclass
 
-MAGIC, VERSION = 0xED0CDAED, 2
-BODY, CHECKSUM = Struct("<IIIIQQQQQ"), Struct("<Q")
+MAGIC = 0xED0CDAED
+VERSION = 2
+BODY = Struct("<IIIIQQQQQ")
+CHECKSUM = Struct("<Q")
 META_BYTES = HEADER.size + BODY.size + CHECKSUM.size
 
 NOT_STORED = 0xFFFF_FFFF_FFFF_FFFF
@@ -93,11 +95,11 @@ def newest_meta(file: Readable) -> Meta:
     # If the first meta page is invalid, the page size is unknown, so try each one.
     sizes = PAGE_SIZES if first is None else (first.page_bytes,)
     second = next(filter(None, (read_meta(file, size) for size in sizes)), None)
-    found = [meta for meta in (first, second) if meta is not None]
-    if not found:
+    valid = [meta for meta in (first, second) if meta is not None]
+    if not valid:
         reason = "not a bbolt file: neither of its two meta pages is valid"
         raise CorruptDataError(file.path, 0, reason)
-    newest = max(found, key=lambda meta: meta.txid)
+    newest = max(valid, key=lambda meta: meta.txid)
     if newest.high_water * newest.page_bytes > file.size():
         reason = (
             f"expected {newest.high_water} pages of {newest.page_bytes} bytes, but the file ends"

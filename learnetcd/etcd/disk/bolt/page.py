@@ -26,7 +26,10 @@ from typing import Any, ClassVar, Generic, NamedTuple, Self, TypeVar
 from learnetcd.etcd.disk.errors import CorruptDataError
 from learnetcd.fast_dataclass import fast_dataclass
 
-BRANCH, LEAF, META, FREE_LIST = 1, 2, 4, 16
+BRANCH = 1
+LEAF = 2
+META = 4
+FREE_LIST = 16
 """The page types."""
 
 HEADER = Struct("<QHHI")
@@ -96,7 +99,9 @@ class Page:
 
     def __init__(self, data: bytes, path: str, offset: int) -> None:
         """Wrap a page's bytes. `path` and `offset` are used in error messages."""
-        self.path, self.offset, self._data = path, offset, data
+        self.path = path
+        self.offset = offset
+        self._data = data
         if len(data) < HEADER.size:
             raise self.error("expected another page, but the file ends here")
         self.number, self.kind, self.count, self.overflow = HEADER.unpack_from(data)
@@ -125,12 +130,14 @@ class Page:
             raise self.error(f"expected the freelist, found a page of type {self.kind}")
         capacity = (len(self._data) - HEADER.size) // 8
         numbers = unpack_from(f"<{capacity}Q", self._data, HEADER.size)
-        return (
-            numbers[1 : 1 + numbers[0]] if self.count == COUNT_OVERFLOW else numbers[: self.count]
-        )
+        if self.count == COUNT_OVERFLOW:  # the real count is stored before the page numbers
+            return numbers[1 : 1 + numbers[0]]
+        return numbers[: self.count]
 
     def _key_at(self, index: int) -> bytes:
-        return (self._pair_at if self.kind == LEAF else self._child_at)(index).key
+        if self.kind == LEAF:
+            return self._pair_at(index).key
+        return self._child_at(index).key
 
     def _pair_at(self, index: int) -> Pair:
         key, (flags, position, key_bytes, value_bytes) = self._unpack_element(LEAF_ELEMENT, index)

@@ -155,8 +155,10 @@ class Bucket:
 
     def get(self, key: bytes) -> bytes | None:
         """The value of `key`, or None if it is missing."""
-        found = next(self.pairs(key), None)
-        return None if found is None or found.key != key or found.is_bucket else found.value
+        pair = next(self.pairs(key), None)
+        if pair is None or pair.key != key or pair.is_bucket:
+            return None
+        return pair.value
 
     def items(self, start: bytes = b"", end: bytes | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the keys and values with `start <= key < end`, in key order."""
@@ -178,10 +180,10 @@ class Bucket:
 
     def find(self, name: bytes) -> tuple[int, Page]:
         """The sequence number and root page of a nested bucket."""
-        found = next(self.pairs(name), None)
-        if found is None or found.key != name or not found.is_bucket:
+        pair = next(self.pairs(name), None)
+        if pair is None or pair.key != name or not pair.is_bucket:
             return 0, Page(EMPTY_LEAF, self._root.path, self._root.offset)
-        return decode_bucket_root(self._tx, found.value, self._root)
+        return decode_bucket_root(self._tx, pair.value, self._root)
 
     def pairs(self, start: bytes = b"") -> Iterator[Pair]:
         """Iterate over the pairs starting at `start`, including those that are buckets."""

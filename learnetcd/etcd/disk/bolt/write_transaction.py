@@ -37,7 +37,8 @@ from learnetcd.etcd.disk.files import File
 
 MAX_KEY_BYTES = 32_768
 
-FIRST_BYTES, STEP_BYTES = 32 * 1024, 16 * 1024 * 1024
+FIRST_BYTES = 32 * 1024
+STEP_BYTES = 16 * 1024 * 1024
 """The file doubles in size from `FIRST_BYTES` to `STEP_BYTES`, then grows in fixed steps."""
 
 MIN_CHILDREN = 2
@@ -68,8 +69,8 @@ class WriteTransaction:
     def update_root(self, buckets: Mapping[bytes, Mapping[bytes, bytes | None]]) -> int:
         """Apply changes to some buckets, and return the file's new root page."""
         changes = [(name, self._update_bucket(name, buckets[name])) for name in sorted(buckets)]
-        update_root = self._detach(self._tx.root_page)
-        return self._allocate_root(self._collapse_root(self._apply_changes(update_root, changes)))
+        root = self._detach(self._tx.root_page)
+        return self._allocate_root(self._collapse_root(self._apply_changes(root, changes)))
 
     def _update_bucket(self, name: bytes, changes: Mapping[bytes, bytes | None]) -> Pair:
         """Apply changes to one bucket, and return its pair for the root tree."""
@@ -177,16 +178,18 @@ class WriteTransaction:
         capacity = self._page_bytes
         target_size = capacity if is_last else tree.size // self._page_count(tree)
         min_elements = 1 if isinstance(tree, Leaf) else MIN_CHILDREN
-        begin, size, rest = 0, HEADER.size, tree.size - HEADER.size
+        begin = 0
+        size = HEADER.size
+        rest = tree.size - HEADER.size
         for index, element_size in enumerate(tree.sizes):
             remaining = len(tree.elements) - index
-            is_full = (
-                size >= target_size
-                or size + (rest if remaining == min_elements else element_size) > capacity
-            )
+            # The last `min_elements` cannot be separated, so they must fit together.
+            needed = rest if remaining == min_elements else element_size
+            is_full = size >= target_size or size + needed > capacity
             if is_full and index - begin >= min_elements and remaining >= min_elements:
                 yield tree.part(begin, index)
-                begin, size = index, HEADER.size
+                begin = index
+                size = HEADER.size
             size += element_size
             rest -= element_size
         yield tree.part(begin, len(tree.elements))
@@ -199,11 +202,12 @@ class WriteTransaction:
             number = self.high_water
             self.high_water += length
         self._new[number] = tree
-        return Child(tree.elements[0].key if tree.elements else b"", number)
+        first_key = tree.elements[0].key if tree.elements else b""
+        return Child(first_key, number)
 
     def _page_count(self, tree: Leaf | Branch) -> int:
         """The number of pages that a node occupies."""
-        return -(-tree.size // self._page_bytes)
+        return -(-tree.size // self._page_bytes)  # rounded up
 
     def write(self, file: File) -> None:
         """Write all new pages, without syncing them."""
@@ -241,5 +245,5 @@ def _partition_changes(
 def _next_file_size(size: int) -> int:
     """The length to which the file grows when it needs at least `size` bytes."""
     if size > STEP_BYTES:
-        return -(-size // STEP_BYTES) * STEP_BYTES
+        return -(-size // STEP_BYTES) * STEP_BYTES  # rounded up to a whole step
     return max(FIRST_BYTES, 1 << (size - 1).bit_length())
