@@ -57,5 +57,7 @@ def credentials_from_environment(environ: Mapping[str, str]) -> Credentials:
     username, colon, password = environ.get("ETCDCTL_USERNAME", "").partition(":")
     if username and not colon:
         raise UserError("ETCDCTL_USERNAME: expected NAME:PASSWORD, but the password is missing.")
-    ca, cert, key = (environ.get(f"ETCDCTL_{name}_FILE", "") for name in ("CA", "CERT", "KEY"))
+    ca = environ.get("ETCDCTL_CA_FILE", "")
+    cert = environ.get("ETCDCTL_CERT_FILE", "")
+    key = environ.get("ETCDCTL_KEY_FILE", "")
     return Credentials(ca, cert, key, username, password)

@@ -65,9 +65,11 @@ def parse_proxy_flag(flag: str, text: str) -> ForwardProxy | None:
     """Parse a proxy flag, returning None if it is empty."""
     if not text:
         return None
+    url = text if "://" in text else f"http://{text}"
     try:
-        parts = urlsplit(text if "://" in text else f"http://{text}")
-        host, port = parts.hostname, parts.port or 80
+        parts = urlsplit(url)
+        host = parts.hostname
+        port = parts.port or 80
     except ValueError:  # the port is not a number
         host = None
     if host is None or parts.scheme != "http":

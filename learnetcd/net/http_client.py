@@ -95,11 +95,10 @@ class ClientConnection:
         For a proxy, `origin` prefixes each path and `default_headers` adds headers.
         """
         self._stream = stream
-        self._socket = (
-            stream.socket
-            if isinstance(stream, trio.SocketStream)
-            else stream.transport_stream.socket
-        )
+        if isinstance(stream, trio.SocketStream):
+            self._socket = stream.socket
+        else:
+            self._socket = stream.transport_stream.socket
         self._origin = origin
         self._default_headers = {"host": host, **(default_headers or {})}
         self._reader: ResponseReader
@@ -353,9 +352,9 @@ async def open_connection(
 def connection_error(error: OSError | ValueError) -> NotConnectedError:
     """Convert a connection failure, whose causes trio wraps in a group, to `NotConnectedError`."""
     shortage = exhaustion_message(error) or exhaustion_message(error.__cause__ or error)
-    return (
-        TooManyOpenFilesError(shortage.rstrip(".")) if shortage else NotConnectedError(str(error))
-    )
+    if shortage:
+        return TooManyOpenFilesError(shortage.rstrip("."))
+    return NotConnectedError(str(error))
 
 
 @contextmanager

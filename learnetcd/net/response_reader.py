@@ -87,8 +87,8 @@ class ResponseReader:
     @property
     def length(self) -> int | None:
         """The length of the body, if the head has it."""
-        found = LENGTH.search(self.lines)
-        return None if found is None else int(found[1])
+        match = LENGTH.search(self.lines)
+        return None if match is None else int(match[1])
 
     def take_body(self) -> bytes:
         """The part of the body that has arrived since the last call."""

@@ -94,7 +94,8 @@ class SecuredSocket(socket.socket):
         """Take over a plain connection; `host`: the server's name, if we are the client."""
         super().__init__(plain.family, plain.type, plain.proto, plain.detach())
         self.setblocking(False)
-        self._incoming, self._outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        self._incoming = ssl.MemoryBIO()
+        self._outgoing = ssl.MemoryBIO()
         self._tls = context.wrap_bio(
             self._incoming, self._outgoing, server_side=not host, server_hostname=host or None
         )
@@ -242,7 +243,8 @@ class Tls:
 
     def check_names(self, certificate: PeerCertificate) -> None:
         """Reject a certificate that lacks the name required by the settings."""
-        name, host = self.files.allowed_name, self.files.allowed_host
+        name = self.files.allowed_name
+        host = self.files.allowed_host
         if name and common_name(certificate) != name:
             raise UntrustedCertificateError(
                 f"the common name in its certificate is {common_name(certificate)!r}, not {name!r}"
@@ -334,13 +336,13 @@ def certificate_hosts(certificate: PeerCertificate) -> tuple[list[str], list[str
 def is_issued_for(certificate: PeerCertificate, host: str) -> bool:
     """Whether a certificate is issued for a host; `*.example.com` covers many."""
     addresses, names = certificate_hosts(certificate)
-    labels = host.lower().split(".")
-    return host in addresses or any(
-        name.lower().split(".")[1:] == labels[1:]
-        if name.startswith("*.")
-        else name.lower() == host.lower()
-        for name in names
-    )
+    return host in addresses or any(_matches_host(name.lower(), host.lower()) for name in names)
+
+
+def _matches_host(name: str, host: str) -> bool:
+    if name.startswith("*."):  # a wildcard matches exactly one label
+        return name.split(".")[1:] == host.split(".")[1:]
+    return name == host
 
 
 def reverse_lookup(address: str) -> list[str]:
@@ -370,8 +372,8 @@ async def check_address(certificate: PeerCertificate, address: str) -> None:
         return
     for name in names:
         with suppress(OSError):
-            found = await trio.socket.getaddrinfo(name, None)
-            if address in {str(where[0]) for *_, where in found}:
+            results = await trio.socket.getaddrinfo(name, None)
+            if address in {str(resolved[0]) for *_, resolved in results}:
                 return
     client_names = await trio.to_thread.run_sync(reverse_lookup, address)
     if any(covers(name, client_name) for name in names for client_name in client_names):

@@ -100,8 +100,8 @@ def certificate_error(
     cause: OSError, cert_file: str, key_file: str, trusted_files: tuple[str, ...]
 ) -> UnusableCertificateError:
     """An error that names the bad file."""
-    for found in file_problems(cause, cert_file, key_file, trusted_files):
-        return UnusableCertificateError(found)
+    for problem in file_problems(cause, cert_file, key_file, trusted_files):
+        return UnusableCertificateError(problem)
     return UnusableCertificateError(
         f"cannot use {cert_file} and {key_file}: {handshake_failure_reason(cause)}"
     )
@@ -114,7 +114,8 @@ def file_problems(
     for name in filter(None, (cert_file, key_file, *trusted_files)):
         try:
             with open(name, "rb") as file:
-                tag, length = file.read(1), file.read(1)
+                tag = file.read(1)
+                length = file.read(1)
         except OSError as error:
             yield f"cannot read {name}: {error.strerror}"
         else:

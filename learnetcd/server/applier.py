@@ -76,12 +76,14 @@ class Applier:
 
     async def _apply_next(self) -> None:
         """Apply one batch, or one large entry."""
-        member, last = self._driver.member, self._end_of_batch()
+        member = self._driver.member
+        last = self._end_of_batch()
         if last >= member.apply_queue.start:
             self._feed_member(last)
             return
         began = time.perf_counter()
-        entry, fork = member.apply_queue[last + 1], member.v3.store.fork()
+        entry = member.apply_queue[last + 1]
+        fork = member.v3.store.fork()
         prepared = await trio.to_thread.run_sync(prepare, fork, entry, abandon_on_cancel=True)
         self._count_slow_apply(began)
         # The member ignores it if a snapshot came meanwhile.
@@ -90,7 +92,8 @@ class Applier:
     def _end_of_batch(self) -> int:
         """The index of the last entry that fits into one step."""
         member = self._driver.member
-        queue, limit = member.apply_queue, member.config.step_work
+        queue = member.apply_queue
+        limit = member.config.step_work
         total = 0
         for index in range(queue.start, self._through + 1):
             total += estimate_work(member.v3.store, queue[index], limit)
@@ -99,7 +102,8 @@ class Applier:
         return self._through
 
     def _feed_member(self, through: int, prepared: Execution | None = None) -> None:
-        driver, began = self._driver, time.perf_counter()
+        driver = self._driver
+        began = time.perf_counter()
         driver.feed(ApplyDue(driver.now_ms, through, prepared), driver.gates.applied)
         self._count_slow_apply(began)
 
@@ -111,9 +115,11 @@ class Applier:
 def estimate_work(store: Mvcc, entry: Entry, limit: int) -> int:
     """Estimate an entry's work units. Any result above `limit` means "too many"."""
     payload = entry.payload
-    if isinstance(payload, bytes) and len(payload) >= LARGE_PAYLOAD:
+    if not isinstance(payload, bytes) or not payload:
+        return work.OPERATION_COST
+    if len(payload) >= LARGE_PAYLOAD:
         return limit + 1
-    command = decode_command(payload) if isinstance(payload, bytes) and payload else None
+    command = decode_command(payload)
     if not isinstance(command, V3Command):
         return work.OPERATION_COST
     if isinstance(command.request.message, CompactionRequest):

@@ -119,6 +119,7 @@ def assemble(
     start = MemberStart(member, data.stored, startup.seed, startup.clock.wall_ms, settings.profile)
     facts = build_server_info(settings, data.cluster_id, now_ns)
     member.v3.on_applied = facts.meters.store.record_applied
+
     driver = MemberDriver(
         member,
         data.storage,
@@ -131,12 +132,15 @@ def assemble(
         tokens=Tokens(settings.auth_token_ttl or TTL_S),
     )
     driver.sync_delay_s = parse_duration(settings.slow_disk) or 0
+
     local = LocalIdentity(data.member_id, data.cluster_id, settings.initial_advertise_peer_urls)
-    clients_tls, peers_tls = Tls(client_tls_files(settings)), Tls(peer_tls_files(settings))
+    clients_tls = Tls(client_tls_files(settings))
+    peers_tls = Tls(peer_tls_files(settings))
     client = HttpClient(PEER_RESPONSE_S, settings.peer_routes, peers_tls)
     peers = Peers(driver, local, client, data.members, facts.meters)
     driver.send = peers.send
     facts.connected_for_s = peers.connected_for_s
+
     fanout = TraceFanout(driver)
     api = Api(member, facts)
     explainer = ExplainMiddleware(api.handle, fanout)
@@ -146,6 +150,7 @@ def assemble(
         handle = TraceStream(explainer.handle, driver, fanout, formatters, settings, facts).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
     clients_server.descriptors = max_client_descriptors()
+
     v3_api = V3Api(driver, peers, facts, clients_server.slow_workers, progress_interval_s(settings))
     max_message_bytes = settings.max_request_bytes + REQUEST_OVERHEAD
     v3_service = Service(
@@ -157,6 +162,7 @@ def assemble(
         clients_server.max_body_bytes = max(MAX_FORM_BYTES, gateway.max_body_bytes)
         # The result may be a stream, a type that the v2 API does not know about.
         api.fallback = cast("FallbackHandler", gateway.handle)
+
     peers_server = HttpServer(peers.handle, driver, None, peers_tls)
     peers_server.on_failure = partial(fail_peer_request, driver)
     driver.in_batch = clients_server.poller.in_batch

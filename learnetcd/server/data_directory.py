@@ -128,7 +128,8 @@ def commit_through_v3_index(stored: StoredState) -> StoredState:
     The commit index on disk may lag behind the database. New entries at indexes that the database
     already covers would be treated as applied, and skipped.
     """
-    v3, state = stored.snapshot.v3, stored.hard_state
+    v3 = stored.snapshot.v3
+    state = stored.hard_state
     if not isinstance(v3, Mvcc) or v3.consistent_index <= state.commit_index:
         return stored
     end = stored.snapshot.index + len(stored.entries)
@@ -162,13 +163,11 @@ def is_backup(stored: StoredState) -> bool:
 
 def create_data(files: Files, settings: Settings, cluster: Cluster) -> MemberData:
     """Create the data directory for a member's first start."""
-    joins = settings.initial_cluster_state == "existing"
-    # A joining member starts empty: the leader sends it even the first entries.
-    stored = (
-        StoredState(bootstrap.EMPTY_SNAPSHOT)
-        if joins
-        else bootstrap.initial_stored_state(cluster.members)
-    )
+    if settings.initial_cluster_state == "existing":
+        # A joining member starts empty: the leader sends it even the first entries.
+        stored = StoredState(bootstrap.EMPTY_SNAPSHOT)
+    else:
+        stored = bootstrap.initial_stored_state(cluster.members)
     metadata = Metadata(cluster.own_id, cluster.cluster_id)
     storage = create(files, settings.data_dir, metadata, stored=stored, wal_dir=settings.wal_dir)
     return MemberData(storage, stored, cluster.members, is_new=True)

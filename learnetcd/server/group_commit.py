@@ -39,7 +39,8 @@ async def run_in_thread(work: Callable[[], None]) -> None:
     Those cost as much CPU time as the fsync itself. A cancellation waits for `work` to finish.
     """
     await trio.lowlevel.checkpoint_if_cancelled()
-    task, token = trio.lowlevel.current_task(), trio.lowlevel.current_trio_token()
+    task = trio.lowlevel.current_task()
+    token = trio.lowlevel.current_trio_token()
     resume = partial(token.run_sync_soon, trio.lowlevel.reschedule, task)
     trio.lowlevel.start_thread_soon(work, resume)
     await trio.lowlevel.wait_task_rescheduled(lambda _: trio.lowlevel.Abort.FAILED)

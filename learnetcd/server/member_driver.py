@@ -231,11 +231,10 @@ class MemberDriver:
     def _deliver_to_client(self, effect: Reply | NotifyWatcher | NotifyV3Watcher) -> None:
         """Pass a response or an event to its client, if that is still waiting."""
         request_id = effect.request_id
-        is_last = (
-            effect.answer.outcome is not Outcome.WAITING
-            if isinstance(effect, Reply)
-            else effect.done
-        )
+        if isinstance(effect, Reply):
+            is_last = effect.answer.outcome is not Outcome.WAITING
+        else:
+            is_last = effect.done
         client = self._clients.pop(request_id, None) if is_last else self._clients.get(request_id)
         if client is None:
             return
@@ -300,7 +299,8 @@ class MemberDriver:
 
     async def execute(self, request: Request) -> MemberResponse:
         """Submit a request and wait for the response."""
-        client, request_id = LocalClient(), self.next_request_id()
+        client = LocalClient()
+        request_id = self.next_request_id()
         LOCAL_CLIENT_HOOK.get()(request_id, request)
         self.submit(request_id, request, client)
         try:
@@ -373,7 +373,8 @@ class MemberDriver:
         self.feed(TimerFired(self.now_ms))
 
     def _read_wall_clock(self) -> None:
-        at, wall_ms = self.now_ms, self._clock.wall_ms
+        at = self.now_ms
+        wall_ms = self._clock.wall_ms
         if abs(self.member.wall_minus_now_ms - (wall_ms - at)) > MAX_WALL_CLOCK_DRIFT_MS:
             self.feed(WallClockRead(at, wall_ms))
 

@@ -34,7 +34,8 @@ async def yield_if_slice_expired() -> None:
     """Return immediately if time remains in the slice; otherwise yield to the event loop."""
     current = SLICE.get()
     if current is None:
-        SLICE.set(current := TimeSlice())
+        current = TimeSlice()
+        SLICE.set(current)
     if time.perf_counter() >= current.ends_at:
         async with current.queue:  # a fair lock: one waiting task proceeds in each round
             current.ends_at = time.perf_counter() + SLICE_S

@@ -22,7 +22,8 @@ from learnetcd.server.http.server import (
 )
 from learnetcd.server.options.settings import Settings
 
-CLIENT_PORT, PEER_PORT = 2379, 2380
+CLIENT_PORT = 2379
+PEER_PORT = 2380
 RESERVED_DESCRIPTORS = 150
 """File descriptors reserved for the log, snapshots, peers and late imports."""
 
@@ -58,7 +59,8 @@ def listen_at(url: str, default_port: int) -> socket.socket:
             listener = listen_at_path(Path(parts.netloc + parts.path))
         else:
             host = "127.0.0.1" if host == "localhost" else host
-            listener = listen(host, default_port if parts.port is None else parts.port)
+            port = default_port if parts.port is None else parts.port
+            listener = listen(host, port)
     except OSError as error:
         reason = os.strerror(error.errno) if error.errno else str(error)
         raise UserError(f"Cannot listen on {url}: {reason}.") from error

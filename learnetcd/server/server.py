@@ -96,8 +96,9 @@ def serve_blocking(
 
 def log_start(settings: Settings, data: MemberData) -> None:
     """Log the member's IDs and commit index."""
+    message = "starting a new member" if data.is_new else "restarting an existing member"
     server_log.info(
-        "starting a new member" if data.is_new else "restarting an existing member",
+        message,
         member_id=f"{data.member_id:x}",
         cluster_id=f"{data.cluster_id:x}",
         commit_index=data.stored.hard_state.commit_index,
@@ -163,7 +164,8 @@ async def serve_monitoring(server: Server) -> None:
 
 async def serve_clients(server: Server, started: Callable[[Server], None]) -> None:
     """Accept clients, as soon as the member knows that its cluster has a quorum."""
-    driver, settings = server.driver, server.settings
+    driver = server.driver
+    settings = server.settings
     await attributes.publish(driver, settings)
     server_log.info("ready to serve client requests", urls=settings.listen_client_urls)
     started(server)

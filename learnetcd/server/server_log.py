@@ -68,7 +68,8 @@ _last_warnings: dict[str, float] = {}
 
 def warn_rarely(message: str, **fields: object) -> None:
     """Log a given warning at most once a minute, since it may occur many times a second."""
-    key, now = f"{message} {fields}", time.monotonic()
+    key = f"{message} {fields}"
+    now = time.monotonic()
     if now - _last_warnings.get(key, -REPEAT_S) < REPEAT_S:
         return
     if len(_last_warnings) >= MAX_REMEMBERED:
@@ -86,7 +87,8 @@ def open_log(settings: Settings) -> None:
     set_level(settings.log_level)
     for output in settings.log_outputs:
         handler = writer_for(output)
-        handler.setFormatter(JsonFormatter() if settings.logger == "zap" else LineFormatter())
+        formatter = JsonFormatter() if settings.logger == "zap" else LineFormatter()
+        handler.setFormatter(formatter)
         LOGGER.addHandler(handler)
 
 

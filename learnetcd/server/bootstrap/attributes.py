@@ -76,7 +76,8 @@ async def monitor_cluster_version(driver: MemberDriver, peers: Peers) -> None:
             server_log.info("setting the cluster version", version=version, members=versions)
             await driver.execute(ClusterRequest(cluster.VERSION, version))
         # If the write failed, the loop starts again: there may be another leader by now.
-        await trio.sleep(VERSION_CHECK_INTERVAL_S if has_cluster_version(member) else RETRY_DELAY_S)
+        delay_s = VERSION_CHECK_INTERVAL_S if has_cluster_version(member) else RETRY_DELAY_S
+        await trio.sleep(delay_s)
 
 
 async def write(driver: MemberDriver, request: ClusterRequest) -> None:

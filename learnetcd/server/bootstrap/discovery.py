@@ -133,7 +133,8 @@ def parse_response(response: HttpResponse) -> dict[str, Any]:
 
 async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
     """Register this member, and wait until all others are registered."""
-    url, own_urls = settings.discovery, settings.initial_advertise_peer_urls
+    url = settings.discovery
+    own_urls = settings.initial_advertise_peer_urls
     own_id = f"{identity.member_id(own_urls, url):x}"
     own_line = ",".join(sorted(f"{settings.name}={peer_url}" for peer_url in own_urls))
     async with registry_client(settings) as client:
@@ -142,9 +143,8 @@ async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
         nodes, _ = await with_retries(registry, registry.members)
         check_not_full(nodes, size, own_id, url)
         is_registered = own_id in map(node_member_id, nodes)
-        if is_registered or not await with_retries(
-            registry, partial(registry.create, own_id, own_line)
-        ):
+        register = partial(registry.create, own_id, own_line)
+        if is_registered or not await with_retries(registry, register):
             raise UserError(
                 f"--discovery: member {own_id} is already registered at {url}, but its data is "
                 f"not in {settings.data_dir}. Set --data-dir to its data directory or, if it "
@@ -172,12 +172,11 @@ async def with_retries(
             return await send_request()
         except NoResponseError as error:
             pause_s = min(2 * pause_s, MAX_BACKOFF_S)
-            reason, next_time = str(error), f"in {pause_s} s"
             server_log.warn(
                 "the discovery service is not responding",
                 url=registry.url,
-                why=reason,
-                again=next_time,
+                why=str(error),
+                again=f"in {pause_s} s",
             )
             registry.extend_timeout(pause_s)
             await trio.sleep(pause_s)

@@ -112,7 +112,6 @@ async def check_id_unused(cluster: Cluster, settings: Settings) -> None:
     tls = Tls(peer_tls_files(settings))
     names = {url: member.name for member in settings.initial_cluster for url in member.peer_urls}
     in_other_cluster: set[str] = set()
-    """Members that are in another cluster."""
     for url in remote_peer_urls(settings):
         try:
             cluster_id, members = await fetch_cluster(
@@ -136,15 +135,18 @@ async def check_id_unused(cluster: Cluster, settings: Settings) -> None:
 
 def explain_cluster_mismatch(ours: Cluster, theirs: tuple[ClusterMember, ...]) -> str:
     """Explain why a peer on our list has a different cluster ID."""
-    here, there = all_peer_urls(ours.members), all_peer_urls(theirs)
+    here = all_peer_urls(ours.members)
+    there = all_peer_urls(theirs)
     if here == there:
         return "its members match --initial-cluster, so its --initial-cluster-token must differ."
-    only_here, only_there = sorted(here - there), sorted(there - here)
-    lacks = f"--initial-cluster is missing {', '.join(only_there)}" if only_there else ""
-    knows = f"it does not know {', '.join(only_here)}" if only_here else ""
-    return (
-        f"{' and '.join(filter(None, (lacks, knows)))}. All members must start with the same list."
-    )
+    only_here = sorted(here - there)
+    only_there = sorted(there - here)
+    differences = []
+    if only_there:
+        differences.append(f"--initial-cluster is missing {', '.join(only_there)}")
+    if only_here:
+        differences.append(f"it does not know {', '.join(only_here)}")
+    return f"{' and '.join(differences)}. All members must start with the same list."
 
 
 def all_peer_urls(members: Iterable[ClusterMember | InitialMember]) -> frozenset[str]:
@@ -154,7 +156,9 @@ def all_peer_urls(members: Iterable[ClusterMember | InitialMember]) -> frozenset
 
 async def fetch_existing_cluster(settings: Settings) -> Cluster:
     """The cluster that this member was added to, as another member describes it."""
-    reasons, errors, tls = [], [], Tls(peer_tls_files(settings))
+    reasons = []
+    errors = []
+    tls = Tls(peer_tls_files(settings))
     for url in remote_peer_urls(settings):
         try:
             cluster_id, members = await fetch_cluster(url, TIMEOUT_S, settings.peer_routes, tls)

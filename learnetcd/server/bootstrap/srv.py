@@ -37,7 +37,6 @@ class Record(NamedTuple):
 
     host: str
     port: int
-
     scheme: str = "http"
 
     @property
@@ -49,19 +48,21 @@ class Record(NamedTuple):
 async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
     """The members in the form of `--initial-cluster`."""
     suffix = f"-{settings.discovery_srv_name}" if settings.discovery_srv_name else ""
-    request = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
-    secured = f"_etcd-server-ssl{suffix}._tcp.{settings.discovery_srv}"
-    records = [record._replace(scheme="https") for record in await optional_srv_records(secured)]
-    records += await (optional_srv_records if records else srv_records)(request)
-    own = frozenset().union(
-        *[await resolve_addresses(url) for url in settings.initial_advertise_peer_urls]
-    )
-    members = assign_names(
-        settings.name, own, [(record, await resolve_addresses(record.url)) for record in records]
-    )
+    http_name = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
+    https_name = f"_etcd-server-ssl{suffix}._tcp.{settings.discovery_srv}"
+    records = [record._replace(scheme="https") for record in await optional_srv_records(https_name)]
+    if records:
+        records += await optional_srv_records(http_name)
+    else:
+        records = await srv_records(http_name)
+    own_addresses: Addresses = frozenset()
+    for url in settings.initial_advertise_peer_urls:
+        own_addresses |= await resolve_addresses(url)
+    resolved = [(record, await resolve_addresses(record.url)) for record in records]
+    members = assign_names(settings.name, own_addresses, resolved)
     if all(member.name != settings.name for member in members):
         raise UserError(
-            f"--discovery-srv: none of the {len(records)} records for {request} matches this "
+            f"--discovery-srv: none of the {len(records)} records for {http_name} matches this "
             f"member's address, {', '.join(settings.initial_advertise_peer_urls)}."
         )
     return members
@@ -74,18 +75,21 @@ def assign_names(
     own_urls = sorted(record.url for record, resolved in records if own & resolved)
     others = [record.url for record, resolved in records if not own & resolved]
     members = [InitialMember(str(number), (url,)) for number, url in enumerate(others)]
-    return tuple([InitialMember(own_name, tuple(own_urls)), *members] if own_urls else members)
+    if own_urls:
+        members.insert(0, InitialMember(own_name, tuple(own_urls)))
+    return tuple(members)
 
 
 async def resolve_addresses(url: str) -> Addresses:
     """The addresses, with port, of a URL's host."""
     parts = urlsplit(url)
-    host, port = parts.hostname or "", parts.port or PORTS.get(parts.scheme, 0)
+    host = parts.hostname or ""
+    port = parts.port or PORTS.get(parts.scheme, 0)
     try:
-        found = await trio.socket.getaddrinfo(host, port, type=trio.socket.SOCK_STREAM)
+        results = await trio.socket.getaddrinfo(host, port, type=trio.socket.SOCK_STREAM)
     except OSError as error:
         raise UserError(f"--discovery-srv: cannot resolve {host}: {error.strerror}.") from error
-    return frozenset((str(address[0]), int(address[1])) for *_, address in found)
+    return frozenset((str(address[0]), int(address[1])) for *_, address in results)
 
 
 async def optional_srv_records(request: str) -> list[Record]:
@@ -102,7 +106,7 @@ async def srv_records(request: str) -> list[Record]:
     from dns.exception import DNSException
 
     try:
-        found = await resolve(request, "SRV")
+        response = await resolve(request, "SRV")
     except DNSException as error:
         raise UserError(f"--discovery-srv: {request} has no records: {error}") from error
-    return sorted(Record(str(record.target).rstrip("."), record.port) for record in found)
+    return sorted(Record(str(record.target).rstrip("."), record.port) for record in response)

@@ -55,8 +55,8 @@ async def is_resolvable(host: str) -> bool:
 @lru_cache  # a name in both lists must mean the same in both; errors are not kept
 def resolve_host(host: str) -> str:
     """Resolve a host to its first address, raising an error if it has none."""
-    found = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
-    _, address = min((family, address[0]) for family, *_, address in found)
+    results = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+    _, address = min((family, address[0]) for family, *_, address in results)
     return str(address)
 
 

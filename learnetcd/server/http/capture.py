@@ -93,7 +93,8 @@ class CapturingConnection(Connection):
         super()._receive(data)
 
     def _start(self, received: ReceivedRequest) -> None:
-        self._exchange, self._request = Exchange(redact_passwords(self._request)), b""
+        self._exchange = Exchange(redact_passwords(self._request))
+        self._request = b""
         exchange = self._exchange
         # The gateway submits its request from a task that starts now and inherits this context.
         token = LOCAL_CLIENT_HOOK.set(

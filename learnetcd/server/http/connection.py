@@ -214,7 +214,9 @@ class Connection(Responder):
         if self.is_closed:
             return
         assert self._received is not None, "a piece without a request"
-        self._send(writer.encode_chunk(chunk) if self._received.allows_chunked_response else chunk)
+        if self._received.allows_chunked_response:
+            chunk = writer.encode_chunk(chunk)
+        self._send(chunk)
 
     async def write_large(self, parts: list[bytes]) -> None:
         """Send one large piece of a streamed response, part by part."""

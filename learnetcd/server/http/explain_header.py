@@ -36,7 +36,8 @@ from learnetcd.etcd.api.trace_json import as_json
 from learnetcd.server import server_log
 from learnetcd.server.observe.trace_fanout import TraceFanout
 
-REQUEST_HEADER, RESPONSE_HEADER = "x-learnetcd-explain", "X-Learnetcd-Trace"
+REQUEST_HEADER = "x-learnetcd-explain"
+RESPONSE_HEADER = "X-Learnetcd-Trace"
 
 MAX_TRACES = 16
 """The maximum number of stories collected at once."""

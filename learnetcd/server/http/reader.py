@@ -186,13 +186,17 @@ class HttpReader:
         head = self._head or self._next_head()
         if head is None:
             return None
-        fields, body, is_complete = head.fields, b"", True
+        fields = head.fields
+        body = b""
+        is_complete = True
         if fields.length != 0:
             self._head = head
             is_complete = self._read_body(fields.length)
             if not is_complete and self._body.tell() <= self._max_body_bytes:
                 return None
-            body, self._body, self._head = self._body.getvalue(), BytesIO(), None
+            body = self._body.getvalue()
+            self._body = BytesIO()
+            self._head = None
         request = HttpRequest(head.method, head.path, head.query, fields.headers, body)
         # An oversized body is not read to its end, so the connection cannot be reused.
         return ReceivedRequest(request, head.minor_version, fields.keep_alive and is_complete)
@@ -202,16 +206,16 @@ class HttpReader:
         if buffer.startswith((b"\r", b"\n")):  # RFC 9112 §2.2: an empty line before it does no harm
             buffer[:] = buffer.lstrip(b"\r\n")
             self._searched_to = 0
-        found = END_OF_HEAD.search(buffer, max(self._searched_to - 2, 0))
+        empty_line = END_OF_HEAD.search(buffer, max(self._searched_to - 2, 0))
         limit = self._max_head_bytes
-        if len(buffer) > limit and (found is None or found.start() > limit):
+        if len(buffer) > limit and (empty_line is None or empty_line.start() > limit):
             raise invalid_request(431, "Request Header Fields Too Large")
-        if found is None:
+        if empty_line is None:
             self._check_new_lines()
             self._searched_to = len(buffer)
             return None
-        head = read_head(buffer[: found.start()].decode("latin-1"), self._is_first)
-        del buffer[: found.end()]
+        head = read_head(buffer[: empty_line.start()].decode("latin-1"), self._is_first)
+        del buffer[: empty_line.end()]
         self._searched_to = self._checked_to = 0
         self._is_first = False
         return head
@@ -265,12 +269,13 @@ class HttpReader:
     def _read_trailer(self, begin: int) -> bool:
         """Skip headers after the last chunk, up to an empty line."""
         buffer = self._buffer
-        found = END_OF_HEAD.search(buffer, begin - 1)  # from the newline of the last chunk on
-        if (len(buffer) if found is None else found.end()) > MAX_CHUNK_LINE:
+        empty_line = END_OF_HEAD.search(buffer, begin - 1)  # includes the last chunk's newline
+        end = len(buffer) if empty_line is None else empty_line.end()
+        if end > MAX_CHUNK_LINE:
             raise invalid_request(400, "Bad Request")
-        if found is None:
+        if empty_line is None:
             return False
-        del buffer[: found.end()]
+        del buffer[:end]
         return True
 
 
@@ -279,10 +284,11 @@ def read_head(text: str, is_first: bool) -> RequestHead:
     request_line, _, header_lines = text.partition("\n")
     method, target, minor_version = read_request_line(request_line, is_first)
     path, _, query = target.partition("?")
-    read_now = (
-        read_fields if len(header_lines) <= MAX_CACHED_HEADER_BYTES else read_fields.__wrapped__
-    )
-    return RequestHead(method, path, query, minor_version, read_now(header_lines, minor_version))
+    if len(header_lines) <= MAX_CACHED_HEADER_BYTES:
+        fields = read_fields(header_lines, minor_version)
+    else:
+        fields = read_fields.__wrapped__(header_lines, minor_version)  # bypass the cache
+    return RequestHead(method, path, query, minor_version, fields)
 
 
 def read_request_line(line: str, is_first: bool) -> tuple[str, str, int]:
@@ -327,14 +333,14 @@ def header_error(line: str) -> InvalidHttpError:
 def read_fields(text: str, minor_version: int) -> HeaderFields:
     """Read the headers."""
     values: dict[str, list[str]] = {}
-    for line in text.split("\n") if text else ():
+    lines = text.split("\n") if text else []
+    for line in lines:
         name, value = read_header(line)
         values.setdefault(name, []).append(value)
-    headers = {
-        name: found[0] if name in SINGLE_VALUE_HEADERS else ", ".join(found)
-        for name, found in values.items()
-    }
-    repeated = {name for name, found in values.items() if len(found) > 1}
+    headers = {}
+    for name, occurrences in values.items():
+        headers[name] = occurrences[0] if name in SINGLE_VALUE_HEADERS else ", ".join(occurrences)
+    repeated = {name for name, occurrences in values.items() if len(occurrences) > 1}
     if minor_version and "host" not in headers:
         raise invalid_request(400, "Bad Request: missing required Host header")
     if "host" in repeated:
@@ -345,13 +351,14 @@ def read_fields(text: str, minor_version: int) -> HeaderFields:
     length = body_length(headers, repeated, minor_version)
     options = {option.strip() for option in headers.get("connection", "").lower().split(",")}
     keep_alive = "close" not in options and (minor_version > 0 or "keep-alive" in options)
-    waits = expectation != "" and length != 0 and minor_version > 0
-    return HeaderFields(headers, length, keep_alive, waits)
+    waits_for_continue = expectation != "" and length != 0 and minor_version > 0
+    return HeaderFields(headers, length, keep_alive, waits_for_continue)
 
 
 def body_length(headers: Mapping[str, str], repeated: set[str], minor_version: int) -> int | None:
     """The length of the body: 0 if there is none, None if it comes in chunks (RFC 9112 §6.3)."""
-    length, encoding = headers.get("content-length"), headers.get("transfer-encoding")
+    length = headers.get("content-length")
+    encoding = headers.get("transfer-encoding")
     if encoding is not None:
         # With two lengths, we could disagree with a proxy about where the request ends.
         if length is not None or "transfer-encoding" in repeated or minor_version == 0:

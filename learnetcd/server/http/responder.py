@@ -47,11 +47,9 @@ class Stream:
 
     def with_headers(self, headers: Headers) -> Stream:
         """Return a copy with additional headers, unless the component builds its own."""
-        return (
-            self
-            if self.response is None
-            else replace(self, response=self.response.with_headers(headers))
-        )
+        if self.response is None:
+            return self
+        return replace(self, response=self.response.with_headers(headers))
 
 
 class Responder:

@@ -36,9 +36,10 @@ def encode_response(
     if response.status not in WITHOUT_BODY:
         lines += f"Content-Length: {len(response.body)}\r\n"
     lines += _connection_header(received, keep_alive)
-    # RFC 9110 §9.3.2: a response to HEAD has the body's length, but no body.
-    is_head = received is not None and received.request.method == "HEAD"
-    return lines.encode("latin-1") + b"\r\n" + (b"" if is_head else response.body)
+    head = lines.encode("latin-1") + b"\r\n"
+    if received is not None and received.request.method == "HEAD":
+        return head  # RFC 9110 §9.3.2: it has the body's length, but no body
+    return head + response.body
 
 
 def encode_chunked_head(

@@ -30,7 +30,9 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.server.stepped.held_folder import any_free_ports
 
-APISERVER, CONTROLLER_MANAGER, KUBECTL = "kube-apiserver", "kube-controller-manager", "kubectl"
+APISERVER = "kube-apiserver"
+CONTROLLER_MANAGER = "kube-controller-manager"
+KUBECTL = "kubectl"
 HOW_TO_INSTALL = """\
 Install Kubernetes from conda-forge (132 MB; conda and mamba work too), and try again:
 
@@ -40,6 +42,7 @@ Install Kubernetes from conda-forge (132 MB; conda and mamba work too), and try 
 HOST = "127.0.0.1"
 START_TIMEOUT_S = 300
 POLL_S = 0.2
+MAX_QUOTED_LOG_LENGTH = 300
 WATCHDOG = ("/bin/sh", "-c", "read _; kill -s KILL 0")
 
 QUIET_FLAGS = (
@@ -63,7 +66,8 @@ class ControlPlane:
         """Write the keys and the kubeconfig to a new folder. `flags` are for kube-apiserver."""
         self._programs = find_programs()
         self.folder = folder = folder.absolute()
-        self.kubeconfig, self.kubectl = folder / "kubeconfig", folder / KUBECTL
+        self.kubeconfig = folder / "kubeconfig"
+        self.kubectl = folder / KUBECTL
         self._authority = folder / "certs" / "apiserver.crt"  # kube-apiserver creates it
         self._flags = [f"--etcd-servers={','.join(etcd_urls)}", *flags]
         self._token = secrets.token_hex(16)
@@ -85,10 +89,9 @@ class ControlPlane:
                 {"name": "learnetcd", "context": {"cluster": "learnetcd", "user": "student"}}
             ],
         }
-        program, kubeconfig, cache = (
-            shlex.quote(str(path))
-            for path in (self._programs[KUBECTL], self.kubeconfig, self.folder / "cache")
-        )
+        program = shlex.quote(self._programs[KUBECTL])
+        kubeconfig = shlex.quote(str(self.kubeconfig))
+        cache = shlex.quote(str(self.folder / "cache"))
         variables = f"KUBECONFIG={kubeconfig} KUBECACHEDIR={cache} KUBERC=off"
         files = {
             self.kubeconfig: json.dumps(config, indent=2),
@@ -97,7 +100,8 @@ class ControlPlane:
             self.kubectl: f'#!/bin/sh\n{variables} exec {program} "$@"\n',
         }
         for path, text in files.items():
-            path.touch(0o700 if path == self.kubectl else 0o600)
+            mode = 0o700 if path == self.kubectl else 0o600
+            path.touch(mode)
             path.write_text(text, encoding="utf-8")
 
     @property
@@ -181,10 +185,11 @@ class ControlPlane:
                 del self._running[program]
                 raise self._error(program, f"exited with status {process.returncode}")
 
-    def _error(self, program: str, what: str) -> UserError:
-        lines = (self.folder / f"{program}.log").read_text("utf-8", "replace").splitlines()
-        last = next((line[-300:] for line in reversed(lines) if line.strip()), "(empty)")
-        return UserError(f"{program} {what} (tested: version 1.34). Its log ends with: {last}")
+    def _error(self, program: str, problem: str) -> UserError:
+        log = (self.folder / f"{program}.log").read_text("utf-8", "replace")
+        lines = [line for line in log.splitlines() if line.strip()]
+        last = lines[-1][-MAX_QUOTED_LOG_LENGTH:] if lines else "(empty)"
+        return UserError(f"{program} {problem} (tested: version 1.34). Its log ends with: {last}")
 
     def serves(self, path: str) -> bool:
         """Whether kube-apiserver responds to a GET request with 200."""
@@ -199,10 +204,10 @@ class ControlPlane:
 
 def find_programs() -> dict[str, str]:
     """Find the programs on PATH, or raise a `UserError` that explains how to install them."""
-    found = {name: shutil.which(name) for name in (APISERVER, CONTROLLER_MANAGER, KUBECTL)}
-    if missing := [name for name, path in found.items() if path is None]:
+    paths = {name: shutil.which(name) for name in (APISERVER, CONTROLLER_MANAGER, KUBECTL)}
+    if missing := [name for name, path in paths.items() if path is None]:
         raise UserError(f"Not found on PATH: {', '.join(missing)}. {HOW_TO_INSTALL}")
-    return {name: os.path.abspath(path) for name, path in found.items() if path}
+    return {name: os.path.abspath(path) for name, path in paths.items() if path}
 
 
 def generate_signing_key() -> str:

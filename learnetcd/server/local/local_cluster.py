@@ -123,10 +123,13 @@ def members_from_args(args: Namespace, folder: Path) -> list[LocalMember]:
         reject_learnetcd_flags(args)
         if args.own is not None:
             require_compatible_etcd()
-        members = local_members(folder, addresses, ETCD if etcd_has_v2() else ETCD[:1], options)
+        command = ETCD if etcd_has_v2() else ETCD[:1]
+        members = local_members(folder, addresses, command, options)
     else:
-        options += () if args.profile is None else (f"--profile={args.profile}",)
-        options += ("--trace-stream", "--allow-hold") if args.trace_stream else ()
+        if args.profile is not None:
+            options += (f"--profile={args.profile}",)
+        if args.trace_stream:
+            options += ("--trace-stream", "--allow-hold")
         members = local_members(folder, addresses, options=options)
     if args.own is None:
         return members
@@ -242,8 +245,11 @@ class MemberProcesses:
     async def listen(self, signals: AsyncIterator[int]) -> None:
         """Stop the members gracefully on the first signal, and kill them on the second."""
         async for number in signals:
-            self.stop(signal.SIGKILL if self.ended_by else signal.SIGTERM)
-            self.ended_by = self.ended_by or number
+            if self.ended_by:
+                self.stop(signal.SIGKILL)
+            else:
+                self.stop(signal.SIGTERM)
+                self.ended_by = number
 
     def stop(self, number: int) -> None:
         """Send a signal to each member that runs."""
@@ -284,7 +290,8 @@ async def report_when_ready(
     endpoints = f"--endpoints={','.join(urls)}"
     terminal.print_line("", f"ready: learnetcd etcdctl{v3_flags} {endpoints} put greeting hello")
     command = members[0].command
-    if command[0] != ETCD[0] or ETCD[1] in command:  # a newer etcd has no v2 API
+    has_v2 = command[0] != ETCD[0] or ETCD[1] in command  # a newer etcd has no v2 API
+    if has_v2:
         terminal.print_line(
             "",
             f"v2: curl{curl_flags} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
@@ -292,7 +299,7 @@ async def report_when_ready(
         )
     if "--trace-stream" in members[0].command:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
-    # Their first lines are far above by now.
+    # Repeat the process IDs, which have scrolled out of view by now.
     terminal.print_line("", f"processes: {running.processes()}")
 
 

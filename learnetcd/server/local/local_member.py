@@ -148,8 +148,8 @@ def etcd_has_v2() -> bool:
         ).stdout
     except (OSError, subprocess.TimeoutExpired):
         return False
-    found = re.search(rb"etcd Version: (\d+)\.(\d+)", output)
-    return found is not None and (int(found[1]), int(found[2])) < (3, 6)
+    version = re.search(rb"etcd Version: (\d+)\.(\d+)", output)
+    return version is not None and (int(version[1]), int(version[2])) < (3, 6)
 
 
 def require_compatible_etcd() -> None:

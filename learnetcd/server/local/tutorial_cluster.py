@@ -79,11 +79,12 @@ def urls() -> Iterator[str]:
 def configuration(name: str, folder: Path) -> str:
     """The file /etc/etcd/etcd.conf of a host."""
     client = local_url(name, 2379)
+    listen_urls = f"{DEFAULT_CLIENT_URL},{client}" if name == COMMAND_HOST else client
     return CONFIGURATION.format(
         name=name,
         data=folder / name,
         peer=local_url(name, 2380),
-        listens=f"{DEFAULT_CLIENT_URL},{client}" if name == COMMAND_HOST else client,
+        listens=listen_urls,
         typed_at=DEFAULT_CLIENT_URL,
         client=client,
         advertised=advertised_url(name),

@@ -1,7 +1,7 @@
 """The tail of a log: the newest records in a member's log files, read while the member writes them.
 
-    look 1      record 1 .. record 40 | 0 0 0 0
-    look 2                              record 41  record 42 | 0 0 0
+    read 1      record 1 .. record 40 | 0 0 0 0
+    read 2                              record 41  record 42 | 0 0 0
 
 WAL files are long and most of their records have already been read, so each read resumes where the
 last one ended and only the newest records are kept. This module only displays records and does not
@@ -30,9 +30,9 @@ class LogTail:
     def __init__(self) -> None:
         self.records: deque[tuple[int, LocatedRecord, bytes]] = deque(maxlen=MAX_RECORDS)
         """Each with its bytes and its number, counted from the oldest file that exists."""
-        self._read = 0
+        self._record_count = 0
         self._segment: SegmentName | None = None
-        self._at = 0
+        self._offset = 0
 
     def read_new_records(self, files: Sequence[tuple[SegmentName, File]]) -> None:
         """Read the new records; `files` are those of the log, the oldest first."""
@@ -40,33 +40,36 @@ class LogTail:
             if self._segment is not None and segment < self._segment:
                 continue
             if segment != self._segment:
-                self._segment, self._at = segment, 0
-            for found, data in _records(file, self._at):
-                self._at, self._read = found.end, self._read + 1
-                self.records.append((self._read, LocatedRecord(segment, found), data))
+                self._segment = segment
+                self._offset = 0
+            for record, data in _records(file, self._offset):
+                self._offset = record.end
+                self._record_count += 1
+                self.records.append((self._record_count, LocatedRecord(segment, record), data))
 
     @property
     def end(self) -> int:
         """The offset up to which the last file is written."""
-        return self._at
+        return self._offset
 
 
-def _records(file: File, at: int) -> Iterator[tuple[DecodedRecord, bytes]]:
-    """The complete records from an offset on; a half-written one is left for later."""
+def _records(file: File, offset: int) -> Iterator[tuple[DecodedRecord, bytes]]:
+    """Yield the complete records starting at an offset. A half-written one is left for later."""
     size = READ_BYTES
     while True:
-        chunk, begin = file.read(at, size), at
+        chunk = file.read(offset, size)
+        chunk_start = offset
         try:
-            while at < begin + len(chunk):
-                found = unpack_record(chunk, at - begin)
-                if found is None:
+            while offset < chunk_start + len(chunk):
+                record = unpack_record(chunk, offset - chunk_start)
+                if record is None:
                     return
-                end = begin + found.end
-                yield replace(found, offset=at, end=end), chunk[found.offset : found.end]
-                at = end
-        except CorruptRecordError as damage:
-            if damage.end is None or damage.end <= len(chunk):
+                end = chunk_start + record.end
+                yield replace(record, offset=offset, end=end), chunk[record.offset : record.end]
+                offset = end
+        except CorruptRecordError as error:
+            if error.end is None or error.end <= len(chunk):
                 return  # real corruption, not just the end of the chunk
         if len(chunk) < size:
             return
-        size = READ_BYTES if at > begin else 2 * size
+        size = READ_BYTES if offset > chunk_start else 2 * size

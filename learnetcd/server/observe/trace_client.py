@@ -40,16 +40,19 @@ RETRY_S = 0.5
 """The delay before retrying an unreachable server."""
 V3_RETRY_S = 10
 """The delay before asking again for a v3 store that could not be read."""
-MEMBER_POLL_S, ETCD_POLL_S = 0.2, 0.5
+MEMBER_POLL_S = 0.2
+ETCD_POLL_S = 0.5
 """The status polling intervals for a learnetcd member and for a real etcd."""
 
 MAX_EVENTS = 10_000
 MAX_LINE_BYTES = 1 << 24
 """A v3 watch response holds up to about 2 MB of events, which grow in JSON."""
 
-TRACE, MEMBER = "/debug/trace", "/debug/member"
+TRACE = "/debug/trace"
+MEMBER = "/debug/member"
 WATCH = "/v2/keys/?wait=true&recursive=true&stream=true"
-V2_SELF, VARIABLES = "/v2/stats/self", "/debug/vars"
+V2_SELF = "/v2/stats/self"
+VARIABLES = "/debug/vars"
 ETCD_STATUS_PATHS = (V2_SELF, "/v2/stats/store", "/v2/members", VARIABLES)
 """The status endpoints that a real etcd serves to every client."""
 KEYS = "/v2/keys/?recursive=true&sorted=true"
@@ -123,7 +126,8 @@ class Attachment:
                 self._note_change(server, "it closed the connection")
             except* (NoResponseError, ValueError, TypeError, RecursionError) as problems:
                 self._note_change(server, str(unwrap_exception_group(problems)))
-            server.watcher, server.wants_keys = 0, True
+            server.watcher = 0
+            server.wants_keys = True
             await trio.sleep(RETRY_S)
 
     async def _observe(self, server: WatchedServer) -> None:
@@ -166,7 +170,8 @@ class Attachment:
                 path: response for path, response in responses.items() if response is not None
             }
             self._note_change(server)
-            await trio.sleep(ETCD_POLL_S if server.is_etcd else MEMBER_POLL_S)
+            interval_s = ETCD_POLL_S if server.is_etcd else MEMBER_POLL_S
+            await trio.sleep(interval_s)
 
     async def _fetch_json(self, server: WatchedServer, path: str) -> Json | None:
         """Fetch an endpoint. Return None if it is missing; raise `ValueError` if not JSON."""
@@ -278,9 +283,9 @@ class Attachment:
         except NoResponseError as problem:
             raise UserError(f"{server.url} is not responding: {problem}.") from None
         if response.status != 200:
-            reason = response.body.decode(errors="replace").strip() or (
-                f"it responded with {response.status}"
-            )
+            reason = response.body.decode(errors="replace").strip()
+            if not reason:
+                reason = f"it responded with {response.status}"
             raise UserError(f"{server.url} rejected the request: {reason}")
 
 
@@ -294,10 +299,10 @@ def check_authorized(status: int, path: str) -> None:
 
 def parse_json_object(text: bytes) -> Json:
     """Parse a JSON object, raising `ValueError` for anything else."""
-    found = json.loads(text)
-    if not isinstance(found, dict):
+    document = json.loads(text)
+    if not isinstance(document, dict):
         raise ValueError(f"expected a JSON object, found {text[:40]!r}")
-    return found
+    return document
 
 
 async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:

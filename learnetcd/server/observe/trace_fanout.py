@@ -51,7 +51,8 @@ class TraceFanout:
 
     def _begin_input(self, input: Input) -> None:
         self._observer(input)
-        self._cause, self._events = input, 0
+        self._cause = input
+        self._events = 0
         self._inputs += 1
 
     def _on_event(self, member: int, event: TraceEvent) -> None:

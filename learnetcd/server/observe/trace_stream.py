@@ -148,7 +148,8 @@ class TraceStream:
             self._open_gate(name)
 
     def _handle_member_status(self) -> HttpResponse:
-        driver, gates = self._driver, self._driver.gates
+        driver = self._driver
+        gates = self._driver.gates
         status = self._formatters.status_of(driver.member, driver.now_ms)
         status["name"] = self._settings.name
         status["may_hold"] = self._settings.allow_hold

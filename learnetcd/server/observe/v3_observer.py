@@ -20,7 +20,9 @@ from learnetcd.etcd.v3.message_json import read_message
 from learnetcd.net.credentials import Credentials
 from learnetcd.net.http_client import ClientConnection, HttpClient, NoResponseError
 
-STATUS, MEMBERS, RANGE = "/v3/maintenance/status", "/v3/cluster/member/list", "/v3/kv/range"
+STATUS = "/v3/maintenance/status"
+MEMBERS = "/v3/cluster/member/list"
+RANGE = "/v3/kv/range"
 MAX_KEYS = 60
 ALL_KEYS = {"key": "AA==", "range_end": "AA=="}
 """A zero byte in base64, which is both the lowest key and "no upper limit"."""

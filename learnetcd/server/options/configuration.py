@@ -200,15 +200,20 @@ def reject_unix_sockets(flag: str, url: str) -> None:
 
 def plain_http_warnings(settings: Settings) -> list[str]:
     """Warn about a certificate that is unused because the URL is plain HTTP."""
-    return [
-        f"{flag}: {url} does not use TLS, even though --{prefix}cert-file is set."
-        for flag, urls, prefix, has_files in (
-            ("--listen-client-urls", settings.listen_client_urls, "", settings.cert_file),
-            ("--listen-peer-urls", settings.listen_peer_urls, "peer-", settings.peer_cert_file),
-        )
-        for url in urls
-        if has_files and url.startswith("http:")
-    ]
+    warnings = []
+    for flag, urls, cert_flag, cert_file in (
+        ("--listen-client-urls", settings.listen_client_urls, "--cert-file", settings.cert_file),
+        (
+            "--listen-peer-urls",
+            settings.listen_peer_urls,
+            "--peer-cert-file",
+            settings.peer_cert_file,
+        ),
+    ):
+        for url in urls:
+            if cert_file and url.startswith("http:"):
+                warnings.append(f"{flag}: {url} does not use TLS, even though {cert_flag} is set.")
+    return warnings
 
 
 def check_certificates(settings: Settings) -> None:
@@ -268,7 +273,8 @@ def is_ip_address(host: str) -> bool:
 
 def check_timers(settings: Settings) -> None:
     """Raft §5.6: a follower must miss several heartbeats before it starts an election."""
-    heartbeat, election = settings.heartbeat_interval_ms, settings.election_timeout_ms
+    heartbeat = settings.heartbeat_interval_ms
+    election = settings.election_timeout_ms
     if heartbeat <= 0:
         raise UserError("--heartbeat-interval must be more than 0 ms.")
     if election <= 0:
@@ -314,8 +320,8 @@ def check_discovery(settings: Settings) -> None:
                 f"--discovery: expected a URL such as http://HOST:PORT/v2/keys/NAME, not {url!r}."
             )
     parse_proxy_flag("--discovery-proxy", settings.discovery_proxy)
-    flag = "--discovery" if url else "--discovery-srv" if settings.discovery_srv else ""
-    if flag and settings.initial_cluster_state == "existing":
+    if (url or settings.discovery_srv) and settings.initial_cluster_state == "existing":
+        flag = "--discovery" if url else "--discovery-srv"
         raise UserError(
             f"{flag} is for new clusters: to join an existing one, use --initial-cluster."
         )

@@ -1,7 +1,7 @@
 r"""Environment files: variables as systemd reads them for a service.
 
     [Member]
-    ETCD_NAME="etcd-0-8"        # systemd would take this comment for a part of the name
+    ETCD_NAME="etcd-0-8"        # systemd would treat this comment as part of the name
     #ETCD_MAX_WALS="5"
     ETCD_INITIAL_CLUSTER="etcd-0-8=http://172.16.0.8:2380,
         etcd-0-14=http://172.16.0.14:2380"
@@ -28,8 +28,11 @@ from learnetcd.errors import UserError
 from learnetcd.server.options.flags import FLAG_OF_NAME
 
 ASSIGNMENT = re.compile(
-    r"""[ \t]* (?:export[ \t]+)? (\w+) [ \t]*=[ \t]*
-    (?: "((?:[^"\\]|\\.)*)" | '([^']*)' | ((?!["'])(?:[^\n\\]|\\.|\\\Z)*?) )
+    r"""[ \t]* (?:export[ \t]+)? (?P<name>\w+) [ \t]*=[ \t]*
+    (?: "(?P<double_quoted>(?:[^"\\]|\\.)*)"
+      | '(?P<single_quoted>[^']*)'
+      | (?P<unquoted>(?!["'])(?:[^\n\\]|\\.|\\\Z)*?)
+    )
     (?:[ \t]+\#[^\n]*)? [ \t]* (?:\n|\Z)""",
     re.VERBOSE | re.DOTALL,
 )
@@ -43,17 +46,22 @@ def from_environment_file(path: str, text: str) -> dict[str, str]:
     text = text.replace("\r\n", "\n")
     at = 0
     while at < len(text):
-        if found := ASSIGNMENT.match(text, at):
-            name, quoted, verbatim, plain = found.groups()
-            variables[name] = (
-                re.sub(r'\\(?:\n|(["\\`$]))', r"\1", quoted)
-                if quoted is not None
-                else verbatim or re.sub(r"\\(?:\n|\Z|(.))", r"\1", plain or "")
-            )
-        elif not (found := NO_SETTING.match(text, at)):
+        if assignment := ASSIGNMENT.match(text, at):
+            variables[assignment["name"]] = _unescaped_value(assignment)
+            at = assignment.end()
+        elif ignored := NO_SETTING.match(text, at):
+            at = ignored.end()
+        else:
             raise assignment_error(path, text, at)
-        at = found.end()
     return variables
+
+
+def _unescaped_value(assignment: re.Match[str]) -> str:
+    if assignment["single_quoted"] is not None:
+        return assignment["single_quoted"]
+    if assignment["double_quoted"] is not None:
+        return re.sub(r'\\(?:\n|(["\\`$]))', r"\1", assignment["double_quoted"])
+    return re.sub(r"\\(?:\n|\Z|(.))", r"\1", assignment["unquoted"])
 
 
 def assignment_error(path: str, text: str, at: int) -> UserError:

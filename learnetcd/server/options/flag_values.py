@@ -57,7 +57,8 @@ def read_number(text: str) -> int:
     try:
         if not re.fullmatch("[0-9][0-9a-zA-Z_]*", text):
             raise ValueError(text)
-        number = int(text, 8 if re.match("0[0-9_]", text) else 0)
+        base = 8 if re.match("0[0-9_]", text) else 0  # with 0, the prefix selects the base
+        number = int(text, base)
     except ValueError:
         raise InvalidValueError("expected a non-negative integer") from None
     if number >= 1 << 63:

@@ -3,7 +3,7 @@
     --ca-file             use --trusted-ca-file with --client-cert-auth instead
     --log-format          a flag of a later etcd: leave it out
     --max-wal             did you mean '--max-wals'?
-    ETCD_OPTS             flags, which a unit of systemd types for etcd
+    ETCD_OPTS             flags that a systemd unit passes to etcd
     ETCD_SERVICE_HOST     the address of a service named etcd, set by Kubernetes in each container
 
 Suggesting the closest spelling helps with typos, but is misleading for renamed flags. The closest
@@ -66,21 +66,19 @@ def unknown_flag_hint(name: str, format_name: Callable[[str], str]) -> str:
     """A hint for an unknown flag; `format_name` puts a flag's name in the form of its source."""
     if name.removeprefix("experimental-") in NEWER_FLAGS:
         return " It was added after etcd 3.4.23; remove it."
-    found = closest_match(
-        name, [*SUCCESSORS, *(flag.name for flag in FLAGS if flag.group != REMOVED_IN_2)]
-    )
-    if found in SUCCESSORS:
-        successors = " with ".join(map(format_name, SUCCESSORS[found]))
+    current_names = [flag.name for flag in FLAGS if flag.group != REMOVED_IN_2]
+    closest = closest_match(name, [*SUCCESSORS, *current_names])
+    if closest in SUCCESSORS:
+        successors = " with ".join(map(format_name, SUCCESSORS[closest]))
         return f" Use {successors} instead."
-    return f" Did you mean {format_name(found)!r}?" if found else ""
+    return f" Did you mean {format_name(closest)!r}?" if closest else ""
 
 
 def unknown_variable_warnings(variables: Iterable[str]) -> list[str]:
     """Warnings for variables that look like etcd's but set nothing."""
     unknown = sorted(variables)
-    service_variables = [
-        variable for variable in unknown if variable.startswith(service_prefixes(unknown))
-    ]
+    prefixes = service_prefixes(unknown)
+    service_variables = [variable for variable in unknown if variable.startswith(prefixes)]
     warnings = [
         f"{variable} is not a setting, and is ignored.{unknown_variable_hint(variable)}"
         for variable in unknown
@@ -96,15 +94,17 @@ def unknown_variable_warnings(variables: Iterable[str]) -> list[str]:
 
 def service_prefixes(variables: Iterable[str]) -> tuple[str, ...]:
     """The prefixes of the variables that Kubernetes sets for each service."""
-    host = "SERVICE_HOST"
-    services = [name.removesuffix(host) for name in variables if name.endswith(f"_{host}")]
-    return tuple(service + what for service in services for what in ("SERVICE_", "PORT"))
+    prefixes = []
+    for name in variables:
+        if name.endswith("_SERVICE_HOST"):
+            service = name.removesuffix("_SERVICE_HOST")
+            prefixes += [f"{service}_SERVICE_", f"{service}_PORT"]
+    return tuple(prefixes)
 
 
 def unknown_variable_hint(variable: str) -> str:
     """A hint for an unknown variable."""
     if HOLDS_FLAGS.fullmatch(variable):
         return f" If it contains flags, pass them on the command line: learnetcd serve ${variable}"
-    return unknown_flag_hint(
-        variable.removeprefix("ETCD_").lower().replace("_", "-"), env_variable_name
-    )
+    name = variable.removeprefix("ETCD_").lower().replace("_", "-")
+    return unknown_flag_hint(name, env_variable_name)

@@ -71,12 +71,9 @@ def retention_from_settings(
     settings: Settings, now_ms: int = 0, revision: int = 0
 ) -> Retention | None:
     """Read the flags; None if nothing is to be compacted."""
-    text, is_periodic = (
-        settings.auto_compaction_retention,
-        settings.auto_compaction_mode != "revision",
-    )
+    text = settings.auto_compaction_retention
     number = int(text) if text.isascii() and text.isdecimal() else None
-    if not is_periodic:
+    if settings.auto_compaction_mode == "revision":
         if number is None and parse_duration(text) is None:
             raise UserError(
                 f"--auto-compaction-retention: expected a number of revisions, not {text!r}."

@@ -75,8 +75,8 @@ def require_advertised_urls(given: Sequence[GivenSetting]) -> None:
 
     As in etcd, a configuration file may leave it out.
     """
-    names = {found.flag.name for found in given}
-    is_proxy = any(found.flag.name == "proxy" and found.value != "off" for found in given)
+    names = {setting.flag.name for setting in given}
+    is_proxy = any(setting.flag.name == "proxy" and setting.value != "off" for setting in given)
     if is_proxy:
         return  # a proxy advertises no address
     if "listen-client-urls" in names and "advertise-client-urls" not in names:
@@ -90,16 +90,13 @@ def ignored_setting_warnings(
     config_file: str, command_line: Mapping[str, GivenSetting], environ: Mapping[str, str]
 ) -> list[str]:
     """Name the settings that a configuration file overrides."""
-    ignored = {f"--{name}" for name in command_line} | {
-        name for name in environ if name[:5] == "ETCD_"
-    }
+    ignored = {f"--{name}" for name in command_line}
+    ignored |= {name for name in environ if name.startswith("ETCD_")}
     ignored -= {"--config-file", "ETCD_CONFIG_FILE"}
     ignored -= {"--environment-file", "ETCD_ENVIRONMENT_FILE"}  # its variables are named
-    return (
-        [(f"Because {config_file} is used, these are ignored: {', '.join(sorted(ignored))}.")]
-        if ignored
-        else []
-    )
+    if not ignored:
+        return []
+    return [f"Because {config_file} is used, these are ignored: {', '.join(sorted(ignored))}."]
 
 
 def typed_flag_value(command_line: Mapping[str, GivenSetting], name: str) -> str:
@@ -143,15 +140,16 @@ def from_command_line(args: Sequence[str]) -> dict[str, GivenSetting]:
 
 def split_argument(arg: str) -> tuple[Flag, str | None]:
     """Split `--max-wals=5`; None if the word has no value."""
-    found = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", arg, re.DOTALL)
-    if found is None and arg.startswith("-") and arg not in {"-", "--"}:
+    match = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", arg, re.DOTALL)
+    if match is None and arg.startswith("-") and arg not in {"-", "--"}:
         raise FlagUsageError(f"{arg!r} is not a flag. Expected --name=VALUE.")
-    if found is None:
+    if match is None:
         raise UserError(f"{arg!r} is not a valid flag. The server takes no positional arguments.")
-    if found[1] not in FLAG_OF_NAME:
-        hint = unknown_flag_hint(found[1], lambda name: f"--{name}")
-        raise FlagUsageError(f"There is no flag --{found[1]}.{hint}")
-    return FLAG_OF_NAME[found[1]], found[2]
+    name, value = match.groups()
+    if name not in FLAG_OF_NAME:
+        hint = unknown_flag_hint(name, lambda suggestion: f"--{suggestion}")
+        raise FlagUsageError(f"There is no flag --{name}.{hint}")
+    return FLAG_OF_NAME[name], value
 
 
 def read_flag_value(flag: Flag, text: str) -> object:
@@ -170,7 +168,8 @@ def from_environment(
 ) -> tuple[list[GivenSetting], list[str]]:
     """The variables of flags that were not typed, and a warning for each unknown one."""
     flag_of_variable = {flag.env_variable: flag for flag in FLAGS}
-    given, unknown = [], []
+    given = []
+    unknown = []
     for variable, text in sorted(environ.items()):
         flag = flag_of_variable.get(variable)
         if flag is None:
@@ -218,7 +217,8 @@ SECTIONS = {
 
 def from_config_file(path: str, text: str) -> tuple[list[GivenSetting], list[str]]:
     """The settings in etcd's YAML file, and a warning for each unknown line."""
-    given, warnings = [], []
+    given = []
+    warnings = []
     for name, flag_name, value in config_file_entries(path, text):
         flag = FLAG_OF_NAME.get(flag_name)
         if value is None or value == "":
@@ -253,11 +253,9 @@ def load_yaml(path: str, text: str) -> dict[object, object]:
     """Parse the file as a dictionary, or raise an error that explains why it is not one."""
     import yaml  # slow to import, and most servers have no configuration file
 
-    hint = (
-        " Is it an environment file? Use --environment-file for it."
-        if HAS_VARIABLES.search(text)
-        else ""
-    )
+    hint = ""
+    if HAS_VARIABLES.search(text):
+        hint = " Is it an environment file? Use --environment-file for it."
     try:
         loaded = yaml.safe_load(text)
     except yaml.YAMLError as error:

@@ -111,28 +111,33 @@ def make_certificates(
         validate_host(host)
     for user in users:
         validate_user(user)
-    made = {}
+    certificates = {}
     if users and not hosts and (folder / "ca.pem").exists():
         authority = load_authority(folder)
     else:
         all_hosts = (*LOOPBACK_HOSTS, *hosts)
         authority = make_authority("learnetcd test CA", AUTHORITY_DAYS)
-        made = {
+        certificates = {
             "ca": authority,
             "server": make_certificate("server", authority, all_hosts, ("server",)),
             "peer": make_certificate("peer", authority, all_hosts, ("server", "client")),
             "client": make_certificate("client", authority, (), ("client",)),
         }
-    made |= {user: make_certificate(user, authority, (), ("client",)) for user in users}
+    for user in users:
+        certificates[user] = make_certificate(user, authority, (), ("client",))
     # Never mix two authorities in one folder: their certificates would not fit together.
-    files = [folder / f"{name}{end}.pem" for name in made for end in ("", "-key")]
-    if existing := [path for path in files if path.exists()]:
-        raise UserError(already_exists_message(existing[0]))
+    for name in certificates:
+        for path in (folder / f"{name}.pem", folder / f"{name}-key.pem"):
+            if path.exists():
+                raise UserError(already_exists_message(path))
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise UserError(f"Cannot create {folder}: {error.strerror}.") from None
-    return [path for name, signed in made.items() for path in signed.write(folder, name)]
+    written: list[Path] = []
+    for name, signed in certificates.items():
+        written += signed.write(folder, name)
+    return written
 
 
 def validate_host(text: str) -> None:
@@ -160,18 +165,18 @@ def load_authority(folder: Path) -> SignedCertificate:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-    certificate, key = folder / "ca.pem", folder / "ca-key.pem"
+    cert_file = folder / "ca.pem"
+    key_file = folder / "ca-key.pem"
     try:
-        found = load_pem_private_key(key.read_bytes(), None)
-        if isinstance(found, EllipticCurvePrivateKey):
-            return SignedCertificate(
-                x509.load_pem_x509_certificate(certificate.read_bytes()), found
-            )
+        key = load_pem_private_key(key_file.read_bytes(), None)
+        if isinstance(key, EllipticCurvePrivateKey):
+            certificate = x509.load_pem_x509_certificate(cert_file.read_bytes())
+            return SignedCertificate(certificate, key)
     except OSError as error:
         raise UserError(f"Cannot read {error.filename}: {error.strerror}.") from None
     except (ValueError, TypeError):
         pass
-    raise UserError(f"{certificate} and {key} are not a CA created by `learnetcd certs`.")
+    raise UserError(f"{cert_file} and {key_file} are not a CA created by `learnetcd certs`.")
 
 
 def make_authority(name: str, days: int = DAYS) -> SignedCertificate:
@@ -292,14 +297,15 @@ def run(args: Namespace) -> int:
     folder = Path(args.folder)
     hosts = [host.strip() for host in args.hosts.split(",") if host.strip()]
     users = list(dict.fromkeys(args.client))
-    made = make_certificates(folder, hosts, users)
-    for path in made:
+    written = make_certificates(folder, hosts, users)
+    for path in written:
         print(path)
-    if folder / "server.pem" in made:
+    if folder / "server.pem" in written:
         print(f"\nfor a member with https URLs:\n{format_flags(server_flags(folder))}")
     for user in users or ["client"]:
         flags = format_flags(v3_client_flags(folder, user))
-        print(f"\nfor {user if users else 'clients'}, with etcdctl:\n{flags}")
+        audience = user if users else "clients"
+        print(f"\nfor {audience}, with etcdctl:\n{flags}")
         print(f"\nthe same for the v2 API:\n{format_flags(client_flags(folder, user))}")
     return 0
 

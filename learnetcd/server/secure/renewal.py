@@ -31,19 +31,19 @@ SUFFIXES = ("pem", "crt", "cert", "cer")
 
 def load_certificates(folder: Path) -> dict[Path, x509.Certificate]:
     """Load each file that holds a certificate."""
-    found = {}
+    certificates = {}
     for path in sorted(path for suffix in SUFFIXES for path in folder.glob(f"*.{suffix}")):
         try:
-            found[path] = x509.load_pem_x509_certificate(path.read_bytes())
+            certificates[path] = x509.load_pem_x509_certificate(path.read_bytes())
         except OSError as error:
             raise UserError(f"Cannot read {path}: {error.strerror}.") from None
         except ValueError:
             continue  # a private key
-    if not found:
+    if not certificates:
         raise UserError(
             f"Found no certificates in {folder}. Expected files such as server.pem or server.crt."
         )
-    return found
+    return certificates
 
 
 def renew(folder: Path, days: int = DAYS) -> None:
@@ -53,7 +53,8 @@ def renew(folder: Path, days: int = DAYS) -> None:
             f"{folder} was not created by `learnetcd certs`, so --renew cannot sign with its CA. "
             "For kubeadm's certificates, run `kubeadm certs renew all`."
         )
-    authority, now = load_authority(folder), datetime.now(UTC)
+    authority = load_authority(folder)
+    now = datetime.now(UTC)
     if authority.certificate.not_valid_after_utc < now:
         raise UserError(
             f"{folder / 'ca.pem'} has expired, so nothing that it signs would be trusted. "
@@ -93,16 +94,20 @@ def run(args: Namespace) -> int:
     """Renew the certificates if asked to, and print when each one expires."""
     if args.hosts or args.client:
         raise UserError("--check and --renew use existing certificates: omit --hosts and --client.")
-    folder, now = Path(args.folder), datetime.now(UTC)
+    folder = Path(args.folder)
+    now = datetime.now(UTC)
     if args.renew:
         renew(folder)
-    ends = {
-        str(path): certificate.not_valid_after_utc
-        for path, certificate in load_certificates(folder).items()
-    }
-    for name, end in ends.items():
-        left = round((end - now) / timedelta(days=1))
-        date = f"{end:%Y-%m-%d}"
-        state = f"EXPIRED {date}" if end < now else f"expires {date} (in {left:,} days)"
-        print(f"{name:{max(map(len, ends))}}  {state}")
+    certificates = load_certificates(folder)
+    width = max(len(str(path)) for path in certificates)
+    for path, certificate in certificates.items():
+        expiry = _describe_expiry(certificate.not_valid_after_utc, now)
+        print(f"{path!s:{width}}  {expiry}")
     return 0
+
+
+def _describe_expiry(expires: datetime, now: datetime) -> str:
+    if expires < now:
+        return f"EXPIRED {expires:%Y-%m-%d}"
+    days_left = round((expires - now) / timedelta(days=1))
+    return f"expires {expires:%Y-%m-%d} (in {days_left:,} days)"

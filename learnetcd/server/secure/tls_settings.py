@@ -78,7 +78,8 @@ def require_certificate(files: TlsFiles, urls: tuple[str, ...], port: str, prefi
 
 def check_tls_files(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
     """Reject bad files before startup."""
-    require_certificate(files, urls, "peer" if prefix else "client", prefix)
+    purpose = "peer" if prefix else "client"
+    require_certificate(files, urls, purpose, prefix)
     if bool(files.cert_file) != bool(files.key_file):
         raise UserError(f"--{prefix}cert-file and --{prefix}key-file must be set together.")
     if not files.names:
@@ -140,4 +141,5 @@ def with_auto_certificates(settings: Settings) -> Settings:
 
 def hosts_of(urls: tuple[str, ...]) -> list[str]:
     """The distinct hosts in some URLs, sorted."""
-    return sorted({host for url in urls if (host := urlsplit(url).hostname)})
+    hosts = {urlsplit(url).hostname for url in urls}
+    return sorted(host for host in hosts if host)

@@ -25,9 +25,8 @@ NO_CIPHER = "NO_SHARED_CIPHER"
 
 def rejection_reason(cert_file: str, key_file: str) -> str:
     """Return why every client would reject the certificate, or "" if they need not."""
-    server, client = (
-        ssl.SSLContext(kind) for kind in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)
-    )
+    server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     server.load_cert_chain(cert_file, key_file)
     client.check_hostname = False
     client.load_verify_locations(cert_file)
@@ -44,9 +43,7 @@ def rejection_reason(cert_file: str, key_file: str) -> str:
     except ssl.SSLCertVerificationError as error:
         return error.verify_message
     except ssl.SSLError as error:
-        return (
-            "no cipher suite supports its key type"
-            if error.reason == NO_CIPHER
-            else handshake_failure_reason(error)
-        )
+        if error.reason == NO_CIPHER:
+            return "no cipher suite supports its key type"
+        return handshake_failure_reason(error)
     return ""

@@ -1,11 +1,11 @@
 """A held cluster: real servers in one process, which move only when they are stepped.
 
     cluster = HeldCluster(settings_of_all, seed=7)
-    await cluster.run()                                  # in a nursery, until cancelled
-    await cluster.start(1)                               # its ports are open, its files are there
-    cluster.slots[1].clock.set(1100)                     # time passes only so
+    await cluster.run()                              # in a nursery, until cancelled
+    await cluster.start(1)                           # S1 opens its ports and files
+    cluster.slots[1].clock.set(1100)                 # nothing else moves its clock
     await cluster.deliver_timer(1)                   # S1 campaigns and sends vote requests
-    await cluster.deliver_message(2, vote_request)   # ... and wait at S2 until they may come in
+    await cluster.deliver_message(2, vote_request)   # S2 receives the one that waits at its gate
 
 The sockets, files, HTTP handling and members are the same as in `learnetcd serve`. Five gates of
 each member are held, so no message, request, completed sync, timer or apply reaches it until it is
@@ -172,15 +172,15 @@ class HeldCluster:
 
     def skip_used_request_ids(self, found: Iterable[StoredState]) -> None:
         """Start request ids above those in the logs, so that no id means two requests."""
-        used = [
-            command.request_id
-            for stored in found
-            for entry in stored.entries
-            if isinstance(entry.payload, bytes) and entry.payload
-            for command in [decode_command(entry.payload)]
-            if isinstance(command, Command)
-        ]
-        self.request_ids = count(max(used, default=0) + 1)
+        highest = 0
+        for stored in found:
+            for entry in stored.entries:
+                if not isinstance(entry.payload, bytes) or not entry.payload:
+                    continue
+                command = decode_command(entry.payload)
+                if isinstance(command, Command):
+                    highest = max(highest, command.request_id)
+        self.request_ids = count(highest + 1)
 
     # -- start and crash ----------------------------------------------------------------------
 
@@ -204,8 +204,12 @@ class HeldCluster:
     async def start(self, member: int) -> None:
         """Start a member from its files; when this returns, it waits for its first input."""
         slot = self.slots[member]
-        slot.scope, slot.ended, slot.failure = trio.CancelScope(), trio.Event(), None
-        slot.gates, slot.is_ready, slot.log = Gates(), False, LogTail()
+        slot.scope = trio.CancelScope()
+        slot.ended = trio.Event()
+        slot.failure = None
+        slot.gates = Gates()
+        slot.is_ready = False
+        slot.log = LogTail()
         for gate in slot.held_gates:
             gate.hold()
         begun = trio.Event()
@@ -274,7 +278,7 @@ class HeldCluster:
             task_status.started(proxy)
             await trio.sleep_forever()
 
-    # -- letting through ----------------------------------------------------------------------
+    # -- delivering inputs --------------------------------------------------------------------
 
     async def deliver_timer(self, member: int) -> None:
         """Deliver a member's timer input. Its clock must already have reached the deadline."""
@@ -283,21 +287,21 @@ class HeldCluster:
     async def deliver_sync(self, member: int, is_reported: Callable[[], bool]) -> None:
         """Tell a member that its writes are synced; a sync may have nothing new for it."""
         gate = self.slots[member].gates.synced
-        while not is_reported() and await self._release_matching(
-            gate, lambda subject: True, TIMEOUT_S
-        ):
-            pass
+        while not is_reported():
+            if not await self._release_matching(gate, lambda subject: True, TIMEOUT_S):
+                return
 
     async def deliver_apply(self, member: int) -> None:
         """Let a member apply the committed entries."""
         gate = self.slots[member].gates.committed
-        while await self._release_matching(gate, lambda subject: True, TIMEOUT_S) and gate.waiting:
-            pass
+        while await self._release_matching(gate, lambda subject: True, TIMEOUT_S):
+            if not gate.waiting:
+                return
 
     async def deliver_message(
         self, member: int, message: Message, sender_has_died: bool = False
     ) -> bool:
-        """Let a message reach a member; False if it was lost on its way."""
+        """Deliver a message to a member. Return False if it was lost in flight."""
         gate = self.slots[member].gates.delivered
         sender = self.slots.get(message.sender)
         is_unreachable = sender is not None and any(
@@ -385,17 +389,17 @@ class HeldCluster:
 
     async def waiting_requests(self) -> list[tuple[int, RequestSubmitted]]:
         """List the requests waiting at the gates, oldest first, skipping disconnected clients."""
-        found = []
+        requests = []
         for slot in self.slots.values():
             for waiting in tuple(slot.gates.received.waiting):
                 subject = waiting.subject
                 if slot.server is None or not isinstance(subject, RequestSubmitted):
                     continue
                 if slot.server.driver.is_waiting(subject.request_id):
-                    found.append((slot.member_id, subject))
+                    requests.append((slot.member_id, subject))
                 else:
                     slot.gates.received.release_action(waiting)  # the driver drops it
-        return sorted(found, key=lambda pair: pair[1].request_id)
+        return sorted(requests, key=lambda pair: pair[1].request_id)
 
     async def read_wal_records(self, member: int) -> LogTail:
         """The newest records of a member's log, read from its files."""
@@ -436,14 +440,14 @@ class HeldCluster:
 
     async def external_inputs(self) -> list[tuple[int, PeerUnreachable | RequestCancelled]]:
         """Waiting inputs that the network or a client has caused, without a step."""
-        return [
-            (slot.member_id, waiting.subject)
-            for slot in self.slots.values()
-            if slot.server is not None
-            for gate in (slot.gates.delivered, slot.gates.received)
-            for waiting in gate.waiting
-            if isinstance(waiting.subject, PeerUnreachable | RequestCancelled)
-        ]
+        inputs = []
+        for slot in self.slots.values():
+            if slot.server is None:
+                continue
+            for waiting in (*slot.gates.delivered.waiting, *slot.gates.received.waiting):
+                if isinstance(waiting.subject, PeerUnreachable | RequestCancelled):
+                    inputs.append((slot.member_id, waiting.subject))
+        return inputs
 
     async def cancel(self, member: int, request_id: int) -> None:
         """Disconnect a client, and notify the member."""
@@ -466,8 +470,8 @@ class HeldCluster:
         for gate in (slot.gates.delivered, slot.gates.received):
             for waiting in tuple(gate.waiting):
                 match waiting.subject:
-                    case PeerUnreachable(_, found) | RequestCancelled(_, found):
-                        if isinstance(waiting.subject, kind) and found == number:
+                    case PeerUnreachable(_, subject_id) | RequestCancelled(_, subject_id):
+                        if isinstance(waiting.subject, kind) and subject_id == number:
                             gate.release_action(waiting)
                             return
 
@@ -482,10 +486,10 @@ class SilentClient:
         """Do nothing: the session already has the response."""
 
     def on_event(self, event: Event | None, done: bool) -> None:
-        """The session knows the event already."""
+        """Do nothing: the session already has the event."""
 
     def on_watch_response(self, response: object) -> None:
-        """The same goes for a v3 watch."""
+        """Do nothing: the session already has the v3 watch response."""
 
 
 def is_same_message(subject: object, message: Message) -> bool:
@@ -495,11 +499,10 @@ def is_same_message(subject: object, message: Message) -> bool:
     if type(subject) is not type(message):
         return False
     if isinstance(subject, InstallSnapshot) and isinstance(message, InstallSnapshot):
-        first, other = subject.snapshot, message.snapshot
-        return (subject.sender, first.index, first.term) == (
-            message.sender,
-            other.index,
-            other.term,
+        return (
+            subject.sender == message.sender
+            and subject.snapshot.index == message.snapshot.index
+            and subject.snapshot.term == message.snapshot.term
         )
     # etcd's bytes have no field for the member that forwarded a request for another leader.
     return messages.encode(subject) == messages.encode(message)

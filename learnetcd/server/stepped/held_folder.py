@@ -37,15 +37,16 @@ def load_or_create_settings(
     folder: Path, size: int | None, profile: str, *, default_ports: bool = True
 ) -> list[Settings]:
     """The settings of all members: those of an existing folder, or new ones."""
-    addresses = read_addresses(folder) or new_addresses(
-        folder, 3 if size is None else size, default_ports=default_ports
-    )
+    addresses = read_addresses(folder)
+    if not addresses:
+        new_size = 3 if size is None else size
+        addresses = new_addresses(folder, new_size, default_ports=default_ports)
     if size is not None and size != len(addresses):
         raise UserError(
             f"The cluster in {folder} has {len(addresses)} members, not {size}. Omit --size, or "
             "choose another folder."
         )
-    first = tuple(InitialMember(name, (peer,)) for name, _, peer in addresses)
+    initial_cluster = tuple(InitialMember(name, (peer,)) for name, _, peer in addresses)
     return [
         Settings(
             name=name,
@@ -54,7 +55,7 @@ def load_or_create_settings(
             advertise_client_urls=(client,),
             listen_peer_urls=(peer,),
             initial_advertise_peer_urls=(peer,),
-            initial_cluster=first,
+            initial_cluster=initial_cluster,
             profile=profile,
         )
         for name, client, peer in addresses

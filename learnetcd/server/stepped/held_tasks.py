@@ -66,15 +66,19 @@ def list_task_tree(task: trio.lowlevel.Task) -> list[RunningTask]:
 
 
 def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[RunningTask]:
-    ours, theirs = None, ""
-    for frame, number in task.iter_await_frames():
+    our_frame = None
+    awaited_function = ""
+    for frame, line_number in task.iter_await_frames():
         function = frame.f_code.co_qualname
         if frame.f_code.co_filename.startswith(PACKAGE_ROOT) and function not in WAITS:
-            ours, theirs = (frame, number), ""
-        elif not theirs:
-            theirs = function
+            our_frame = (frame, line_number)
+            awaited_function = ""
+        elif not awaited_function:
+            awaited_function = function
     name = ".".join(task.name.split(".")[-2:]).removeprefix("<locals>.")
-    yield RunningTask(name, depth, WAITS.get(theirs, theirs or "its turn"), *_source_location(ours))
+    waits_for = WAITS.get(awaited_function, awaited_function) or "its turn"
+    where, line = _source_location(*our_frame) if our_frame else ("", "")
+    yield RunningTask(name, depth, waits_for, where, line)
     for nursery in task.child_nurseries:
         for child in sorted(nursery.child_tasks, key=_sort_key):
             yield from _walk(child, depth + 1)
@@ -84,9 +88,7 @@ def _sort_key(task: trio.lowlevel.Task) -> tuple[str, bool]:
     return task.name, bool(task.child_nurseries)
 
 
-def _source_location(ours: tuple[FrameType, int] | None) -> tuple[str, str]:
-    """The file, the line number and the source line of a frame of ours."""
-    if ours is None:
-        return "", ""
-    path = ours[0].f_code.co_filename
-    return f"{Path(path).name}:{ours[1]}", linecache.getline(path, ours[1]).strip()
+def _source_location(frame: FrameType, line_number: int) -> tuple[str, str]:
+    """Return a location such as `group_commit.py:61`, and the source line there."""
+    path = frame.f_code.co_filename
+    return f"{Path(path).name}:{line_number}", linecache.getline(path, line_number).strip()

@@ -211,7 +211,8 @@ class Link:
     async def _keep_probing(self) -> None:
         """Measure the round-trip time for `/metrics`, while the link works."""
         while True:
-            await trio.sleep(PROBE_S if self.counts.round_trip.count else FIRST_PROBE_S)
+            delay_s = PROBE_S if self.counts.round_trip.count else FIRST_PROBE_S
+            await trio.sleep(delay_s)
             if self.connected_since is not None:
                 began = trio.current_time()
                 with suppress(NoResponseError):

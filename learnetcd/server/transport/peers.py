@@ -223,7 +223,9 @@ class Peers:
         """Forward a request to the leader, returning None if it cannot be reached."""
         leader = self._driver.member.raft.leader
         headers = {"Content-Type": "application/protobuf"}
-        for url in self._links[leader].urls if leader in self._links else ():
+        if leader not in self._links:
+            return None
+        for url in self._links[leader].urls:
             with suppress(NoResponseError):
                 return await self._client.request(url, "POST", path, headers, body)
         return None
@@ -269,7 +271,8 @@ class Peers:
             )
             return
         if isinstance(message, InstallSnapshot):
-            sender, index = f"{message.sender:x}", message.snapshot.index
+            sender = f"{message.sender:x}"
+            index = message.snapshot.index
             server_log.info("received a snapshot", sender=sender, raft_index=index)
         elif isinstance(message, AppendEntries):
             self._meters.appends_received += 1

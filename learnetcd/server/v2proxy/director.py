@@ -80,9 +80,10 @@ class Director:
     async def run(self) -> None:
         """Refresh the member list periodically."""
         while True:
-            has_some = bool(self.endpoints())
             interval_s = self._settings.proxy_refresh_interval_ms / 1000
-            await trio.sleep(interval_s if has_some else min(interval_s, FAST_REFRESH_S))
+            if not self.endpoints():
+                interval_s = min(interval_s, FAST_REFRESH_S)
+            await trio.sleep(interval_s)
             await self.refresh()
 
     async def refresh(self) -> None:

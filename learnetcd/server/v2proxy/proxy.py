@@ -85,8 +85,9 @@ class Proxy:
         files = client_tls_files(settings)
         self.server = HttpServer(self.handle, None, tls=Tls(files))
         # As in etcd: with certificates for members only, these are used for client ports, too.
-        tls = Tls(files if files.names or files.is_self_signed else peer_tls_files(settings))
-        self.upstreams = UpstreamPool(settings, self.server, tls)
+        if not files.names and not files.is_self_signed:
+            files = peer_tls_files(settings)
+        self.upstreams = UpstreamPool(settings, self.server, Tls(files))
         self.in_flight: dict[ForwardedRequest, None] = {}
         """Unanswered requests, in order of arrival."""
 
@@ -255,7 +256,8 @@ class ForwardedRequest:
 
 def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
     """Serialize a request for forwarding, adding the client's address."""
-    headers, left_out = request.headers, CHANGED_HEADERS
+    headers = request.headers
+    left_out = CHANGED_HEADERS
     if "connection" in headers:
         left_out |= {name.strip().lower() for name in headers["connection"].split(",")}
     query = f"?{request.query}" if request.query else ""
@@ -263,8 +265,9 @@ def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
     lines += [f"{name}: {value}" for name, value in headers.items() if name not in left_out]
     if "host" not in headers or "host" in left_out:
         lines.append(f"host: {host}")
-    before = headers.get(FORWARDED)
-    lines.append(f"{FORWARDED}: {before}, {address}" if before else f"{FORWARDED}: {address}")
+    earlier_hops = headers.get(FORWARDED)
+    hops = f"{earlier_hops}, {address}" if earlier_hops else address
+    lines.append(f"{FORWARDED}: {hops}")
     if request.body or request.method not in {"GET", "HEAD"}:
         lines.append(f"content-length: {len(request.body)}")
     return "\r\n".join([*lines, "", ""]).encode("latin-1") + request.body

@@ -119,16 +119,17 @@ class Upstream:
         """The response to the current request, so far."""
         self._rest = b""
         """The part of the request that the socket has not taken yet."""
-        self._limit = trio.CancelScope()
+        self._read_timeout = trio.CancelScope()
         """Cancelled when the read timeout, if there is one, expires."""
-        self._is_listening = False
-        self._listen()
+        self._is_reading = False
+        self._start_reading()
         if pool.read_s < math.inf:
             pool.server.nursery.start_soon(self._wait_for_read_timeout)
 
     def send_request(self, method: str, request: bytes, requester: Requester) -> None:
         """Send a request. `requester` receives the response, or the reason for failure."""
-        self._requester, self._reader = requester, ResponseReader(method)
+        self._requester = requester
+        self._reader = ResponseReader(method)
         self._reset_read_timeout(self._pool.read_s)
         try:
             sent = self._socket.send(request)
@@ -158,13 +159,13 @@ class Upstream:
 
     # -- reading ------------------------------------------------------------------------------
 
-    def _listen(self) -> None:
-        self._is_listening = True
+    def _start_reading(self) -> None:
+        self._is_reading = True
         self._pool.server.poller.add(self._socket, self._on_readable)
 
     def _stop_reading(self) -> None:
-        if self._is_listening:
-            self._is_listening = False
+        if self._is_reading:
+            self._is_reading = False
             self._pool.server.poller.remove(self._socket)
 
     def _on_readable(self) -> None:
@@ -196,7 +197,7 @@ class Upstream:
         await client.drain()
         if not self.is_closed:
             self._reset_read_timeout(self._pool.read_s)
-            self._listen()
+            self._start_reading()
 
     def _receive(self, data: bytes, requester: Requester) -> None:
         response = self._reader
@@ -225,11 +226,11 @@ class Upstream:
     def _reset_read_timeout(self, seconds: float) -> None:
         """Reset the read timeout to `seconds` from now."""
         if self._pool.read_s < math.inf:
-            self._limit.deadline = trio.current_time() + seconds
+            self._read_timeout.deadline = trio.current_time() + seconds
 
     async def _wait_for_read_timeout(self) -> None:
         """Close the connection when the read timeout expires."""
-        with self._limit:
+        with self._read_timeout:
             await trio.sleep_forever()
         if not self.is_closed:
             self._fail(f"no response within {self._pool.read_s:g} s")
@@ -241,11 +242,13 @@ class Upstream:
             requester.on_failure(reason)
 
     def close(self) -> None:
-        """Close at once; the asker is not called any more."""
+        """Close at once, without notifying the requester."""
         if self.is_closed:
             return
-        self.is_closed, self._requester, self._rest = True, None, b""
-        self._limit.cancel()
+        self.is_closed = True
+        self._requester = None
+        self._rest = b""
+        self._read_timeout.cancel()
         self._pool.remove(self)
         self._stop_reading()
         trio.lowlevel.notify_closing(self._socket)

@@ -65,7 +65,8 @@ class Client:
         return await self._check_permission(message)
 
     async def _check_permission(self, message: Message) -> Caller:
-        member, caller = self.driver.member, self.caller
+        member = self.driver.member
+        caller = self.caller
         store = member.v3.store
         if admission.is_expensive_to_check(store, caller, message, member.config.step_work):
             await trio.to_thread.run_sync(admission.check, store.fork(), caller, message)
@@ -112,8 +113,9 @@ class Authenticator:
 
     async def _wait_for_token(self, token: str) -> None:
         """Wait a limited time for the entry that issued a token to be applied here."""
-        if found := INDEX.search(token):
-            index, timeout_ms = int(found[1]), self._driver.member.config.request_timeout_ms
+        if match := INDEX.search(token):
+            index = int(match[1])
+            timeout_ms = self._driver.member.config.request_timeout_ms
             with trio.move_on_after(timeout_ms / 1000):
                 await self._driver.wait_until(lambda member: member.applied_index >= index)
 

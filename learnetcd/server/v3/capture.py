@@ -24,9 +24,9 @@ def with_capture(handlers: Mapping[str, Handler], capture: Capture) -> dict[str,
 
 async def _handle(capture: Capture, handler: Handler, call: Call) -> Message | None:
     if ":path" in call.metadata:  # a gateway call is captured as an HTTP exchange
-        headers = {
-            name: "(not shown)" if name in SECRETS else value
-            for name, value in call.metadata.items()
-        }
+        headers = dict(call.metadata)
+        for name in SECRETS:
+            if name in headers:
+                headers[name] = "(not shown)"
         LOCAL_CLIENT_HOOK.set(lambda request_id, _: capture.record_call(request_id, headers))
     return await handler(call)

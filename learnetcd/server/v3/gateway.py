@@ -131,7 +131,8 @@ class JsonCall(Call):
         self._headers = headers
         self._response: bytes | None = None
         """The body of a response with one message."""
-        self.scope, self.ended_by = trio.CancelScope(), None
+        self.scope = trio.CancelScope()
+        self.ended_by = None
         self._has_begun = False
         """Whether the headers of a streaming response have been sent."""
         self.explainer: ExplainMiddleware | None = None
@@ -153,7 +154,8 @@ class JsonCall(Call):
     async def _respond(self) -> None:
         if self.explainer is not None:
             LOCAL_CLIENT_HOOK.set(self._begin_trace)
-        status, began = None, trio.current_time()
+        status = None
+        began = trio.current_time()
         self._counts.started += 1
         with self.scope:
             status = await run_handler(self._method.path, self._handle())
@@ -198,12 +200,14 @@ class JsonCall(Call):
 
     def _read(self, body: bytes) -> None:
         """Parse the body's requests up to the first invalid one. Raise `RpcError` if none."""
-        method, limit = self._method, self._service.max_message_bytes
+        method = self._method
+        limit = self._service.max_message_bytes
         requests = all_from_json(method.request, body)
         try:
-            self._requests.extend(
-                requests if method.streaming else [next(requests, method.request())]
-            )
+            if method.streaming:
+                self._requests.extend(requests)
+            else:
+                self._requests.append(next(requests, method.request()))
         except InvalidJsonError as error:
             if not self._requests:
                 code = Code.UNKNOWN if method.streaming else Code.INVALID_ARGUMENT

@@ -117,7 +117,8 @@ class GrpcConnection:
                 self._on_event(event)
                 if self.is_closing:
                     break
-                new_streams += isinstance(event, StreamOpened)
+                if isinstance(event, StreamOpened):
+                    new_streams += 1
                 if new_streams == MAX_NEW_STREAMS:
                     self.transport.pause_reading()
                     self._server.nursery.start_soon(self._process_later, events)
@@ -170,8 +171,10 @@ class GrpcConnection:
 
     def _begin(self, opened: StreamOpened) -> None:
         """Start a call, or reject it."""
-        stream_id, headers = opened.stream_id, opened.headers
-        path, seconds = headers.get(":path", ""), timeout_s(headers)
+        stream_id = opened.stream_id
+        headers = opened.headers
+        path = headers.get(":path", "")
+        seconds = timeout_s(headers)
         try:
             if not is_grpc(headers):
                 self._begin_request(opened)
@@ -189,8 +192,11 @@ class GrpcConnection:
             self._finish(stream_id, error.status)
 
     def _start_handler(self, opened: StreamOpened, path: str, seconds: float) -> None:
-        service, stream_id, headers = self._service, opened.stream_id, opened.headers
-        method, counts = METHODS[path], service.counts[path]
+        service = self._service
+        stream_id = opened.stream_id
+        headers = opened.headers
+        method = METHODS[path]
+        counts = service.counts[path]
         call = GrpcCall(self, stream_id, method, headers, service.max_message_bytes, counts)
         call.has_client_finished = opened.is_last
         job = partial(self._respond, call, service.handlers[path])
@@ -199,7 +205,8 @@ class GrpcConnection:
 
     async def _respond(self, call: GrpcCall, handler: Handler) -> None:
         """Run a call's handler until it finishes, the client leaves or the deadline passes."""
-        status, began = None, time.perf_counter()
+        status = None
+        began = time.perf_counter()
         call.counts.started += 1
         try:
             status = await run_handler(call.method.path, self._handle(call, handler))

@@ -191,7 +191,8 @@ class V3Api:
 
     async def end_streams_without_leader(self) -> None:
         """End `hasleader` streams whenever the leader stays missing, until cancelled."""
-        driver, config = self._driver, self._driver.member.config
+        driver = self._driver
+        config = self._driver.member.config
         timeout_ms = MAX_LEADERLESS_TIMEOUTS * config.election_ticks * config.tick_ms
         while True:
             await driver.wait_until(lambda member: member.raft.leader == NO_MEMBER)

@@ -1,6 +1,6 @@
 """Keepalive: detecting a dead peer without flooding it with pings.
 
-    client   ping       ping       ping       ping        each a second after the other
+    client   ping       ping       ping       ping        one second apart
     server        pong       pong       pong       pong, and then: ENHANCE_YOUR_CALM, too_many_pings
                   fine       strike 1   strike 2   strike 3
 
@@ -21,6 +21,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.options.settings import Settings
 
 MAX_STRIKES = 2
+GRPC_GO_MIN_INTERVAL_S = 5 * 60
 IDLE_S = 2 * 60 * 60
 """The minimum ping interval for a client with no active calls."""
 
@@ -42,7 +43,9 @@ def keepalive_from_settings(settings: Settings) -> Keepalive:
     min_interval_s = parse_duration(settings.grpc_keepalive_min_time) or 0
     interval_s = parse_duration(settings.grpc_keepalive_interval) or 0
     timeout_s = parse_duration(settings.grpc_keepalive_timeout) or 0
-    rules = Keepalive(min_interval_s if min_interval_s > 0 else 5 * 60)
+    if min_interval_s <= 0:
+        min_interval_s = GRPC_GO_MIN_INTERVAL_S
+    rules = Keepalive(min_interval_s)
     if interval_s > 0 and timeout_s > 0:
         rules = replace(rules, interval_s=max(interval_s, 1), timeout_s=timeout_s)
     return rules
@@ -68,7 +71,8 @@ class PingCount:
         is_early = now < self._last_at + min_interval_s
         self._last_at = now
         if self._reset_pending:
-            self._reset_pending, self._strikes = False, 0
-        else:
-            self._strikes += is_early
+            self._reset_pending = False
+            self._strikes = 0
+        elif is_early:
+            self._strikes += 1
         return self._strikes > MAX_STRIKES

@@ -77,12 +77,15 @@ async def execute_on_leader(driver: MemberDriver, peers: Peers, request: LeaseRe
             if decoded is not None:
                 return replace(decoded, header=header(driver.member))
             await trio.sleep(RETRY_S)
-    raise RpcError(NO_LEADER if driver.member.raft.leader == NO_MEMBER else TIMEOUT)
+    if driver.member.raft.leader == NO_MEMBER:
+        raise RpcError(NO_LEADER)
+    raise RpcError(TIMEOUT)
 
 
 async def forward(driver: MemberDriver, peers: Peers, request: LeaseRequest) -> HttpResponse | None:
     """Forward to the leader, giving up if it changes: a frozen one could outlast the lease."""
-    leader, response = driver.member.raft.leader, None
+    leader = driver.member.raft.leader
+    response = None
 
     async def cancel_on_leader_change() -> None:
         await driver.wait_until(lambda member: member.raft.leader != leader)

@@ -169,14 +169,17 @@ async def leader_of(client: Client, request: LeaderRequest) -> LeaderResponse:
 async def observe(client: Client, call: Call) -> None:
     """Send each leader and each of its proclamations, until the client leaves."""
     request = await call.request_of(LeaderRequest)
-    driver, queue, sent = client.driver, read_queue(request.name), None
+    driver = client.driver
+    queue = read_queue(request.name)
+    sent = None
     while True:  # again only if the events that the client needs next were compacted
-        found = await execute_typed(client, queue, RangeResponse)
-        assert found.header is not None, "a range has a header"
-        candidates, last_revision = Candidates(found.kvs), found.header.revision
+        response = await execute_typed(client, queue, RangeResponse)
+        assert response.header is not None, "a range has a header"
+        candidates = Candidates(response.kvs)
+        last_revision = response.header.revision
         if candidates.leader not in (None, sent):
             sent = candidates.leader
-            await call.send(LeaderResponse(found.header, sent))
+            await call.send(LeaderResponse(response.header, sent))
         while events := await wait_for_events(
             driver, queue.key, queue.range_end, last_revision, client.caller
         ):

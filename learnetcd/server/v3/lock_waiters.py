@@ -125,16 +125,16 @@ def predecessor(driver: MemberDriver, waiter: LockWaiter) -> KeyValue | None:
 
 def is_deleted(driver: MemberDriver, kv: KeyValue) -> bool:
     """Whether this member has deleted a key, even if it has created it again since."""
-    found = driver.member.v3.store.keys.get(kv.key)
-    return found is None or found.create_revision != kv.create_revision
+    current = driver.member.v3.store.keys.get(kv.key)
+    return current is None or current.create_revision != kv.create_revision
 
 
 async def still_exists(client: Client, waiter: LockWaiter) -> bool:
     """Read the client's key linearizably: a lagging member may not know that its lease expired."""
     while True:
         try:
-            found = await execute_typed(client, RangeRequest(waiter.kv.key), RangeResponse)
-            return any(kv.create_revision == waiter.kv.create_revision for kv in found.kvs)
+            response = await execute_typed(client, RangeRequest(waiter.kv.key), RangeResponse)
+            return any(kv.create_revision == waiter.kv.create_revision for kv in response.kvs)
         except RpcError as error:
             if error.status.code is not Code.UNAVAILABLE:
                 raise

@@ -98,18 +98,20 @@ async def snapshot(driver: MemberDriver, call: Call) -> None:
     """Stream the current database, followed by a checksum for the client to verify."""
     await call.request()
     with await driver.database.read() as reading:
-        left, checksum = reading.size, sha256()
+        remaining = reading.size
+        checksum = sha256()
         for chunk in reading.copy():
-            left -= len(chunk)
+            remaining -= len(chunk)
             checksum.update(chunk)
-            await call.send(SnapshotResponse(remaining_bytes=left, blob=chunk))
+            await call.send(SnapshotResponse(remaining_bytes=remaining, blob=chunk))
     await call.send(SnapshotResponse(blob=checksum.digest()))
 
 
 async def move_leader(driver: MemberDriver, call: Call) -> Message:
     """Transfer leadership to another member, and wait until it has taken over."""
     request = await call.request_of(MoveLeaderRequest)
-    raft, target = driver.member.raft, request.targetID
+    raft = driver.member.raft
+    target = request.targetID
     if not isinstance(raft.role, Leader):
         raise RpcError(NOT_LEADER)
     if not raft.configuration.is_voter(target):

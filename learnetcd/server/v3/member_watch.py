@@ -27,7 +27,8 @@ async def wait_for_events(
     driver: MemberDriver, key: bytes, range_end: bytes, revision: int, caller: Caller
 ) -> list[Event]:
     """Wait for the next events after a revision. An empty list means that they were compacted."""
-    watcher, request_id = EventCollector(revision), driver.next_request_id()
+    watcher = EventCollector(revision)
+    request_id = driver.next_request_id()
     # Not from `revision + 1`: if an older etcd compacted there, its snapshot lacks the deletions.
     request = WatchCreateRequest(key, range_end, start_revision=revision)
     driver.submit(request_id, V3Request(request, caller), watcher)

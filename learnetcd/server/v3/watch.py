@@ -220,11 +220,13 @@ class WatchStream:
         if not response.canceled:
             assert response.header is not None, "the member has supplied the header"
             is_for_all = response.watch_id == NO_WATCHER
-            target = self._watchers.get(response.watch_id)
-            watchers = list(self._watchers.values()) if is_for_all else [target] if target else []
-            if any(
-                watcher.request.start_revision > response.header.revision for watcher in watchers
-            ):
+            watchers = []
+            if is_for_all:
+                watchers = list(self._watchers.values())
+            elif response.watch_id in self._watchers:
+                watchers = [self._watchers[response.watch_id]]
+            revision = response.header.revision
+            if any(watcher.request.start_revision > revision for watcher in watchers):
                 return
             # Check again: in a stepped member, the request for the header may have waited.
             if not all(watcher.is_synced for watcher in watchers):
@@ -252,7 +254,8 @@ class WatchStream:
                 self._send_stream_response(WatchResponse(watch_id=NO_WATCHER))
             if not self._unsent:
                 self._has_work = trio.Event()
-                with trio.move_on_after(RECHECK_S if self._owes_progress else math.inf):
+                timeout_s = RECHECK_S if self._owes_progress else math.inf
+                with trio.move_on_after(timeout_s):
                     await self._has_work.wait()
 
     async def _send(self, response: WatchResponse) -> None:
@@ -327,13 +330,15 @@ class Watcher:
         if reply.outcome is not Outcome.WAITING:
             self._stream.remove_watcher(self.id)
             reason = cancel_reason(failure_status(reply))
-            self._stream.reject(reason, self.id if self._is_confirmed else NO_WATCHER)
+            watch_id = self.id if self._is_confirmed else NO_WATCHER
+            self._stream.reject(reason, watch_id)
         elif not self._is_confirmed:
             self._is_confirmed = True
             created = unwrap_response(reply)
             assert isinstance(created, WatchResponse), f"{created} is not a watch response"
             assert created.header is not None, "a response without a header"
-            self._next_revision = self._next_revision or created.header.revision + 1
+            if not self._next_revision:
+                self._next_revision = created.header.revision + 1
             self._stream.put(replace(created, watch_id=self.id))
 
     def on_error(self, error: Exception) -> None:

@@ -38,7 +38,8 @@ class WindowWaiters:
 
     def on_window_changed(self, stream_id: int | None) -> None:
         """Handle a change to the window of a stream, the connection (0) or all streams (None)."""
-        for changed in self._wakeups if stream_id is None else (stream_id,):
+        stream_ids = self._wakeups if stream_id is None else (stream_id,)
+        for changed in stream_ids:
             if changed in self._wakeups and self._http2.send_window(changed) > 0:
                 self._queue[changed] = None  # if it is already queued, it keeps its place
             else:
