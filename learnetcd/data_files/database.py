@@ -7,7 +7,7 @@ so the batches fit together, except that a compaction may remove versions in bet
 
 from __future__ import annotations
 
-import os
+import io
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
@@ -66,7 +66,7 @@ class ReadOnlyFile:
 
     def size(self) -> int:
         """The size in bytes."""
-        return self._file.seek(0, os.SEEK_END)
+        return self._file.seek(0, io.SEEK_END)
 
     def read(self, offset: int, size: int) -> bytes:
         """Read `size` bytes at `offset`, or fewer if the file ends first."""
