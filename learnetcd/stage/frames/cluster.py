@@ -1,0 +1,135 @@
+"""A whole frame: the members, the links between them, and the range of log indexes to show.
+
+`frame_from_view` needs only a `ClusterView`, so it also works for attached servers.
+`frame_from_world` adds what only a simulated world knows: the messages in flight and the exact
+requests of the clients.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from itertools import combinations
+
+from learnetcd.session.build_views.cluster_view import (
+    ClusterViewBuilder,
+)
+from learnetcd.session.views import ClusterView, MemberView
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.log_tables import history
+from learnetcd.simulator.world import World
+from learnetcd.stage.frames.clients import client_from_view, clients_from_world, latest_clients
+from learnetcd.stage.frames.members import build_member, with_lost_entries, with_membership
+from learnetcd.stage.frames.messages import message_from_packet
+from learnetcd.stage.frames.violations import violation_text
+from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
+from learnetcd.stage.model import (
+    Frame,
+    Link,
+    Meter,
+)
+
+MAX_ENTRIES = 12
+"""A frame contains this many log indexes, counted from the end of the longest log."""
+
+MAX_TABLE_ENTRIES = 32
+"""The same, in a run that started from a table of logs."""
+
+
+def frame_from_world(world: World, later_ms: int = 0, diverged_at: int = 0) -> Frame:
+    """The frame of a world, `later_ms` after its last step.
+
+    If the logs agree, it still shows the index `diverged_at`, where they have just been repaired.
+    """
+    builder = ClusterViewBuilder(world, None, later_ms)
+    members = builder.members()
+    meters = (meter for view in members for meter in quorum_meters(view, voters_in(world, view.id)))
+    is_table = history.started_from_table(world)
+    frame = _build_frame(members, world.cuts, meters, diverged_at, is_table=is_table)
+    if violations := world_queries.violations(world):
+        frame = replace(frame, violation=violation_text(violations[-1], frame))
+    drawn = [with_lost_entries(member, builder.truth) for member in frame.members]
+    return replace(
+        frame,
+        members=with_membership(drawn, members, world),
+        step=world.step,
+        now_ms=builder.now,
+        messages=tuple(message_from_packet(packet, builder.now) for packet in world.packets()),
+        clients=clients_from_world(world),
+    )
+
+
+def frame_from_view(view: ClusterView) -> Frame:
+    """The frame of servers that report only their own status."""
+    clients = latest_clients([client_from_view(client) for client in view.clients])
+    meters = (
+        meter
+        for member in view.members
+        for meter in quorum_meters(member, reported_voters(member, view.members))
+    )
+    frame = _build_frame(view.members, view.cuts, meters)
+    return replace(frame, step=view.step, now_ms=view.now_ms, clients=clients)
+
+
+def _build_frame(
+    members: Sequence[MemberView],
+    cuts: Collection[tuple[int, int]],
+    meters: Iterable[Meter],
+    diverged_at: int = 0,
+    *,
+    is_table: bool = False,
+) -> Frame:
+    conflicts = (_first_conflict(*pair) for pair in combinations(members, 2))
+    diverges_at = min(filter(None, conflicts), default=diverged_at)
+    last = max((member.last_index for member in members), default=0)
+    length = MAX_TABLE_ENTRIES if is_table else MAX_ENTRIES
+    first = max(1, last - length + 1)
+    ids = [member.id for member in members]
+    links = tuple(
+        Link(a, b, (a, b) not in cuts, (b, a) not in cuts) for a, b in combinations(sorted(ids), 2)
+    )
+    placeholder = None
+    if not last and all(member.role != "leader" for member in members):
+        placeholder = empty_meter(sum(not member.learner for member in members))
+    return Frame(
+        step=0,
+        now_ms=0,
+        members=tuple(build_member(member, first, last, diverges_at) for member in members),
+        links=links,
+        groups=_connected_components(ids, links),
+        messages=(),
+        clients=(),
+        meters=tuple(meters),
+        first_index=first,
+        last_index=last,
+        violation="",
+        diverges_at=diverges_at,
+        is_table=is_table,
+        empty_meter=placeholder,
+    )
+
+
+def _first_conflict(a: MemberView, b: MemberView) -> int:
+    """The first index at which two logs have different entries; 0 if there is none."""
+
+    def differ(index: int) -> bool:
+        return len({entry.term for view in (a, b) for entry in view.entries(index, index)}) > 1
+
+    first = max(1, a.first_index, b.first_index)
+    last = min(a.last_index, b.last_index)
+    if a.last_term == b.last_term or first > last or not differ(last):
+        return 0
+    # Raft §5.3: logs that agree at an index also agree before it.
+    return first + bisect_left(range(last - first), True, key=lambda offset: differ(first + offset))
+
+
+def _connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:
+    """The connected components of the network, if there is more than one."""
+    group_of = {member: frozenset([member]) for member in ids}
+    for link in links:
+        if link.a_to_b or link.b_to_a:
+            joined = group_of[link.a] | group_of[link.b]
+            group_of |= dict.fromkeys(joined, joined)
+    groups = sorted({tuple(sorted(group)) for group in group_of.values()})
+    return tuple(groups) if len(groups) > 1 else ()

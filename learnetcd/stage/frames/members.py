@@ -1,0 +1,112 @@
+"""The members in a frame: their roles, timers and log tiles, and their membership status."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.core.tracing import member_name
+from learnetcd.session.ground_truth import GroundTruth
+from learnetcd.session.views import EntryView, Mark, MemberView
+from learnetcd.simulator.world import World
+from learnetcd.stage.labels import entry_text, short_text
+from learnetcd.stage.model import (
+    NOT_STARTED,
+    EntryState,
+    Member,
+    Tile,
+)
+
+LOOKBACK = 100
+"""How many applied entries are searched for a member's removal."""
+
+ENTRY_STATES: dict[Mark, EntryState] = {
+    Mark.STORED: "memory",
+    Mark.DURABLE: "disk",
+    Mark.COMMITTED: "committed",
+    Mark.APPLIED: "committed",
+}
+
+
+def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> Member:
+    """A member with its entries from `first` to `last`, and those where the logs diverge."""
+    entries = view.entries(first, last)
+    if diverges_at:
+        entries = view.entries(diverges_at - 1, min(diverges_at, first - 1)) + entries
+    role = view.role
+    if view.learner and role == "follower":
+        role = "learner"
+    member = Member(
+        id=view.id,
+        name=view.name,
+        role=role,
+        term=view.term,
+        up=view.alive,
+        paused=view.paused,
+        voted_for=view.vote,
+        log=tuple(_build_tile(entry, view.commit_index) for entry in entries),
+        last_index=view.last_index,
+        commit_index=view.commit_index,
+        snapshot_index=view.snapshot_index,
+    )
+    timer = view.timer
+    if timer is None or timer.kind != "election":
+        return member
+    remaining = min(1.0, timer.fires_in_ms / max(1, timer.full_ms))
+    return replace(member, timer=remaining, timer_ms=timer.fires_in_ms, timeout_ms=timer.full_ms)
+
+
+def _build_tile(entry: EntryView, commit_index: int) -> Tile:
+    state = ENTRY_STATES[entry.mark]
+    if entry.index <= commit_index:  # a member that is down may have saved its commit index
+        state = "committed"
+    return Tile(
+        index=entry.index,
+        term=entry.term,
+        text=short_text(entry.text),
+        state=state,
+        applied=entry.mark is Mark.APPLIED,
+        conflicts=entry.conflicts,
+    )
+
+
+def with_lost_entries(member: Member, truth: GroundTruth) -> Member:
+    """Leave a trace of each committed entry on the tile that has taken its place."""
+    if truth.is_intact:
+        return member
+    tiles = []
+    for tile in member.log:
+        if lost := truth.lost_entry(tile.index, tile.term):
+            tiles.append(replace(tile, was=entry_text(lost)))
+        else:
+            tiles.append(tile)
+    return replace(member, log=tuple(tiles))
+
+
+def with_membership(
+    members: Sequence[Member], views: Sequence[MemberView], world: World
+) -> tuple[Member, ...]:
+    """The members, compared with the newest configuration that a running member has applied."""
+    configured = {
+        view.id: world.member(view.id).raft.configuration.members for view in views if view.alive
+    }
+    informed = [view for view in views if configured.get(view.id)]
+    if not informed:
+        return tuple(members)
+    newest = max(informed, key=lambda view: view.applied_index)
+    started = []
+    for member in members:
+        if member.paused or member.id in configured[newest.id]:
+            started.append(member)
+        else:
+            started.append(replace(member, membership=_non_member_label(member, newest)))
+    missing = set(configured[newest.id]) - set(world.member_ids)
+    unstarted = (Member(id_, member_name(id_), membership=NOT_STARTED) for id_ in missing)
+    return tuple(sorted([*started, *unstarted], key=lambda member: member.id))
+
+
+def _non_member_label(member: Member, newest: MemberView) -> str:
+    applied = newest.entries(max(1, newest.applied_index - LOOKBACK), newest.applied_index)
+    if any(f"-{member_name(member.id)}" in entry.text.split() for entry in applied):
+        return "removed"
+    return "outside" if member.last_index else "not added"

@@ -1,0 +1,95 @@
+"""The messages in a frame: each has a kind, a short label and a position on its link."""
+
+from __future__ import annotations
+
+from learnetcd.core.raft import messages as raft
+from learnetcd.core.tracing import member_name
+from learnetcd.simulator.formatting import (
+    message_name,
+    message_text,
+    payload_text,
+)
+from learnetcd.simulator.network import Packet
+from learnetcd.stage.labels import clip, entry_text, short_text
+from learnetcd.stage.model import (
+    Message,
+    MessageKind,
+)
+
+MESSAGE_KINDS: dict[type[raft.Message], MessageKind] = {
+    raft.RequestVote: "vote-request",
+    raft.RequestPreVote: "vote-request",
+    raft.RequestVoteReply: "ballot",
+    raft.RequestPreVoteReply: "ballot",
+    raft.AppendEntries: "heartbeat",
+    raft.AppendEntriesReply: "ack",
+    raft.Heartbeat: "heartbeat",
+    raft.HeartbeatReply: "heartbeat-reply",
+    raft.InstallSnapshot: "snapshot",
+}
+
+MESSAGE_LABELS: dict[type[raft.Message], str] = {
+    raft.RequestVote: "vote?",
+    raft.RequestPreVote: "pre-vote?",
+    raft.AppendEntries: "",
+    raft.AppendEntriesReply: "ack",
+    raft.Heartbeat: "",
+    raft.HeartbeatReply: "",
+    raft.InstallSnapshot: "snapshot",
+    raft.TimeoutNow: "take over",
+}
+"""These two tables hold for a message that carries neither entries nor a rejection."""
+
+
+def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
+    """The id of a message between two members."""
+    return f"{sender}-{receiver}-{number}-{copy}"
+
+
+def message_from_packet(packet: Packet, now: int) -> Message:
+    """A message in flight, at the position that it has reached by now."""
+    term = packet.message.term
+    if isinstance(packet.message, raft.AppendEntries) and packet.message.entries:
+        term = packet.message.entries[-1].term
+    progress = (now - packet.sent_at) / max(1, packet.arrives_at - packet.sent_at)
+    return Message(
+        id=message_id(*packet.key),
+        kind=_message_kind(packet.message),
+        sender=packet.sender,
+        receiver=packet.receiver,
+        label=_message_label(packet.message),
+        detail=message_text(packet.message),
+        term=term,
+        position=round(0.35 + 0.35 * min(1.0, max(0.0, progress)), 3),
+        held=packet.held,
+    )
+
+
+def _message_kind(message: raft.Message) -> MessageKind:
+    match message:
+        case raft.RequestVoteReply(granted=False) | raft.RequestPreVoteReply(granted=False):
+            return "crossed-ballot"
+        case raft.AppendEntries() if message.entries:
+            return "entry"
+        case raft.AppendEntriesReply(rejected=True):
+            return "reject"
+        case raft.ForwardProposal() if message.payloads:
+            return "request"
+        case _:
+            return MESSAGE_KINDS.get(type(message), "other")
+
+
+def _message_label(message: raft.Message) -> str:
+    match message:
+        case raft.RequestVoteReply() | raft.RequestPreVoteReply():
+            return member_name(message.sender)
+        case raft.AppendEntries(entries=[entry]):
+            return clip(entry_text(entry))
+        case raft.AppendEntries() if message.entries:
+            return f"{len(message.entries)} entries"
+        case raft.AppendEntriesReply(rejected=True):
+            return "no"
+        case raft.ForwardProposal() if message.payloads:
+            return clip(short_text(payload_text(message.payloads[0])))
+        case _:
+            return MESSAGE_LABELS.get(type(message), message_name(message))
