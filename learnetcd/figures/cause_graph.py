@@ -34,12 +34,12 @@ def draw_cause_graph(causes: Sequence[CauseView]) -> Figure:
         for cause in causes
         if cause.follows in steps
     ]
-    arrows += [
-        Arrow(str(counted), str(cause.step), "counted", dashed=True)
-        for cause in causes
-        for counted in cause.counts
-        if counted in steps
-    ]
+    for cause in causes:
+        arrows += [
+            Arrow(str(counted), str(cause.step), "counted", dashed=True)
+            for counted in cause.counts
+            if counted in steps
+        ]
     last = causes[-1]
     return Graph(
         title=f"What led to step {last.step}",
@@ -55,5 +55,10 @@ def _cause_box(cause: CauseView, is_last: bool) -> Box:
     if len(lines) > MAX_LINES:
         lines = [*lines[: MAX_LINES - 1], lines[MAX_LINES - 1] + " …"]
     head = f"step {cause.step}, {cause.at_ms} ms, {where}"
-    style = "leader" if is_last else "candidate" if cause.follows == 0 else "follower"
-    return Box(str(cause.step), (head, *lines), " ".join(cause.sentences), style, strong=is_last)
+    if is_last:
+        color = "leader"
+    elif cause.follows == 0:
+        color = "candidate"
+    else:
+        color = "follower"
+    return Box(str(cause.step), (head, *lines), " ".join(cause.sentences), color, strong=is_last)

@@ -34,7 +34,7 @@ from learnetcd.figures.symbols import (
     role_label,
     timer_text,
 )
-from learnetcd.session.views import BranchView, ClusterView, LandmarkView, MemberView
+from learnetcd.session.views import BranchView, ClientView, ClusterView, LandmarkView, MemberView
 from learnetcd.text import count, printable
 
 MAX_ENTRIES = 20
@@ -54,7 +54,9 @@ def cluster_map(view: ClusterView, sentences: Sequence[str] = ()) -> Figure:
         shift_down(logs.draw_logs(view), ring.HEIGHT),
         *captions,
     ]
-    height = below + (20 * len(captions) + 10 if captions else 0)
+    height = below
+    if captions:
+        height += 20 * len(captions) + 10
     return Figure(
         picture(ring.WIDTH, height, title_of(view), for_screen_reader(text), *parts), text
     )
@@ -102,25 +104,33 @@ def timeline_picture(
 
 def draw_corner_labels(view: ClusterView) -> Markup:
     """Draw the time and the status of the invariants in the top corners."""
-    warnings = [f"cut {describe_partition(view)}"] if view.cuts else []
-    if view.violated:  # short lines on both sides leave room for the top member
-        warnings += ["VIOLATED:", view.violated_titles[-1]]
-        warnings += [f"and {len(view.violated) - 1} more"] if len(view.violated) > 1 else []
     parts = [draw_text(14, 20, f"t = {format_ms(view.now_ms)}", size=14)]
     parts += [
         draw_text(14, 40 + 18 * index, label, "fault", size=14)
-        for index, label in enumerate(warnings)
+        for index, label in enumerate(_warnings(view))
     ]
     if not view.violated:
         parts.append(
             draw_text(ring.WIDTH - 14, 20, safety_status(view), "commit", at="end", size=14)
         )
-    off = ["off:", *view.broken_rules] if view.broken_rules else []
-    parts += [
-        draw_text(ring.WIDTH - 14, 40 + 16 * index, label, "fault", at="end", size=13)
-        for index, label in enumerate(off)
-    ]
+    if view.broken_rules:
+        parts += [
+            draw_text(ring.WIDTH - 14, 40 + 16 * index, label, "fault", at="end", size=13)
+            for index, label in enumerate(["off:", *view.broken_rules])
+        ]
     return Markup("".join(parts))
+
+
+def _warnings(view: ClusterView) -> list[str]:
+    """Name any partition and violation, in short lines that leave room for the top member."""
+    lines = []
+    if view.cuts:
+        lines.append(f"cut {describe_partition(view)}")
+    if view.violated:
+        lines += ["VIOLATED:", view.violated_titles[-1]]
+    if len(view.violated) > 1:
+        lines.append(f"and {len(view.violated) - 1} more")
+    return lines
 
 
 def unchecked_reason(view: ClusterView) -> str:
@@ -137,8 +147,10 @@ def safety_status(view: ClusterView) -> str:
     """Report how many invariants hold, or the most recent violation."""
     if not view.violated:
         return f"safe {view.safe}/{view.invariants}" if view.is_checked else "not checked"
-    others = len(view.violated) - 1
-    return f"VIOLATED: {view.violated_titles[-1]}" + (f" and {others} more" if others else "")
+    status = f"VIOLATED: {view.violated_titles[-1]}"
+    if len(view.violated) > 1:
+        status += f" and {len(view.violated) - 1} more"
+    return status
 
 
 # --- the same in words ----------------------------------------------------------------------------
@@ -147,15 +159,20 @@ def safety_status(view: ClusterView) -> str:
 def describe_cluster(view: ClusterView) -> list[str]:
     """Describe the figure in text, one line per element."""
     lines = [f"{title_of(view)}, branch {view.branch}, {safety_status(view)}."]
-    lines += [f"Disabled rules: {', '.join(view.broken_rules)}."] if view.broken_rules else []
+    if view.broken_rules:
+        lines.append(f"Disabled rules: {', '.join(view.broken_rules)}.")
     lines += describe_members(view)
     lines += [describe_log(member) for member in view.members]
     lines += describe_messages(view)
-    return lines + [
-        f"c{client.id} {client.text}: {client_response_text(client)}"
-        + (f" (actually: {client.truth})." if client.truth else ".")
-        for client in view.clients
-    ]
+    lines += [_describe_client(client) for client in view.clients]
+    return lines
+
+
+def _describe_client(client: ClientView) -> str:
+    text = f"c{client.id} {client.text}: {client_response_text(client)}"
+    if client.truth:
+        text += f" (actually: {client.truth})"
+    return f"{text}."
 
 
 def describe_members(view: ClusterView) -> list[str]:
@@ -175,27 +192,29 @@ def describe_member(view: MemberView) -> str:
     """For example: S1 ◆ leader, term 2, voted for S1; match S2:3; heartbeat fires in 40 ms."""
     vote = f"voted for {member_name(view.vote)}" if view.vote else "has not voted"
     details = [detail for detail in (role_details(view), timer_text(view)) if detail]
-    summary = f"{view.name} {ROLES[view.role][1]} {role_label(view)}, term {view.term}, {vote}"
+    _, shape = ROLES[view.role]
+    summary = f"{view.name} {shape} {role_label(view)}, term {view.term}, {vote}"
     return f"{'; '.join([summary, *details])}."
 
 
 def describe_log(view: MemberView) -> str:
     """Describe a log: log of S1: 1 x=1 t1 █ applied, 2 y=2 t1 · stored."""
     first = max(1, view.last_index - MAX_ENTRIES + 1)
-    entries = [
-        f"{entry.index} {entry.text} t{entry.term} {MARKS[entry.mark]} {entry.mark.value}"
-        + (", conflicts" if entry.conflicts else "")
-        for entry in view.entries(first, view.last_index)
-    ]
+    entries = []
     if view.first_index > 1:
-        entries.insert(0, f"a snapshot up to {view.first_index - 1}")
+        entries.append(f"a snapshot up to {view.first_index - 1}")
+    for entry in view.entries(first, view.last_index):
+        text = f"{entry.index} {entry.text} t{entry.term} {MARKS[entry.mark]} {entry.mark.value}"
+        if entry.conflicts:
+            text += ", conflicts"
+        entries.append(text)
     return f"{view.name}'s log: {', '.join(entries) or 'no entries'}."
 
 
 def describe_messages(view: ClusterView) -> list[str]:
     """Describe each message: S1 → S2 AppendEntries t2 after 3@2 [z=4] commit 2, in 12 ms."""
-    return [
-        f"{member_name(packet.link[0])} → {member_name(packet.link[1])} {packet.text}, "
-        f"{arrival_text(packet)}."
-        for packet in view.packets
-    ]
+    lines = []
+    for packet in view.packets:
+        sender, receiver = map(member_name, packet.link)
+        lines.append(f"{sender} → {receiver} {packet.text}, {arrival_text(packet)}.")
+    return lines

@@ -37,7 +37,9 @@ LEADING_ZEROS = re.compile(r"(?<=/)0{10,}(?=\d)")
 
 COLUMNS = (("etcdctl", 28), ("the store", 34), ("the log", 28))
 """Each column's heading and its width in characters."""
-MARGIN, LINE, SMALL = 20, 19, 13
+MARGIN = 20
+LINE = 19
+SMALL = 13
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -82,7 +84,9 @@ def run_command(session: Session, typed: str) -> Row:
         response = request.result if request.outcome == "refused" or is_get else ""
     after, last = current_state(session)
     entries = session.view().members[0].entries(log_end + 1, last)
-    summary = f"index {after.etcd_index}{f': {response}' if response else ''}"
+    summary = f"index {after.etcd_index}"
+    if response:
+        summary += f": {response}"
     return Row(
         typed,
         (summary, *describe_key_changes(before, after)),
@@ -94,10 +98,10 @@ def log_text(entries: Sequence[EntryView]) -> str:
     """Describe the new entries by their index range and the contents of the last one."""
     if not entries:
         return "no entry"
-    numbers = " to ".join(
-        str(entries[position].index) for position in sorted({0, len(entries) - 1})
-    )
-    return f"{numbers} {entries[-1].text}"
+    last = entries[-1]
+    if len(entries) == 1:
+        return f"{last.index} {last.text}"
+    return f"{entries[0].index} to {last.index} {last.text}"
 
 
 def current_state(session: Session) -> tuple[KeyspaceView, int]:

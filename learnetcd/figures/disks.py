@@ -24,8 +24,10 @@ from learnetcd.figures.svg import (
 from learnetcd.figures.symbols import ROLES, after_crash_text
 from learnetcd.session.views import ClusterView, MemberView, RecordView
 
-WIDTH, LEFT = 620, 66
-ROW, TOP = 78, 46
+WIDTH = 620
+LEFT = 66
+ROW = 78
+TOP = 46
 VISIBLE_RECORDS = 6
 """How many records are shown per member."""
 
@@ -51,27 +53,33 @@ def disks(view: ClusterView) -> Figure:
 def _records(member: MemberView) -> tuple[list[RecordView], list[RecordView]]:
     """Return the last records, split into synced and unsynced."""
     records = member.records(VISIBLE_RECORDS)
-    return [one for one in records if one.synced], [one for one in records if not one.synced]
+    synced = [record for record in records if record.synced]
+    unsynced = [record for record in records if not record.synced]
+    return synced, unsynced
 
 
 def _describe_disk(member: MemberView) -> str:
-    synced, others = (" | ".join(record.text for record in part) for part in _records(member))
-    records = f"{synced or 'nothing'} || fsync || {others or 'nothing'}"
+    synced, unsynced = _records(member)
+    records = f"{_list_records(synced)} || fsync || {_list_records(unsynced)}"
     return f"{member.name}: {records}; {after_crash_text(member)}."
+
+
+def _list_records(records: list[RecordView]) -> str:
+    return " | ".join(record.text for record in records) or "nothing"
 
 
 def _draw_disk_row(member: MemberView) -> list[Markup]:
     """Draw a member's name, its records and fsync line, and what would survive a crash."""
     _, shape = ROLES[member.role]
     parts = [draw_text(8, 16, f"{shape} {member.name}", member.role.removeprefix("pre-"))]
-    synced, others = _records(member)
+    synced, unsynced = _records(member)
     x: float = LEFT
-    room = (WIDTH - LEFT - 30) / max(1, len(synced) + len(others))
+    room = (WIDTH - LEFT - 30) / max(1, len(synced) + len(unsynced))
     for record in synced:
         x += _draw_record(parts, record, x, room)
     parts.append(line((x + 3, -7), (x + 3, 39), "durable", 4))
     x += 12
-    for record in others:
+    for record in unsynced:
         x += _draw_record(parts, record, x, room)
     text = truncate_to_width(after_crash_text(member), WIDTH - LEFT - 10, 12)
     return [*parts, draw_text(LEFT, 51, text, "dim", size=12)]
@@ -81,8 +89,11 @@ def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float)
     """Add a record at `x`, and return the width that it occupies."""
     text = _short_label(record.text)
     width = min(width_of(text, 13) + 12, room)
-    color, tint, dash = ("durable", 0.12, None) if record.synced else ("dim", 0.03, "4 3")
-    frame = outlined("rect", color, tint, x=x, width=width, height=32, rx=4, stroke_dasharray=dash)
+    bounds = {"x": x, "width": width, "height": 32, "rx": 4}
+    if record.synced:
+        frame = outlined("rect", "durable", 0.12, **bounds)
+    else:
+        frame = outlined("rect", "dim", 0.03, **bounds, stroke_dasharray="4 3")
     label = draw_text(
         x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13
     )

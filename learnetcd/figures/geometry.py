@@ -29,6 +29,10 @@ SMALL = 13
 LANE = 9
 """The distance of a lane from the straight line between two members."""
 
+ASPECT_RATIOS = {3: 1.15, 4: 1.4, 5: 1.35}
+"""The ring's width divided by its height, by the number of members."""
+MAX_ASPECT_RATIO = 1.7
+
 
 def member_positions(view: ClusterView) -> dict[int, Point]:
     """Return the center of each member, arranged clockwise from the top."""
@@ -39,10 +43,10 @@ def member_positions(view: ClusterView) -> dict[int, Point]:
             member.id: (MIDDLE + x, 220) for member, x in zip(view.members, across, strict=True)
         }
     angles = [2 * pi * index / count for index in range(count)]
-    high = (BOTTOM - TOP) / (1 - min(map(cos, angles)))
-    wide = high * {3: 1.15, 4: 1.4}.get(count, 1.35 if count == MAX_LABELED_MEMBERS else 1.7)
+    radius_y = (BOTTOM - TOP) / (1 - min(map(cos, angles)))
+    radius_x = radius_y * ASPECT_RATIOS.get(count, MAX_ASPECT_RATIO)
     return {
-        member.id: (MIDDLE + wide * sin(angle), TOP + high * (1 - cos(angle)))
+        member.id: (MIDDLE + radius_x * sin(angle), TOP + radius_y * (1 - cos(angle)))
         for member, angle in zip(view.members, angles, strict=True)
     }
 
@@ -54,20 +58,33 @@ def member_radius(count: int) -> float:
 
 def interpolate(start: Point, end: Point, part: float) -> Point:
     """Return the point that is a part of the way from `start` to `end`."""
-    return (start[0] + part * (end[0] - start[0]), start[1] + part * (end[1] - start[1]))
+    x1, y1 = start
+    x2, y2 = end
+    return (x1 + part * (x2 - x1), y1 + part * (y2 - y1))
+
+
+def move_along(point: Point, direction: Point, distance: float) -> Point:
+    """Move a point by `distance` along a unit vector."""
+    x, y = point
+    dx, dy = direction
+    return (x + distance * dx, y + distance * dy)
 
 
 def right_normal(start: Point, end: Point) -> Point:
     """Return the unit vector pointing to the right of the direction from `start` to `end`."""
-    across, down = end[0] - start[0], end[1] - start[1]
-    length = hypot(across, down) or 1
-    return (-down / length, across / length)
+    x1, y1 = start
+    x2, y2 = end
+    dx, dy = x2 - x1, y2 - y1
+    length = hypot(dx, dy) or 1
+    return (-dy / length, dx / length)
 
 
 def lane(positions: dict[int, Point], sender: int, receiver: int) -> tuple[Point, Point]:
     """The two ends of a lane, at the edges of the members."""
-    start, end = positions.get(sender, REMOVED_POSITION), positions.get(receiver, REMOVED_POSITION)
+    start = positions.get(sender, REMOVED_POSITION)
+    end = positions.get(receiver, REMOVED_POSITION)
     gap = (member_radius(len(positions)) + 14) / (dist(start, end) or 1)
-    across, down = (LANE * part for part in right_normal(start, end))
-    start, end = (start[0] + across, start[1] + down), (end[0] + across, end[1] + down)
+    right = right_normal(start, end)
+    start = move_along(start, right, LANE)
+    end = move_along(end, right, LANE)
     return interpolate(start, end, gap), interpolate(end, start, gap)

@@ -15,7 +15,7 @@ from textwrap import wrap
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.figures.figure import Figure
-from learnetcd.figures.layout import Layout, Route, layout
+from learnetcd.figures.layout import UNITS_PER_INCH, Layout, Route, layout
 from learnetcd.figures.svg import (
     Markup,
     Point,
@@ -33,7 +33,9 @@ LABEL_FONT_SIZE = 13
 """The font size of arrow labels."""
 
 LINE_HEIGHT = 19
-"""The line height."""
+
+LABEL_COLUMNS = 22
+"""Arrow labels are wrapped at this many characters."""
 
 TITLE_HEIGHT = 44
 """The height reserved for the title."""
@@ -90,19 +92,19 @@ def wrap_text(text: str, columns: int = 26) -> tuple[str, ...]:
 
 
 def generate_dot(graph: Graph) -> Iterable[str]:
-    """Yield the graph in DOT, which measures sizes in inches (72 of our units)."""
+    """Yield the graph in DOT, which measures sizes in inches."""
     yield "digraph {"
     yield f"  label={dot_quote(graph.title)}; labelloc=t; nodesep=0.35; ranksep=0.45;"
     yield "  node [shape=box, style=rounded, fixedsize=true, fontname=Courier, fontsize=15];"
     yield f"  edge [arrowhead=none, fontname=Courier, fontsize={LABEL_FONT_SIZE + 2}];"
     for box in graph.boxes:
         width, height = box_size(box)
-        inches = f"width={width / 72:.2f}, height={height / 72:.2f}"
+        inches = f"width={width / UNITS_PER_INCH:.2f}, height={height / UNITS_PER_INCH:.2f}"
         yield f"  {dot_quote(box.name)} [{inches}, label={dot_quote(*box.lines)}];"
     for arrow in graph.arrows:
         style = ", style=dashed" if arrow.dashed else ""
         ends = f"{dot_quote(arrow.tail)} -> {dot_quote(arrow.head)}"
-        yield f"  {ends} [label={dot_quote(*wrap_text(arrow.label, 22))}{style}];"
+        yield f"  {ends} [label={dot_quote(*wrap_text(arrow.label, LABEL_COLUMNS))}{style}];"
     yield "}"
 
 
@@ -139,25 +141,29 @@ def draw_graph(graph: Graph, placed: Layout) -> str:
 
 
 def _translate(point: Point, left: float) -> Point:
-    return (point[0] + left, point[1] + TITLE_HEIGHT)
+    x, y = point
+    return (x + left, y + TITLE_HEIGHT)
 
 
 def _pop_route(routes: list[Route], arrow: Arrow) -> Route:
     """Remove and return an arrow's route, so that parallel arrows get different routes."""
-    route = next(one for one in routes if (one.tail, one.head) == (arrow.tail, arrow.head))
+    ends = (arrow.tail, arrow.head)
+    route = next(route for route in routes if (route.tail, route.head) == ends)
     routes.remove(route)
     return route
 
 
-def _draw_box(box: Box, centre: Point) -> Markup:
-    (x, y), (width, height) = centre, box_size(box)
+def _draw_box(box: Box, center: Point) -> Markup:
+    x, y = center
+    width, height = box_size(box)
     bounds = {"x": x - width / 2, "y": y - height / 2, "width": width, "height": height, "rx": 9}
     top = y - LINE_HEIGHT * (len(box.lines) - 1) / 2
-    lines = (
-        draw_text(x, top + LINE_HEIGHT * row, text, "ink" if row else box.color, at="middle")
-        for row, text in enumerate(box.lines)
-    )
-    return Markup(opaque_box(box.color, 3 if box.strong else 1.4, "", **bounds) + "".join(lines))
+    edge = 3 if box.strong else 1.4
+    parts = [opaque_box(box.color, edge, "", **bounds)]
+    for row, text in enumerate(box.lines):
+        color = box.color if row == 0 else "ink"
+        parts.append(draw_text(x, top + LINE_HEIGHT * row, text, color, at="middle"))
+    return Markup("".join(parts))
 
 
 def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
@@ -168,7 +174,10 @@ def _draw_arrow(arrow: Arrow, route: Route, left: float) -> Markup:
     dash = "5 4" if arrow.dashed else None
     color = "dim" if arrow.dashed else "ink"
     curve = outlined("path", color, d=path, stroke_width=1.4, stroke_dasharray=dash)
-    _, head = arrowhead(points[-3] if points[-2] == points[-1] else points[-2], points[-1], color)
+    tip = points[-1]
+    # A control point that coincides with the tip gives the arrowhead no direction.
+    control_point = points[-3] if points[-2] == tip else points[-2]
+    _, head = arrowhead(control_point, tip, color)
     return Markup(curve + head + _draw_arrow_label(arrow, route, left))
 
 
@@ -176,7 +185,7 @@ def _draw_arrow_label(arrow: Arrow, route: Route, left: float) -> Markup:
     if not arrow.label or route.label_at is None:
         return Markup()
     x, y = _translate(route.label_at, left)
-    lines = wrap_text(arrow.label, 22)
+    lines = wrap_text(arrow.label, LABEL_COLUMNS)
     pitch = LABEL_FONT_SIZE + 2
     top = y - pitch * (len(lines) - 1) / 2
     labels = (

@@ -33,6 +33,8 @@ from learnetcd.figures.svg import Point
 TIMEOUT_S = 20
 """A generous limit; our graphs take far less time."""
 
+UNITS_PER_INCH = 72
+
 
 def graphviz_missing_error() -> UserError:
     """Return the error to raise when Graphviz isn't installed."""
@@ -92,15 +94,27 @@ def parse_layout(plain: str) -> Layout:
     width = height = 0.0
     for line in plain.replace("\\\n", "").splitlines():  # a backslash continues a long line
         match shlex.split(line):
-            case ["graph", _, across, down]:
-                width, height = 72 * float(across), 72 * float(down)
+            case ["graph", _, width_inches, height_inches]:
+                width = UNITS_PER_INCH * float(width_inches)
+                height = UNITS_PER_INCH * float(height_inches)
             case ["node", name, x, y, *_]:
-                centres[name] = (72 * float(x), height - 72 * float(y))
-            case ["edge", tail, head, count, *rest]:
-                numbers = [72 * float(number) for number in rest[: 2 * int(count)]]
-                points = [(x, height - y) for x, y in zip(numbers[::2], numbers[1::2], strict=True)]
-                label_at = None
-                if len(label := rest[2 * int(count) :]) == 5:  # label, x, y, style, color
-                    label_at = (72 * float(label[1]), height - 72 * float(label[2]))
-                routes.append(Route(tail, head, tuple(points), label_at))
+                centres[name] = _parse_point(x, y, height)
+            case ["edge", *fields]:
+                routes.append(_parse_route(fields, height))
     return Layout(width, height, centres, tuple(routes))
+
+
+def _parse_route(fields: list[str], height: float) -> Route:
+    tail, head, point_count, *rest = fields
+    end = 2 * int(point_count)
+    points = tuple(_parse_point(rest[i], rest[i + 1], height) for i in range(0, end, 2))
+    match rest[end:]:
+        case [_label, x, y, _style, _color]:
+            return Route(tail, head, points, label_at=_parse_point(x, y, height))
+        case _:
+            return Route(tail, head, points, label_at=None)
+
+
+def _parse_point(x: str, y: str, height: float) -> Point:
+    """Convert inches from the bottom left to SVG units from the top left."""
+    return (UNITS_PER_INCH * float(x), height - UNITS_PER_INCH * float(y))

@@ -32,7 +32,10 @@ from learnetcd.figures.svg import (
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView
 
-LEFT, COLUMN, ROW, SMALL = 80, 96, 34, 13
+LEFT = 80
+COLUMN = 96
+ROW = 34
+SMALL = 13
 MIN_COLUMN_WIDTH = 6
 """The minimum column width in the text form, which must fit next to a cluster in the TUI."""
 MAX_EVENTS = 7
@@ -55,13 +58,15 @@ class LockEvent:
 
 def draw_lock_holders(runs: Mapping[str, Session], lock: str) -> Figure:
     """Draw the holders of a lock, from the current step of each run to its end."""
-    found = {title: lock_events(run, lock) for title, run in runs.items()}
-    parts, lines, top = list[Markup](), list[str](), 24.0
-    for title, moments in found.items():
+    events_by_run = {title: lock_events(run, lock) for title, run in runs.items()}
+    parts: list[Markup] = []
+    lines: list[str] = []
+    top = 24.0
+    for title, moments in events_by_run.items():
         parts += draw_run(moments, lock, title, top)
         lines += text_lines(moments, lock, title)
         top += ROW * (len(holder_names(moments)) + 3)
-    width = LEFT + COLUMN * max(map(len, found.values())) + 12
+    width = LEFT + COLUMN * max(map(len, events_by_run.values())) + 12
     parts.append(draw_text(12, top - ROW / 4, " · ".join(LEGEND), "dim", size=SMALL))
     text = "\n".join([*lines, *LEGEND]) + "\n"
     title = f"Who holds the lock {lock}, and who believes they do?"
@@ -75,24 +80,32 @@ def lock_events(run: Session, lock: str) -> list[LockEvent]:
     """Collect the changes to a lock and the responses to its holders' writes."""
     now = run.view()
     answered = {client.id for client in now.clients}
-    found = [LockEvent(now.now_ms, value_of(now, lock))]
+    events = [LockEvent(now.now_ms, value_of(now, lock))]
     for step in range(now.step + 1, now.length + 1):
         view = run.view_at(step)
-        if (holder := value_of(view, lock)) != found[-1].holder:
-            found.append(LockEvent(view.now_ms, holder))
+        holder = value_of(view, lock)
+        if holder != events[-1].holder:
+            events.append(LockEvent(view.now_ms, holder))
         for client in view.clients:
             if client.id not in answered and client.outcome in ("done", "refused"):
                 answered.add(client.id)
-                for key, name in re.findall(r"\bput (\S+)=(\S+)", client.text):
-                    if key != lock and name in holder_names(found):
-                        is_done = value_of(view, key) == name
-                        found.append(LockEvent(view.now_ms, holder, name, key, is_done))
-    if not holder_names(found) or len(found) > MAX_EVENTS:
+                events += _writes_by_holders(view, client.text, lock, holder_names(events))
+    if not holder_names(events) or len(events) > MAX_EVENTS:
         raise UserError(
-            f"The lock {lock} has {len(found)} events and {len(holder_names(found))} holders in "
+            f"The lock {lock} has {len(events)} events and {len(holder_names(events))} holders in "
             f"this run. The figure needs at least one holder and at most {MAX_EVENTS} events."
         )
-    return found
+    return events
+
+
+def _writes_by_holders(
+    view: ClusterView, request: str, lock: str, holders: Sequence[str]
+) -> Iterator[LockEvent]:
+    """Yield an event for each put in a request that writes a holder's name to another key."""
+    for key, writer in re.findall(r"\bput (\S+)=(\S+)", request):
+        if key != lock and writer in holders:
+            succeeded = value_of(view, key) == writer
+            yield LockEvent(view.now_ms, value_of(view, lock), writer, key, succeeded)
 
 
 def value_of(view: ClusterView, key: str) -> str:
@@ -100,7 +113,9 @@ def value_of(view: ClusterView, key: str) -> str:
     member = view.members[0]
     values = {item.path.strip("/"): item.value for item in member.keyspace(MAX_EVENTS).keys}
     newest = {item.key: item.versions[0] for item in member.v3_store(MAX_EVENTS).keys}
-    return newest[key].value if key in newest and newest[key].version else values.get(key, "")
+    if key in newest and newest[key].version:
+        return newest[key].value
+    return values.get(key, "")
 
 
 def holder_names(moments: Sequence[LockEvent]) -> list[str]:
@@ -115,11 +130,17 @@ def holding_states(moments: Sequence[LockEvent], program: str) -> Iterator[str]:
         writes_later = any(event.writer == program for event in moments[index + 1 :])
         if moment.holder == program:
             yield "has"
+        elif had_it and writes_later:
+            yield "believes"
         else:
-            yield "believes" if had_it and writes_later else ""
+            yield ""
 
 
-# --- in letters, and as a picture -----------------------------------------------------------------
+def _has_new_holder(events: Sequence[LockEvent], index: int) -> bool:
+    return index == 0 or events[index - 1].holder != events[index].holder
+
+
+# --- as text, and as a picture --------------------------------------------------------------------
 
 LINES = {"has": "━", "believes": "╌", "": " "}
 LINE_STYLES = {"has": ("commit", 5.0, ""), "believes": ("fault", 3.0, "6 5")}
@@ -138,14 +159,15 @@ def text_lines(moments: Sequence[LockEvent], lock: str, title: str) -> Iterator[
     yield f"{'ms':{width}}" + "".join(f"{event.at_ms:<{width}}" for event in moments).rstrip()
     holder_row = ""
     for index, event in enumerate(moments):
-        is_new = index == 0 or moments[index - 1].holder != event.holder
-        holder_row += f"{event.holder if is_new else '':{'━' if event.holder else ' '}<{width}}"
+        label = event.holder if _has_new_holder(moments, index) else ""
+        fill = LINES["has"] if event.holder else " "
+        holder_row += label.ljust(width, fill)
     yield f"{lock:{width}}{holder_row}".rstrip()
     for program in names:
         row = ""
         for event, state in zip(moments, holding_states(moments, program), strict=True):
-            row += outcome_symbol(event) if event.writer == program else LINES[state]
-            row += LINES[state] * (width - 1)
+            symbol = outcome_symbol(event) if event.writer == program else ""
+            row += symbol.ljust(width, LINES[state])
         keys = ", ".join(event.key for event in moments if event.writer == program)
         yield f"{program:{width}}{row}  {keys}".rstrip()
 
@@ -163,7 +185,7 @@ def draw_run(moments: Sequence[LockEvent], lock: str, title: str, top: float) ->
     for index, (x, event) in enumerate(zip(xs, moments, strict=True)):
         if event.holder:
             yield line((x, top), (x + COLUMN, top), "commit", 16)
-            if index == 0 or moments[index - 1].holder != event.holder:
+            if _has_new_holder(moments, index):
                 yield draw_backed_text(x + 8, top, event.holder, "commit", size=SMALL)
     for row, program in enumerate(holder_names(moments), 1):
         y = top + ROW * row

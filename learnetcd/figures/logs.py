@@ -13,6 +13,8 @@ entries don't shift on every step.
 
 from __future__ import annotations
 
+from math import ceil
+
 from learnetcd.figures.svg import (
     Markup,
     draw_text,
@@ -79,7 +81,7 @@ def first_column(last_index: int, columns: int) -> int:
     """Return the first visible index, which advances by half a window when the log overflows."""
     half = max(1, columns // 2)
     beyond = max(0, last_index - columns)
-    return 1 + -(-beyond // half) * half
+    return 1 + ceil(beyond / half) * half
 
 
 def column_left_edge(column: int) -> float:
@@ -101,7 +103,7 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
         x = column_left_edge(column)
         if entry := entries.get(index):
             cells.append(draw_entry(member, entry, x))
-        elif member.first_index > index <= member.snapshot_index:
+        elif index < member.first_index and index <= member.snapshot_index:
             cells.append(draw_text(x + CELL / 2 - 3, 16, "≡≡≡", "dim", at="middle"))
         else:
             cells.append(
@@ -116,24 +118,20 @@ def draw_row(member: MemberView, columns: range) -> list[Markup]:
 
 def draw_entry(member: MemberView, entry: EntryView, x: float) -> Markup:
     """Draw an entry and its mark in a box, with the term below it."""
-    width, color = CELL - 6, "fault" if entry.conflicts else MARK_COLORS[entry.mark]
-    frame = outlined(
-        "rect", color, 0.28 if entry.mark is Mark.APPLIED else 0.06, width=width, height=32, rx=5,
-        stroke_width=1.4 if entry.mark in (Mark.STORED, Mark.DURABLE) else 3,
-        stroke_dasharray="4 3" if entry.mark is Mark.STORED else None,
-    )  # fmt: skip
-    hatch = [line((x, 32), (x + 16, 0), "fault", 1) for x in (4, 16, 28)] if entry.conflicts else []
+    width = CELL - 6
+    color = "fault" if entry.conflicts else MARK_COLORS[entry.mark]
     label = truncate_to_width(entry.text.strip("()"), width - 15, 13)
     parts = [
-        frame,
-        *hatch,
+        *_draw_entry_box(entry, color, width),
         draw_text((width - 10) / 2, 16, label, at="middle", size=13),
         draw_text(width - 8, 16, MARKS[entry.mark], color, at="middle", size=11),
         draw_text(width / 2, 41, f"t{entry.term}", "dim", at="middle", size=12),
     ]
     if entry.changed:
         parts.append(draw_text(width - 2, 1, "*", "leader", at="middle", size=18))
-    state = f"{entry.mark.value}{', will be removed' if entry.conflicts else ''}"
+    state = entry.mark.value
+    if entry.conflicts:
+        state += ", will be removed"
     return group(
         *parts,
         tip=f"entry {entry.index} at {member.name}: {entry.text}, term {entry.term}, {state}",
@@ -144,32 +142,49 @@ def draw_entry(member: MemberView, entry: EntryView, x: float) -> Markup:
     )
 
 
+def _draw_entry_box(entry: EntryView, color: str, width: float) -> list[Markup]:
+    """Draw a border in the style of the entry's mark, with hatching if the entry conflicts."""
+    tint = 0.28 if entry.mark is Mark.APPLIED else 0.06
+    edge = 1.4 if entry.mark in (Mark.STORED, Mark.DURABLE) else 3
+    dash = "4 3" if entry.mark is Mark.STORED else None
+    border = outlined(
+        "rect", color, tint, width=width, height=32, rx=5, stroke_width=edge, stroke_dasharray=dash
+    )
+    if not entry.conflicts:
+        return [border]
+    hatching = [line((x, 32), (x + 16, 0), "fault", 1) for x in (4, 16, 28)]
+    return [border, *hatching]
+
+
 def draw_commit_line(member: MemberView, columns: range) -> Markup:
     """Underline the committed entries, and label the line with the commit index."""
+    if not member.last_index:
+        return Markup()
     star = "*" if "commit_index" in member.changed else ""
     label = f"{star}committed {member.commit_index or 'nothing'}"
     if member.applied_index != member.commit_index:
         label += f", applied {member.applied_index}"
     count = min(member.commit_index - columns[0] + 1, len(columns))
     color = "leader" if star else "dim"
-    if not member.last_index:
-        return Markup()
     if count <= 0:
         return draw_text(LEFT, 57, label, color, size=11)
     end = column_left_edge(count) - 6
     width = width_of(label, 11)
-    at = end + 8 if end + width + 12 < WIDTH else max(LEFT, end - width - 8)
+    if end + width + 12 < WIDTH:  # the label fits next to the line
+        x, y = end + 8, 54
+    else:
+        x, y = max(LEFT, end - width - 8), 64
     rule = line((LEFT, 54), (end, 54), "commit", 2)
     corner = line((end, 49), (end, 54), "commit", 2)
-    y = 54 if at > end else 64
     return group(
-        rule, corner, draw_text(at, y, label, color, size=11), data_id=f"commit-{member.id}"
+        rule, corner, draw_text(x, y, label, color, size=11), data_id=f"commit-{member.id}"
     )
 
 
 def draw_legend() -> list[Markup]:
     """Draw the legend for the four marks and the hatching."""
-    parts, x = [], LEFT
+    parts = []
+    x = LEFT
     for mark, color in MARK_COLORS.items():
         label = f"{MARKS[mark]} {mark.value}"
         parts.append(draw_text(x, 10, label, color, size=12))

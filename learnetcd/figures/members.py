@@ -37,6 +37,14 @@ from learnetcd.figures.symbols import (
 )
 from learnetcd.session.views import ClusterView, MemberView
 
+LINE_HEIGHT = 15
+
+NARROW_TAG = 30
+"""The width of a tag that has room for a vote, but not for the voter's name."""
+
+VOTE_COLORS = {True: "candidate", False: "ink", None: "dim"}
+"""The colors of a granted, a rejected and a pending vote."""
+
 
 def draw_members(view: ClusterView, positions: dict[int, Point], selected: int) -> Markup:
     """Draw all members."""
@@ -54,15 +62,19 @@ class MemberShape:
     def __init__(
         self, view: MemberView, positions: dict[int, Point], longest: int, *, is_selected: bool
     ) -> None:
-        self.view, self.at, self.longest = view, positions[view.id], longest
+        self.view = view
+        self.at = positions[view.id]
+        self.longest = longest
+        """The longest timeout of any member, in ms, which is drawn as a full circle."""
         self.is_selected = is_selected
         self.count = len(positions)
         self.radius = member_radius(self.count)
-        self.is_above = self.at[1] < (TOP + BOTTOM) / 2 and self.count > 2
+        _, y = self.at
+        self.is_above = y < (TOP + BOTTOM) / 2 and self.count > 2
 
     def draw(self) -> Markup:
         """Draw the member; later elements cover earlier ones."""
-        view, at = self.view, self.at
+        view = self.view
         background = filled("circle", "paper", r=self.radius + 11)
         parts = [
             background,
@@ -72,12 +84,14 @@ class MemberShape:
             self.draw_vote_tag(),
             self.draw_side_labels(),
         ]
-        parts += [self.draw_selection_marker()] if self.is_selected else []
-        parts += [self.tally()] if view.votes else []
+        if self.is_selected:
+            parts.append(self.draw_selection_marker())
+        if view.votes:
+            parts.append(self.tally())
         return group(
             *parts,
             tip=f"{view.name}, {role_label(view)}, term {view.term}",
-            transform=f"translate({points_text(at)})",
+            transform=f"translate({points_text(self.at)})",
             data_id=f"member-{view.id}",
             data_target=f"member {view.id}",
             class_="member",
@@ -94,23 +108,25 @@ class MemberShape:
 
     def body(self) -> Markup:
         """Draw the circle, which is thick for a leader and dotted for a member that is down."""
-        edge, dash = 4 if self.view.role == "leader" else 2, None if self.view.alive else "3 5"
+        edge = 4 if self.view.role == "leader" else 2
+        dash = None if self.view.alive else "3 5"
         return outlined(
             "circle", self.color, 0.1, r=self.radius, stroke_width=edge, stroke_dasharray=dash
         )
 
     def name(self) -> Markup:
         """Draw the role symbol, name and term, and the role's name if there is room."""
-        view, (_, shape) = self.view, ROLES[self.view.role]
+        view = self.view
+        _, shape = ROLES[view.role]
         is_small = self.count > MAX_LABELED_MEMBERS
-        bold = draw_text(
-            0, -12 if is_small else -16, f"{shape} {view.name}", self.color, at="middle", size=17
-        )
+        name_y = -12 if is_small else -16
+        term_y = 7 if is_small else 20
+        name = draw_text(0, name_y, f"{shape} {view.name}", self.color, at="middle", size=17)
         term = f"{self.change_marker('term')}term {view.term}"
         role = f"{self.change_marker('role')}{role_label(view)}"
         parts = [
-            element("g", bold, font_weight="bold"),
-            draw_text(0, 7 if is_small else 20, term, at="middle", size=SMALL),
+            element("g", name, font_weight="bold"),
+            draw_text(0, term_y, term, at="middle", size=SMALL),
         ]
         if not is_small:
             parts.append(draw_text(0, 3, role, self.color, at="middle", size=SMALL))
@@ -123,16 +139,24 @@ class MemberShape:
 
     def timer(self) -> Markup:
         """Draw the time until the timer fires as an arc, clockwise from the top."""
-        view, radius = self.view, self.radius + 7
+        view = self.view
+        radius = self.radius + 7
         track = outlined("circle", "rule", r=radius)
         if view.timer is None:
             return track
-        part = min(1.0, view.timer.fires_in_ms / max(1, self.longest))
+        remaining = min(1.0, view.timer.fires_in_ms / max(1, self.longest))
+        color = "leader" if view.timer.kind == "heartbeat" else "candidate"
         arc = outlined(
-            "circle", "leader" if view.timer.kind == "heartbeat" else "candidate", r=radius,
-            transform="rotate(-90)", stroke_width=6, pathLength=100, stroke_dasharray="100 100",
-            stroke_dashoffset=100 * (1 - part), data_id=f"timer-{view.id}",
-        )  # fmt: skip
+            "circle",
+            color,
+            r=radius,
+            transform="rotate(-90)",
+            stroke_width=6,
+            pathLength=100,
+            stroke_dasharray="100 100",
+            stroke_dashoffset=100 * (1 - remaining),
+            data_id=f"timer-{view.id}",
+        )
         return group(track, arc, tip=timer_text(view), data_target=f"timer {view.id}")
 
     def draw_vote_tag(self) -> Markup:
@@ -147,31 +171,51 @@ class MemberShape:
 
     def draw_side_labels(self) -> Markup:
         """Draw the votes or leader, and the timer: above the upper members, below the others."""
-        view, is_short = self.view, self.count >= MAX_LABELED_MEMBERS
-        status = votes_text(view) if view.votes else role_details(view)
-        lines = [(status, "follower"), (timer_text(view, short=is_short), "dim")]
-        if self.count > MAX_LABELED_MEMBERS and not view.votes:
-            del lines[0]
+        labels = self._side_labels()
+        if self.is_above:
+            top = -self.radius - 22 - LINE_HEIGHT * (len(labels) - 1)
+        else:
+            top = self.radius + 22
+        lines = [
+            draw_text(0, top + LINE_HEIGHT * row, text, color, at="middle", size=SMALL)
+            for row, (text, color) in enumerate(labels)
+        ]
+        return Markup("".join(lines))
+
+    def _side_labels(self) -> list[tuple[str, str]]:
+        """Return the text and the color of each line."""
+        view = self.view
+        is_short = self.count >= MAX_LABELED_MEMBERS
         if not view.alive:
-            lines = [(CRASHED if not is_short else "crashed", "fault")]
-        first = -self.radius - 22 - 15 * (len(lines) - 1) if self.is_above else self.radius + 22
-        return Markup("".join(
-            draw_text(0, first + 15 * index, text, color, at="middle", size=SMALL)
-            for index, (text, color) in enumerate(lines)
-        ))  # fmt: skip
+            text = "crashed" if is_short else CRASHED
+            return [(text, "fault")]
+        labels = []
+        if view.votes:
+            labels.append((votes_text(view), "follower"))
+        elif self.count <= MAX_LABELED_MEMBERS:
+            labels.append((role_details(view), "follower"))
+        labels.append((timer_text(view, short=is_short), "dim"))
+        return labels
 
     def tally(self) -> Markup:
         """Draw a tag for each voter: granted, rejected or pending."""
         votes = self.view.votes
-        width = 48 if len(votes) <= 3 else 43 if self.count <= MAX_LABELED_MEMBERS else 30
+        width = self._tally_tag_width()
         y = -self.radius - 56 if self.is_above else self.radius + 56
         tags = []
         for index, (voter, vote) in enumerate(votes):
             x = width * (index + 0.5 - len(votes) / 2)
-            color = "candidate" if vote else "dim" if vote is None else "ink"
-            text = f"{member_name(voter)} {VOTES[vote]}" if width > 30 else VOTES[vote]
-            tags += draw_tag(x, y, width - 4, text, color, dash="2 3" if vote is None else "")
+            text = VOTES[vote]
+            if width > NARROW_TAG:
+                text = f"{member_name(voter)} {text}"
+            dash = "2 3" if vote is None else ""
+            tags += draw_tag(x, y, width - 4, text, VOTE_COLORS[vote], dash=dash)
         return group(*tags, data_target=f"vote {self.view.id}")
+
+    def _tally_tag_width(self) -> int:
+        if len(self.view.votes) <= 3:
+            return 48
+        return 43 if self.count <= MAX_LABELED_MEMBERS else NARROW_TAG
 
 
 def draw_tag(

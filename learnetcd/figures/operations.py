@@ -55,7 +55,10 @@ CONTEXT_OPERATIONS = 8
 POINT_GAP = 0.6
 """The preferred gap between linearization points, as a fraction of the gap between events."""
 
-WIDTH, MARGIN, ROW, TOP = 520, 20, 48, 66
+WIDTH = 520
+MARGIN = 20
+ROW = 48
+TOP = 66
 COLUMNS = 60
 """How many small characters fit on one line of the figure."""
 
@@ -76,17 +79,18 @@ class Chart:
     def __init__(
         self, key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
     ) -> None:
-        self.key, self.verdict = key, verdict
+        self.key = key
+        self.verdict = verdict
         self.visible = select_operations(history, verdict)
         self.hidden = len(history) - len(self.visible)
-        names = {id(operation) for operation in self.visible}
+        visible_ids = {id(operation) for operation in self.visible}
         self.values = dict(self._linearized_values())
-        self.order = [operation for operation in verdict.order if id(operation) in names]
+        self.order = [operation for operation in verdict.order if id(operation) in visible_ids]
         self.numbers = {id(operation): position for position, operation in enumerate(self.order, 1)}
         moments = sorted(self._calls_and_returns())
         self.slots = {moment: slot for slot, moment in enumerate(moments)}
         is_open = any(operation.returned is None for operation in self.visible)
-        self.last_slot = len(moments) - (0 if is_open else 1)
+        self.last_slot = len(moments) if is_open else len(moments) - 1
         self.linearization_points = self._place_linearization_points()
 
     def _calls_and_returns(self) -> Iterator[tuple[float, bool, int]]:
@@ -100,9 +104,9 @@ class Chart:
         """Yield the key's value after each operation in the linearization."""
         value: Value = None
         for operation in self.verdict.order:
-            left = apply_operation(value, operation)
-            assert not isinstance(left, Impossible), "the order explains its responses"
-            value = left
+            result = apply_operation(value, operation)
+            assert not isinstance(result, Impossible), "the order explains its responses"
+            value = result
             yield id(operation), value
 
     def _place_linearization_points(self) -> dict[int, float]:
@@ -114,12 +118,13 @@ class Chart:
         ends = [float(self.last_slot)]
         for operation in reversed(self.order):
             ends.append(min(ends[-1], self.return_slot(operation)))
-        at = 0.0
+        slot = 0.0
         points: dict[int, float] = {}
         for operation, latest in zip(self.order, reversed(ends[1:]), strict=True):
-            at = max(at, self.call_slot(operation))
-            at += min(POINT_GAP, (latest - at) / (len(self.order) - len(points) + 1))
-            points[id(operation)] = at
+            slot = max(slot, self.call_slot(operation))
+            unplaced = len(self.order) - len(points)
+            slot += min(POINT_GAP, (latest - slot) / (unplaced + 1))
+            points[id(operation)] = slot
         return points
 
     def call_slot(self, one: Operation) -> int:
@@ -164,24 +169,32 @@ class Chart:
     def _draw_operation_bar(self, operation: Operation) -> Markup:
         """Draw an operation's label and, below it, its bar and outcome."""
         y = TOP + ROW * self.row_of(operation) + 30
-        start, end = self.x(self.call_slot(operation)), self.x(self.return_slot(operation))
-        is_stuck, is_open = operation is self.verdict.stuck, operation.returned is None
-        color = "fault" if is_stuck else "ink" if id(operation) in self.numbers else "dim"
+        start = self.x(self.call_slot(operation))
+        end = self.x(self.return_slot(operation))
+        is_open = operation.returned is None
+        color = self._bar_color(operation)
+        dash = "5 4" if is_open else ""
         ends = [line((start, y - 7), (start, y + 7), color, 2)]
         if is_open:
             ends.append(polygon([(end + 8, y), (end - 2, y - 5), (end - 2, y + 5)], color))
         else:
             ends.append(line((end, y - 7), (end, y + 7), color, 2))
         text = describe_operation(operation)
-        x, anchor = (end, "end") if start > WIDTH / 2 else (start, "start")
+        anchor = "end" if start > WIDTH / 2 else "start"
+        x = end if anchor == "end" else start
         return group(
             draw_text(x, y - 21, text, color, at=anchor, size=13),
-            line((start, y), (end, y), color, 3, "5 4" if is_open else ""),
+            line((start, y), (end, y), color, 3, dash),
             *ends,
             self._draw_linearization_marker(operation, y),
             tip=f"{text}, {times_of(operation)}",
             data_operation=operation.client,
         )
+
+    def _bar_color(self, operation: Operation) -> str:
+        if operation is self.verdict.stuck:
+            return "fault"
+        return "ink" if id(operation) in self.numbers else "dim"
 
     def _draw_linearization_marker(self, operation: Operation, y: float) -> Markup:
         """Draw a numbered dot at the linearization point, or a cross if there can't be one."""
@@ -206,15 +219,15 @@ class Chart:
         """Summarize the operations that are not shown."""
         if not self.hidden:
             return "requests and responses in time order, from left to right"
-        first = next(
-            (operation for operation in self.verdict.order if id(operation) in self.numbers), None
-        )
-        position = self.verdict.order.index(first) if first is not None else 0
-        held = self.values[id(self.verdict.order[position - 1])] if position else None
-        return (
-            f"{self.hidden} earlier operations are not shown; after them the key "
-            f"{describe_key_state(held)}"
-        )
+        position = self.verdict.order.index(self.order[0]) if self.order else 0
+        state = describe_key_state(self._value_after(position))
+        return f"{self.hidden} earlier operations are not shown; after them the key {state}"
+
+    def _value_after(self, count: int) -> Value:
+        """Return the key's value after the first `count` operations of the linearization."""
+        if count == 0:
+            return None
+        return self.values[id(self.verdict.order[count - 1])]
 
     def verdict_lines(self) -> tuple[str, ...]:
         """The conclusion in words."""
@@ -229,10 +242,10 @@ class Chart:
             case Linearizable.NOT_LINEARIZABLE:
                 stuck = self.verdict.stuck
                 assert stuck is not None, "a search that failed says where"
-                held = self.values[id(self.verdict.order[-1])] if self.verdict.order else None
+                value = self._value_after(len(self.verdict.order))
                 text = (
                     f"✕ {describe_operation(stuck)} fits nowhere. After the others the key "
-                    f"{describe_key_state(held)}, and no other order explains more of the "
+                    f"{describe_key_state(value)}, and no other order explains more of the "
                     "responses."
                 )
         return (text,)
@@ -242,9 +255,9 @@ class Chart:
         yield self.title()
         yield f"  {self.hidden_summary()}"
         for operation in self.order:
-            left = describe_key_state(self.values[id(operation)])
-            what = f"{describe_operation(operation)}, {times_of(operation)}"
-            yield f"  {self.numbers[id(operation)]:>3}  {what}; then it {left}"
+            state = describe_key_state(self.values[id(operation)])
+            text = f"{describe_operation(operation)}, {times_of(operation)}"
+            yield f"  {self.numbers[id(operation)]:>3}  {text}; then it {state}"
         for operation in self.visible:
             if operation is self.verdict.stuck:
                 yield f"    ✕  {describe_operation(operation)}, {times_of(operation)}: fits nowhere"
@@ -283,9 +296,9 @@ def describe_operation(one: Operation) -> str:
     """Describe an operation, including its client and response."""
     text = f"{one.client} {request_text(one.asked)}"
     if one.told is None:
-        return (
-            text if one.client == "expiry" or one.returned is not None else (f"{text}: no response")
-        )
+        if one.client == "expiry" or one.returned is not None:
+            return text
+        return f"{text}: no response"
     if one.asked.method is Method.GET:
         return f"{text}: {found_text(one.told.found)}"
     return text if one.told.done else f"{text}: rejected"
@@ -305,4 +318,6 @@ def describe_key_state(value: Value) -> str:
 
 def times_of(one: Operation) -> str:
     """Describe an operation's call and return times."""
-    return f"from {one.called:g} to {'?' if one.returned is None else f'{one.returned:g}'}"
+    if one.returned is None:
+        return f"from {one.called:g} to ?"
+    return f"from {one.called:g} to {one.returned:g}"

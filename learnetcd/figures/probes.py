@@ -32,7 +32,10 @@ from learnetcd.figures.svg import (
 )
 from learnetcd.session.session import Session
 
-LEFT, CELL, ROW, STAIR = 60, 38, 36, 24
+LEFT = 60
+CELL = 38
+ROW = 36
+STAIR = 24
 MAX_COLUMNS = 20
 """The longest log that remains readable."""
 
@@ -50,29 +53,29 @@ def draw_probes(runs: Mapping[str, Session], leader: int, follower: int) -> Figu
             f"A log of {columns} entries is too long to draw; the limit is {MAX_COLUMNS}."
         )
     names = " and ".join(map(member_name, logs))
-    summaries = [describe_probes(title, found, follower) for title, found in guesses.items()]
-    return Figure(
-        draw_figure(
-            logs, guesses, columns, f"Where do the logs of {names} match?", "\n".join(summaries)
-        ),
-        "\n".join([*text_lines(logs, guesses, columns), *summaries]) + "\n",
-    )
+    summaries = [describe_probes(title, indexes, follower) for title, indexes in guesses.items()]
+    title = f"Where do the logs of {names} match?"
+    svg = draw_figure(logs, guesses, columns, title, "\n".join(summaries))
+    lines = text_lines(logs, guesses, columns) + summaries
+    return Figure(svg, "\n".join(lines) + "\n")
 
 
 def probe_indexes(run: Session, leader: int, follower: int) -> tuple[int, ...]:
     """Return the previous index of each probe; the follower accepted the last one."""
-    found: list[int] = []
+    indexes: list[int] = []
     now = run.view()
     for step in range(now.step, now.length + 1):
         members = {member.id: member for member in run.view_at(step).members}
         peers = {peer.member: peer for peer in members[leader].peers}
         if follower not in peers:
             continue
-        if peers[follower].mode != "probe":
-            if found:
-                return tuple(found)
-        elif not found or peers[follower].next_index - 1 != found[-1]:
-            found.append(peers[follower].next_index - 1)
+        progress = peers[follower]
+        if progress.mode == "probe":
+            previous_index = progress.next_index - 1
+            if not indexes or previous_index != indexes[-1]:
+                indexes.append(previous_index)
+        elif indexes:
+            return tuple(indexes)
     raise UserError(
         f"In this run, {member_name(leader)} never finds where {member_name(follower)}'s log "
         "matches its own."
@@ -89,12 +92,11 @@ def describe_probes(title: str, guesses: Sequence[int], follower: int) -> str:
     """Describe the guesses in one run."""
     *rejected, agreed = guesses
     name = member_name(follower)
-    taken = f"{name} accepts the entries after {agreed}"
+    success = f"{name} accepts the entries after {agreed}"
     if not rejected:
-        return f"{title}: {taken} on the first attempt."
-    return (
-        f"{title}: {name} rejects the entries after {', '.join(map(str, rejected))}. Then {taken}."
-    )
+        return f"{title}: {success} on the first attempt."
+    indexes = ", ".join(map(str, rejected))
+    return f"{title}: {name} rejects the entries after {indexes}. Then {success}."
 
 
 def text_lines(
@@ -104,11 +106,10 @@ def text_lines(
     lines = ["index".ljust(8) + "".join(f"{index:3}" for index in range(1, columns + 1))]
     for member, terms in logs.items():
         lines.append(member_name(member).ljust(8) + "".join(f"{term:3}" for term in terms))
-    for title, found in guesses.items():
+    for title, indexes in guesses.items():
         lines.append(title)
-        lines += [
-            " " * (7 + 3 * index) + response_symbol(found, at) for at, index in enumerate(found)
-        ]
+        for attempt, index in enumerate(indexes):
+            lines.append(response_symbol(indexes, attempt).rjust(8 + 3 * index))
     return lines
 
 
@@ -134,16 +135,16 @@ def draw_figure(
         for index in range(1, columns + 1)
     ]
     y = 46.0
-    (_, leaders), _ = logs.items()
+    leader_terms, _ = logs.values()
     for member, terms in logs.items():
         inside.append(draw_text(12, y, member_name(member)))
-        inside += [cell(index, y, terms, leaders) for index in range(1, len(terms) + 1)]
+        inside += [cell(index, y, terms, leader_terms) for index in range(1, len(terms) + 1)]
         y += ROW
-    for name, found in guesses.items():
+    for name, indexes in guesses.items():
         y += 10
         inside.append(draw_text(12, y, name, "dim", size=13))
-        inside += staircase(found, y + STAIR)
-        y += STAIR * (len(found) + 1)
+        inside += staircase(indexes, y + STAIR)
+        y += STAIR * (len(indexes) + 1)
     return picture(LEFT + CELL * columns + 16, y, title, told, *inside)
 
 
@@ -155,24 +156,27 @@ def column_center(index: int) -> float:
 def cell(index: int, y: float, terms: Terms, leaders: Terms) -> Markup:
     """Draw an entry as its term, hatched if the leader's entry is different or missing."""
     differs = terms[:index] != leaders[:index]
-    x, color = column_center(index) - 16, "fault" if differs else "ink"
+    x = column_center(index) - 16
+    color = "fault" if differs else "ink"
     frame = outlined("rect", color, x=x, y=y - 14, width=32, height=28, rx=4)
-    hatch = [line((x + at, y + 14), (x + at + 12, y - 14), "fault") for at in (2, 10, 18)]
     label = draw_text(column_center(index), y, f"{terms[index - 1]}", color, at="middle")
-    return Markup("".join([frame, *([group(*hatch, opacity=0.4)] if differs else []), label]))
+    if not differs:
+        return Markup(frame + label)
+    hatching = [line((x + dx, y + 14), (x + dx + 12, y - 14), "fault") for dx in (2, 10, 18)]
+    return Markup(frame + group(*hatching, opacity=0.4) + label)
 
 
 def staircase(guesses: Sequence[int], top: float) -> list[Markup]:
     """Draw a symbol for each guess, with lines connecting consecutive guesses."""
-    points = [(column_center(index), top + STAIR * at) for at, index in enumerate(guesses)]
+    points = [(column_center(index), top + STAIR * row) for row, index in enumerate(guesses)]
     parts: list[Markup] = []
     for (right, above), (left, below) in pairwise(points):
         parts += [
             line((right - 8, above), (left, above), "dim"),
             line((left, above), (left, below - 9), "dim"),
         ]
-    for at, (x, y) in enumerate(points):
-        symbol = response_symbol(guesses, at)
+    for row, (x, y) in enumerate(points):
+        symbol = response_symbol(guesses, row)
         color = "durable" if symbol == "✓" else "ink"
         parts.append(draw_text(x, y, symbol, color, at="middle", size=18))
     return parts

@@ -33,7 +33,8 @@ MAX_SETS = 10
 """Five members have ten majorities. Seven have 35, whose 595 pairs are too many to read."""
 
 CELL_WIDTH, CELL_HEIGHT = 50, 30
-EDGE, TOP = 70, 92
+EDGE = 70
+TOP = 92
 
 Set = tuple[int, ...]
 
@@ -43,7 +44,7 @@ def quorum_overlap(voters: Iterable[int], needed: int | None = None) -> Figure:
     members = tuple(sorted(voters))
     needed = majority(len(members)) if needed is None else needed
     sets = list(combinations(members, needed))
-    if not len(members) >= 2 or len(sets) > MAX_SETS:
+    if len(members) < 2 or len(sets) > MAX_SETS:
         raise UserError(
             f"{len(sets)} sets of {needed} out of {len(members)} members do not make a readable "
             "table. Use 2 to 5 members."
@@ -52,13 +53,7 @@ def quorum_overlap(voters: Iterable[int], needed: int | None = None) -> Figure:
         f"Every pair of sets of {needed} out of {len(members)} members, and the members they share"
     )
     pairs = list(combinations(sets, 2))
-    disjoint = sum(not intersection(quorum, other) for quorum, other in pairs)
-    verdict = (
-        f"{disjoint} of {len(pairs)} pairs share no member, so two groups could make conflicting "
-        "decisions."
-        if disjoint
-        else "Every pair shares a member, which carries the first group's decision to the second."
-    )
+    verdict = _verdict(pairs)
     return Figure(
         svg=_draw_table(sets, title, verdict),
         text="\n".join((title, *map(_format_pair, pairs), verdict)) + "\n",
@@ -70,12 +65,20 @@ def intersection(one: Set, other: Set) -> Set:
     return tuple(member for member in one if member in other)
 
 
+def _verdict(pairs: list[tuple[Set, Set]]) -> str:
+    disjoint = [pair for pair in pairs if not intersection(*pair)]
+    if disjoint:
+        return (
+            f"{len(disjoint)} of {len(pairs)} pairs share no member, so two groups could make "
+            "conflicting decisions."
+        )
+    return "Every pair shares a member, which carries the first group's decision to the second."
+
+
 def _format_pair(pair: tuple[Set, Set]) -> str:
     quorum, other = pair
-    return (
-        f"  {_format_member_names(quorum)} and {_format_member_names(other)} share "
-        f"{_format_member_names(intersection(quorum, other)) or 'NO MEMBER'}"
-    )
+    shared = _format_member_names(intersection(quorum, other)) or "NO MEMBER"
+    return f"  {_format_member_names(quorum)} and {_format_member_names(other)} share {shared}"
 
 
 def _format_member_names(members: Set) -> str:
@@ -87,7 +90,8 @@ def _format_member_numbers(members: Set) -> str:
 
 
 def _draw_table(sets: list[Set], title: str, verdict: str) -> str:
-    width = max(EDGE + CELL_WIDTH * len(sets) + 24, 420)
+    right = EDGE + CELL_WIDTH * len(sets)
+    width = max(right + 24, 420)
     height = TOP + CELL_HEIGHT * len(sets) + 70
     inside: list[Markup] = [draw_text(16, 22, "Which members do two quorums share?")]
     inside += [draw_text(16, 46, f"sets of {len(sets[0])} members", "dim", size=13)]
@@ -96,12 +100,11 @@ def _draw_table(sets: list[Set], title: str, verdict: str) -> str:
         inside += [
             draw_text(x, TOP - 18, _format_member_numbers(members), at="middle"),
             draw_text(EDGE - 14, y, _format_member_numbers(members), at="end"),
-            line((EDGE, y + CELL_HEIGHT / 2), (_cell_center(0, len(sets) - 1)[0] + 25, y + 15)),
+            line((EDGE, y + CELL_HEIGHT / 2), (right, y + CELL_HEIGHT / 2)),
         ]
     for row, column in combinations(range(len(sets)), 2):
         inside.append(_draw_cell(row, column, intersection(sets[row], sets[column])))
-    first, _, rest = verdict.partition(", ")
-    for number, label in enumerate(filter(None, (first, rest))):
+    for number, label in enumerate(verdict.split(", ", maxsplit=1)):
         inside.append(draw_text(16, height - 40 + 20 * number, label, "dim", size=13))
     return picture(width, height, title, verdict, *inside)
 
@@ -115,10 +118,8 @@ def _draw_cell(row: int, column: int, members: Set) -> Markup:
     x, y = _cell_center(row, column)
     if not members:
         return draw_text(x, y, "✕", "fault", at="middle", size=18)
-    label = draw_text(
-        x, y, _format_member_numbers(members), "leader" if len(members) == 1 else "ink", at="middle"
-    )
+    numbers = _format_member_numbers(members)
     if len(members) > 1:
-        return label
+        return draw_text(x, y, numbers, at="middle")
     ring = outlined("circle", "leader", cx=x, cy=y, r=12)
-    return Markup(ring + label)
+    return Markup(ring + draw_text(x, y, numbers, "leader", at="middle"))

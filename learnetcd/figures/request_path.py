@@ -1,12 +1,12 @@
 """The request path: which components of which members handled a request, in order.
 
                S1                  S2                  S3
-    HTTP       1 is asked
-               8 answers
+    HTTP       1 receives it
+               8 responds
     Store      7 applies it        9 applies it        9 applies it
     Raft       2 appends it        4 stores it         4 stores it
                6 commits it
-    WAL        3 is synced         5 is synced         5 is synced
+    WAL        3 syncs it          5 syncs it          5 syncs it
 
 Each number is a stage. Members that do the same thing at the same time share a stage, and a
 component without a number wasn't involved in the request.
@@ -16,7 +16,9 @@ Left out: watches, and all log entries other than the request's own.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
+from itertools import product
 
 from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.clients import LocalReadAnswered, RequestAnswered, RequestReceived
@@ -81,11 +83,11 @@ class RequestStage:
 def request_stages(session: Session, request: int, last: int) -> tuple[RequestStage, ...]:
     """Return the stages of a client's request, up to step `last`."""
     moments: dict[tuple[int, str, str], int] = {}
-    found = []
+    stages = []
     for at_ms, member, part, action, entry in _trace_request(session.recording(), request, last):
         number = moments.setdefault((at_ms, part, action), len(moments) + 1)
-        found.append(RequestStage(number, member, part, action, at_ms, entry))
-    return tuple(found)
+        stages.append(RequestStage(number, member, part, action, at_ms, entry))
+    return tuple(stages)
 
 
 def _trace_request(
@@ -128,7 +130,10 @@ def _stages_of_event(event: TraceEvent, request: int, index: int) -> Iterator[tu
 
 # --- the picture ----------------------------------------------------------------------------------
 
-LEFT, TOP, COLUMN, LINE = 70, 78, 168, 22
+LEFT = 70
+TOP = 78
+COLUMN = 168
+LINE = 22
 
 
 def request_path(session: Session, request: int, last: int) -> Figure:
@@ -138,35 +143,38 @@ def request_path(session: Session, request: int, last: int) -> Figure:
     if client is None:
         raise UserError(f"There is no request c{request} at this point in the run.")
     title = f"The path of c{request}: {client.text}"
-    found = request_stages(session, request, last)
+    stages = request_stages(session, request, last)
     members = [member.id for member in view.members]
-    lines = [title]
-    for number in sorted({stage.number for stage in found}):
-        here = [stage for stage in found if stage.number == number]
-        names = " ".join(member_name(stage.member) for stage in here)
-        lines.append(f"  {number}  {names:{3 * len(members)}} {here[0].part:6} {here[0].action}")
+    text = "\n".join([title, *_describe_path(members, stages)]) + "\n"
+    return Figure(_draw_path(title, text, members, stages), text)
+
+
+def _describe_path(members: list[int], stages: tuple[RequestStage, ...]) -> Iterator[str]:
+    """Yield a line for each stage, and one for the components that did nothing."""
+    for number in sorted({stage.number for stage in stages}):
+        parallel = [stage for stage in stages if stage.number == number]
+        names = " ".join(member_name(stage.member) for stage in parallel)
+        first = parallel[0]
+        yield f"  {number}  {names:{3 * len(members)}} {first.part:6} {first.action}"
+    involved = {(stage.member, stage.part) for stage in stages}
     idle = [
         f"{member_name(member)} {part}"
-        for member in members
-        for part in PARTS
-        if not any((stage.member, stage.part) == (member, part) for stage in found)
+        for member, part in product(members, PARTS)
+        if (member, part) not in involved
     ]
-    lines.append(f"Not involved: {', '.join(idle) or 'none'}.")
-    text = "\n".join(lines) + "\n"
-    return Figure(_draw_path(title, text, members, found), text)
+    yield f"Not involved: {', '.join(idle) or 'none'}."
 
 
-def _draw_path(title: str, text: str, members: list[int], found: tuple[RequestStage, ...]) -> str:
-    cells = {
-        (member, part): [stage for stage in found if (stage.member, stage.part) == (member, part)]
-        for member in members
-        for part in PARTS
-    }
-    inside, y = [draw_text(16, 22, title)], float(TOP)
+def _draw_path(title: str, text: str, members: list[int], stages: tuple[RequestStage, ...]) -> str:
+    cells: dict[tuple[int, str], list[RequestStage]] = defaultdict(list)
+    for stage in stages:
+        cells[stage.member, stage.part].append(stage)
+    inside = [draw_text(16, 22, title)]
     inside += [
         draw_text(LEFT + COLUMN * (index + 0.5) - 6, TOP - 22, member_name(member), at="middle")
         for index, member in enumerate(members)
     ]
+    y = float(TOP)
     for part in PARTS:
         height = LINE * max(1, *(len(cells[member, part]) for member in members)) + 12
         inside.append(draw_text(16, y + height / 2, part, "dim"))

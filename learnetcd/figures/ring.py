@@ -23,6 +23,7 @@ from learnetcd.figures.geometry import (
     WIDTH,
     interpolate,
     member_positions,
+    move_along,
     right_normal,
 )
 from learnetcd.figures.members import draw_members
@@ -30,6 +31,12 @@ from learnetcd.figures.svg import Markup, Point, draw_text, group, line
 from learnetcd.session.views import ClusterView
 
 __all__ = ["HEIGHT", "WIDTH", "ring"]
+
+WALL_REACH = 17
+"""How far a wall extends from the center of a link, across a lane that is cut."""
+
+WALL_GAP = 2
+"""How far short of the center it stops if the other lane is open."""
 
 
 def ring(view: ClusterView, chosen: int = 0) -> Markup:
@@ -47,20 +54,27 @@ def draw_links(view: ClusterView, positions: dict[int, Point]) -> Markup:
     """Draw each link, with a wall if it is partitioned, or half a wall if only in one direction."""
     parts = []
     for (a, start), (b, end) in combinations(sorted(positions.items()), 2):
-        there, back = (a, b) in view.cuts, (b, a) in view.cuts
-        parts.append(line(start, end, "rule", 1, "2 5" if there or back else ""))
-        if there or back:
-            parts.append(draw_partition_wall(start, end, -17 if back else 2, 17 if there else -2))
+        is_cut_forward = (a, b) in view.cuts
+        is_cut_backward = (b, a) in view.cuts
+        if is_cut_forward or is_cut_backward:
+            first = -WALL_REACH if is_cut_backward else WALL_GAP
+            last = WALL_REACH if is_cut_forward else -WALL_GAP
+            parts.append(line(start, end, "rule", dash="2 5"))
+            parts.append(draw_partition_wall(start, end, first, last))
+        else:
+            parts.append(line(start, end, "rule"))
     return Markup("".join(parts))
 
 
 def draw_partition_wall(start: Point, end: Point, first: float, last: float) -> Markup:
     """Draw a bar and a cross at the middle of a link, between offsets `first` and `last`."""
-    middle, right = interpolate(start, end, 0.5), right_normal(start, end)
-    ends = [(middle[0] + side * right[0], middle[1] + side * right[1]) for side in (first, last)]
-    at = interpolate(ends[0], ends[1], 0.5)
+    middle = interpolate(start, end, 0.5)
+    right = right_normal(start, end)
+    wall_start = move_along(middle, right, first)
+    wall_end = move_along(middle, right, last)
+    x, y = interpolate(wall_start, wall_end, 0.5)
     return group(
-        line(ends[0], ends[1], "fault", 5),
-        draw_text(at[0] + 12, at[1] - 12, "✕", "fault", at="middle"),
+        line(wall_start, wall_end, "fault", 5),
+        draw_text(x + 12, y - 12, "✕", "fault", at="middle"),
         tip="the link is cut",
     )

@@ -41,7 +41,8 @@ def draw_role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = Fa
 
 def _build_role_box(role: str, cluster: ClusterView | None) -> Box:
     """Build the box for a role, listing the members in it."""
-    members = [m for m in cluster.members if m.role == role] if cluster else []
+    members = [member for member in cluster.members if member.role == role] if cluster else []
     names = " ".join(f"{member.name}:t{member.term}" for member in members)
     color = "candidate" if role == PRE_CANDIDATE else role
-    return Box(role, (role, names) if names else (role,), color=color, strong=bool(members))
+    lines = (role, names) if names else (role,)
+    return Box(role, lines, color=color, strong=bool(members))

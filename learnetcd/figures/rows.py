@@ -28,6 +28,9 @@ CELLS = {
 }
 """The character that draws a member's line in each role."""
 
+LANE_WIDTH = 5
+"""The number of characters for each member, whose line is in the middle."""
+
 
 class TextDiagram:
     """The visible events of a span, step by step."""
@@ -54,7 +57,7 @@ class TextDiagram:
     def text_lines(self) -> Iterable[str]:
         """A heading, a line for each row, and the messages still in flight at the end."""
         yield self.title()
-        names = "".join(f"{member_name(member):^5}" for member in self.span.members)
+        names = "".join(f"{member_name(member):^{LANE_WIDTH}}" for member in self.span.members)
         yield f"{'step':>6} {'ms':>7}  {names}".rstrip()
         for step in self.steps:
             text = "; ".join(self._step_sentences(step.step))
@@ -69,30 +72,39 @@ class TextDiagram:
                 sentence += ", lost"
             yield sentence
         for marker in self.markers[step]:
-            yield f"{member_name(marker.member)}: {marker.text}" if marker.member else marker.text
+            if marker.member:
+                yield f"{member_name(marker.member)}: {marker.text}"
+            else:
+                yield marker.text
         for label, messages in groupby(self.sent[step], key=lambda message: message.label):
             to = ", ".join(member_name(message.link[1]) for message in messages)
             yield f"sends {label} to {to}"
 
     def _draw_step_cells(self, step: int) -> str:
         """Draw each member's line after a step, along with any arrow that ends in that step."""
-        members = self.span.members
-        row = [" "] * 5 * len(members)
-        now = {
-            stretch.member: stretch for stretch in self.span.stretches if stretch.first_step <= step
-        }
-        changed = {stretch.member for stretch in self.span.stretches if stretch.first_step == step}
-        for column, member in enumerate(members):
-            role = now[member].role if member in now else "down"
-            row[5 * column + 2] = role[0].upper() if member in changed else CELLS[role]
+        stretches = [stretch for stretch in self.span.stretches if stretch.first_step <= step]
+        roles = {stretch.member: stretch.role for stretch in stretches}
+        changed = {stretch.member for stretch in stretches if stretch.first_step == step}
+        row = [" "] * LANE_WIDTH * len(self.span.members)
+        for member in self.span.members:
+            role = roles.get(member, "down")
+            row[self._column_of(member)] = role[0].upper() if member in changed else CELLS[role]
         for message in self.ended[step]:
-            sender, receiver = (5 * members.index(end) + 2 for end in message.link)
-            low, high = sorted((sender, receiver))
-            for column in range(low + 1, high):
-                row[column] = "─"
-            head = "✕" if message.fate == "lost" else "▶" if sender < receiver else "◀"
-            row[receiver + (-1 if sender < receiver else 1)] = head
-        return "".join(row).rstrip().ljust(5 * len(members))
+            self._draw_arrow(row, message)
+        return "".join(row)
+
+    def _draw_arrow(self, row: list[str], message: MessageView) -> None:
+        sender, receiver = map(self._column_of, message.link)
+        for column in range(min(sender, receiver) + 1, max(sender, receiver)):
+            row[column] = "─"
+        is_lost = message.fate == "lost"
+        if sender < receiver:
+            row[receiver - 1] = "✕" if is_lost else "▶"
+        else:
+            row[receiver + 1] = "✕" if is_lost else "◀"
+
+    def _column_of(self, member: int) -> int:
+        return LANE_WIDTH * self.span.members.index(member) + LANE_WIDTH // 2
 
 
 def link_text(message: MessageView) -> str:

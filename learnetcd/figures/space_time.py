@@ -23,6 +23,7 @@ from itertools import groupby
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.figure import Figure
+from learnetcd.figures.geometry import interpolate
 from learnetcd.figures.rows import TextDiagram, link_text
 from learnetcd.figures.svg import (
     Markup,
@@ -47,16 +48,35 @@ MAX_ROWS = 400
 """The maximum number of rows that remains readable."""
 
 # Sizes, in units of the picture.
-AXIS, EDGE = 62, 70
-"""The width of the time axis on the left, and its distance from the first member's line."""
-ROW, PILL = 44, 22
-MAX_GAP, MIN_GAP = 190, 132
-MS, MAX_ROW_DISTANCE = 2, 5 * ROW
-"""On the real axis, the height of one millisecond and the maximum distance between rows."""
+AXIS = 62
+"""The width of the time axis on the left."""
+EDGE = 70
+"""The distance from the axis to the first member's line."""
+ROW = 44
+PILL = 22
+"""The height of a marker in a stack of markers."""
+MIN_GAP = 132
+MAX_GAP = 190
+"""The limits of the distance between two members' lines."""
+MS = 2
+"""The height of one millisecond on the real axis."""
+MAX_ROW_DISTANCE = 5 * ROW
 SMALL = 13
 
 FAINT_MESSAGES = frozenset({"heartbeat", "heartbeat response"})
 """Messages that are drawn faintly: they only show that a member is alive."""
+
+LANES = {
+    "leader": ("leader", 5, ""),
+    "candidate": ("candidate", 3, "6 4"),
+    "pre-candidate": ("candidate", 2, "3 4"),
+    "follower": ("rule", 2, ""),
+    "paused": ("down", 2, "2 6"),
+    "down": ("paper", 2, ""),
+}
+"""The color, width and dash pattern of each role's line."""
+
+LEGEND = "F follower, C candidate, L leader; t2: term 2"
 
 
 def space_time(span: SpanView, axis: str = "logical") -> Figure:
@@ -69,31 +89,32 @@ def space_time(span: SpanView, axis: str = "logical") -> Figure:
             f"{len(rows.steps)} rows are too many for one diagram; the limit is {MAX_ROWS}. "
             f"Choose a shorter range than steps {span.first} to {span.last}."
         )
-    return Figure(
-        svg=Diagram(rows, axis).svg(), text="\n".join(map(printable, rows.text_lines())) + "\n"
-    )
+    text = "\n".join(map(printable, rows.text_lines())) + "\n"
+    return Figure(svg=Diagram(rows, axis).svg(), text=text)
 
 
 class Diagram:
     """The horizontal positions of the members and the vertical positions of the rows."""
 
     def __init__(self, rows: TextDiagram, axis: str) -> None:
-        self.span, self.rows = rows.span, rows
+        self.span = rows.span
+        self.rows = rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
         self.gap = max(MIN_GAP, min(MAX_GAP, gap))
         self._place_rows(axis)
 
     def _place_rows(self, axis: str) -> None:
-        y, at_ms = 2.6 * ROW, self.span.began_ms
+        y = 2.6 * ROW
+        at_ms = self.span.began_ms
         self.top = y - ROW / 2
         self.y: dict[int, float] = {}
         self.shortened_pauses: list[float] = []
         """The y coordinates at which a long pause is shortened."""
         for number, step in enumerate(self.rows.steps):
             if axis == "real" and number:
-                silence = MS * (step.at_ms - at_ms)
-                y += max(0, min(MAX_ROW_DISTANCE, silence) - ROW)
-                if silence > MAX_ROW_DISTANCE:
+                pause = MS * (step.at_ms - at_ms)
+                y += max(0, min(MAX_ROW_DISTANCE, pause) - ROW)
+                if pause > MAX_ROW_DISTANCE:
                     self.shortened_pauses.append(y - MAX_ROW_DISTANCE / 2)
             self.y[step.step] = y
             y += ROW + PILL * max(0, self._tallest_stack(step.step) - 1)
@@ -155,14 +176,16 @@ class Diagram:
 
     def _draw_member_line(self, stretch: StretchView) -> Markup:
         """A member's line for one role and term."""
-        later = (
+        later_tops = (
             self.y_of(other.first_step)
             for other in self.span.stretches
             if other.member == stretch.member and other.first_step > stretch.first_step
         )
-        x, top, bottom = self.x(stretch.member), self.y_of(stretch.first_step), self.bottom
+        x = self.x(stretch.member)
+        top = self.y_of(stretch.first_step)
+        bottom = next(later_tops, self.bottom)
         color, width, dash = LANES[stretch.role]
-        return line((x, top), (x, next(later, bottom)), color, width, dash)
+        return line((x, top), (x, bottom), color, width, dash)
 
     def y_of(self, step: int) -> float:
         """Return a step's y coordinate; steps before the span are at the top."""
@@ -170,10 +193,12 @@ class Diagram:
 
     def _draw_message(self, message: MessageView) -> Markup:
         """Draw a message from the step in which it was sent to the one in which it ended."""
-        start, end = self._start(message), self._end(message)
+        start = self._start(message)
+        end = self._end(message)
         if message.fate == "delivered":
             color = "dim" if message.label in FAINT_MESSAGES else "ink"
-            shape = arrow(start, end, color, 1.6, "2 3" if message.copy_number else "")
+            dash = "2 3" if message.copy_number else ""
+            shape = arrow(start, end, color, 1.6, dash)
         elif message.fate == "lost":
             cross = draw_text(*end, "✕", "fault", at="middle", size=20)
             shape = Markup(line(start, end, "fault", 1.6, "5 4") + cross)
@@ -183,15 +208,17 @@ class Diagram:
         return group(shape, tip=text, data_message=name_of(message))
 
     def _start(self, message: MessageView) -> Point:
-        return (self.x(message.link[0]), self.y_of(message.sent_step))
+        sender, _ = message.link
+        return (self.x(sender), self.y_of(message.sent_step))
 
     def _end(self, message: MessageView) -> Point:
         """Return where a message's line ends: at the receiver, or short of it if undelivered."""
-        x, y = self.x(message.link[1]), self.y.get(message.ended_step, self.bottom)
+        _, receiver = message.link
+        x = self.x(receiver)
+        y = self.y.get(message.ended_step, self.bottom)
         if message.fate == "delivered":
             return (x + self._sender_side(message) * self._marker_half_width(message), y)
-        from_x, from_y = self._start(message)
-        return (from_x + 0.75 * (x - from_x), from_y + 0.75 * (y - from_y))
+        return interpolate(self._start(message), (x, y), 0.75)
 
     def _sender_side(self, message: MessageView) -> int:
         """Return the side that a message comes from: -1 for left, 1 for right."""
@@ -200,11 +227,11 @@ class Diagram:
 
     def _marker_half_width(self, message: MessageView) -> float:
         """Return half the width of the marker at which a message ends, or 0 if there is none."""
-        markers = self.rows.markers[message.ended_step]
-        receiver_marker = next(
-            (marker for marker in markers if marker.member == message.link[1]), None
-        )
-        return pill_width(receiver_marker) / 2 if receiver_marker else 0
+        _, receiver = message.link
+        for marker in self.rows.markers[message.ended_step]:
+            if marker.member == receiver:
+                return pill_width(marker) / 2
+        return 0
 
     def _draw_label(self, message: MessageView) -> Markup:
         """Draw a message's label below its end, on the sender's side."""
@@ -215,10 +242,9 @@ class Diagram:
         if message.fate == "lost":
             return draw_backed_text(x, y + 0.36 * ROW, text, "fault", "middle", SMALL)
         side = self._sender_side(message)
-        x += side * (4 if self._marker_half_width(message) else 12)
-        return draw_backed_text(
-            x, y + 0.34 * ROW, text, "ink", "start" if side > 0 else "end", SMALL
-        )
+        padding = 4 if self._marker_half_width(message) else 12
+        anchor = "start" if side > 0 else "end"
+        return draw_backed_text(x + side * padding, y + 0.34 * ROW, text, "ink", anchor, SMALL)
 
     def _draw_markers(self) -> Iterable[Markup]:
         for step in self.rows.steps:
@@ -227,16 +253,27 @@ class Diagram:
                 draw = self._draw_member_marker if member else self._draw_cluster_marker
                 for number, marker in enumerate(stack):
                     yield draw(marker, self.y[step.step] + number * PILL)
-            involved = {m.link[1] for m in self.rows.ended[step.step] if m.fate == "delivered"}
-            involved |= {message.link[0] for message in self.rows.sent[step.step]}
-            for member in sorted(involved - {marker.member for marker in markers}):
-                x, y = self.x(member), self.y[step.step]
-                yield filled("circle", "ink", cx=x, cy=y, r=4)
+            marked = {marker.member for marker in markers}
+            for member in sorted(self._senders_and_receivers(step.step) - marked):
+                yield filled("circle", "ink", cx=self.x(member), cy=self.y[step.step], r=4)
+
+    def _senders_and_receivers(self, step: int) -> set[int]:
+        members = set()
+        for message in self.rows.sent[step]:
+            sender, _ = message.link
+            members.add(sender)
+        for message in self.rows.ended[step]:
+            if message.fate == "delivered":
+                _, receiver = message.link
+                members.add(receiver)
+        return members
 
     def _draw_member_marker(self, marker: MarkerView, y: float) -> Markup:
         """Draw a marker on its member's line."""
-        x, color = self.x(marker.member), marker_color(marker)
-        width, text = pill_width(marker), pill_text(marker)
+        x = self.x(marker.member)
+        color = marker_color(marker)
+        width = pill_width(marker)
+        text = pill_text(marker)
         box = opaque_box(color, x=x - width / 2, y=y - 10, width=width, height=20, rx=10)
         return group(box, draw_text(x, y, text, color, at="middle", size=SMALL), tip=marker.text)
 
@@ -245,19 +282,6 @@ class Diagram:
         color = marker_color(marker)
         across = line((AXIS + 12, y), (self.width - 16, y), color, 1.6, "8 5")
         return Markup(across + draw_backed_text(AXIS + 18, y - 11, marker.text, color, size=SMALL))
-
-
-LANES = {
-    "leader": ("leader", 5, ""),
-    "candidate": ("candidate", 3, "6 4"),
-    "pre-candidate": ("candidate", 2, "3 4"),
-    "follower": ("rule", 2, ""),
-    "paused": ("down", 2, "2 6"),
-    "down": ("paper", 2, ""),
-}
-"""The color, width and dash pattern of each role's line."""
-
-LEGEND = "F follower, C candidate, L leader; t2: term 2"
 
 
 def pill_text(sign: MarkerView) -> str:

@@ -49,6 +49,9 @@ SIZE = 15
 
 FONT = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace"
 
+HEAD = 9
+"""The length of an arrowhead."""
+
 Point = tuple[float, float]
 
 
@@ -71,10 +74,14 @@ def element(name: str, /, *inside: str, **attributes: str | float | None) -> Mar
             if value is not None
         ]
     )
-    body = "".join([child if isinstance(child, Markup) else escape_text(child) for child in inside])
-    return Markup(
-        f"<{name}{attribute_text}>{body}</{name}>" if body else f"<{name}{attribute_text}/>"
-    )
+    body = "".join(map(_escape_unless_markup, inside))
+    if not body:
+        return Markup(f"<{name}{attribute_text}/>")
+    return Markup(f"<{name}{attribute_text}>{body}</{name}>")
+
+
+def _escape_unless_markup(child: str) -> str:
+    return child if isinstance(child, Markup) else escape_text(child)
 
 
 @cache
@@ -86,11 +93,10 @@ def attribute_name(key: str) -> str:
 @lru_cache(maxsize=10_000)  # figures reuse the same few thousand values
 def value_text(value: str | float) -> str:
     """Format an attribute value: escape strings, and round numbers to one decimal place."""
-    return (
-        escape_text(value)
-        if isinstance(value, str)
-        else f"{round(value, 1) + 0.0:.1f}".removesuffix(".0")
-    )
+    if isinstance(value, str):
+        return escape_text(value)
+    rounded = round(value, 1) + 0.0  # adding zero turns -0.0 into 0.0
+    return f"{rounded:.1f}".removesuffix(".0")
 
 
 UNPRINTABLE = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
@@ -134,8 +140,16 @@ def filled(shape: str, look: str, **attributes: str | float | None) -> Markup:
 
 def outlined(shape: str, look: str, tint: float = 0, **attributes: str | float | None) -> Markup:
     """Draw an outline, whose inside has the same color at an opacity of `tint`."""
-    paint = {"stroke": "currentColor", "fill": "currentColor" if tint else "none"}
-    return element(shape, class_=look, fill_opacity=tint or None, **paint, **attributes)
+    if not tint:
+        return element(shape, class_=look, stroke="currentColor", fill="none", **attributes)
+    return element(
+        shape,
+        class_=look,
+        fill_opacity=tint,
+        stroke="currentColor",
+        fill="currentColor",
+        **attributes,
+    )
 
 
 def line(start: Point, end: Point, look: str = "rule", width: float = 1, dash: str = "") -> Markup:
@@ -154,11 +168,13 @@ def arrow(
 
 def arrowhead(start: Point, end: Point, look: str) -> tuple[Point, Markup]:
     """Return the point at which an arrow's shaft ends, and its head."""
-    across, down = end[0] - start[0], end[1] - start[1]
-    length = hypot(across, down) or 1
-    across, down = HEAD * across / length, HEAD * down / length
-    x, y = end[0] - across, end[1] - down
-    corners = end, (x - down / 2, y + across / 2), (x + down / 2, y - across / 2)
+    x1, y1 = start
+    x2, y2 = end
+    length = hypot(x2 - x1, y2 - y1) or 1
+    dx = HEAD * (x2 - x1) / length
+    dy = HEAD * (y2 - y1) / length
+    x, y = x2 - dx, y2 - dy
+    corners = [end, (x - dy / 2, y + dx / 2), (x + dy / 2, y - dx / 2)]
     return (x, y), polygon(corners, look)
 
 
@@ -178,10 +194,6 @@ def points_text(*points: Point) -> str:
     return " ".join(f"{value_text(x)},{value_text(y)}" for x, y in points)
 
 
-HEAD = 9
-"""The length of an arrow head."""
-
-
 def draw_backed_text(
     x: float, y: float, said: str, look: str = "ink", at: str = "start", size: float = SIZE
 ) -> Markup:
@@ -195,7 +207,8 @@ def draw_backed_text(
 
 def group(*inside: str, tip: str = "", **attributes: str | float | None) -> Markup:
     """Group elements, with an optional tooltip."""
-    return element("g", element("title", tip) if tip else Markup(), *inside, **attributes)
+    title = element("title", tip) if tip else Markup()
+    return element("g", title, *inside, **attributes)
 
 
 def shift_down(part: Markup, down: float) -> Markup:
@@ -235,15 +248,14 @@ def picture(
 
 def style_sheet() -> str:
     """Return the CSS for the named colors, scoped to the image by a class prefix."""
-
-    def css_rules(variant: int) -> str:
-        return "".join(
-            f".learnetcd-figure .{name},.learnetcd-figure.{name}{{color:{colours[variant]}}}"
-            for name, colours in COLOURS.items()
-        )
-
+    light = "".join(_color_rule(name, color.light) for name, color in COLOURS.items())
+    dark = "".join(_color_rule(name, color.dark) for name, color in COLOURS.items())
     shape = ".learnetcd-figure{max-width:100%;height:auto}.learnetcd-figure text{fill:currentColor}"
-    return f"{shape}{css_rules(0)}@media (prefers-color-scheme:dark){{{css_rules(1)}}}"
+    return f"{shape}{light}@media (prefers-color-scheme:dark){{{dark}}}"
+
+
+def _color_rule(name: str, color: str) -> str:
+    return f".learnetcd-figure .{name},.learnetcd-figure.{name}{{color:{color}}}"
 
 
 STYLE = element("style", Markup(style_sheet()))

@@ -145,7 +145,9 @@ def client_response_text(client: ClientView) -> str:
 
 def with_citation(narration: Narration) -> str:
     """`S2 voted for S1 in term 1. [Raft §5.2]`."""
-    return narration.text + (f" [{narration.citation}]" if narration.citation else "")
+    if not narration.citation:
+        return narration.text
+    return f"{narration.text} [{narration.citation}]"
 
 
 def without_asides(narrations: Sequence[Narration]) -> list[Narration]:

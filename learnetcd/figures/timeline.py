@@ -59,12 +59,7 @@ def timeline(
     scale = Scale(max([view.length, *(branch.length for branch in lanes)]))
     rows = {branch.name: 18 + ROW * index for index, branch in enumerate(lanes)}
     parts = [draw_branch(branch, rows, scale, view.step) for branch in lanes]
-    strength = list(LANDMARKS)
-    strongest: dict[float, LandmarkView] = {}
-    drawable = [mark for mark in landmarks if mark.kind in LANDMARKS]
-    for mark in sorted(drawable, key=lambda mark: strength.index(mark.kind)):
-        strongest[scale.at(mark.step)] = mark
-    parts += [draw_landmark(x, mark) for x, mark in strongest.items()]
+    parts += [draw_landmark(x, mark) for x, mark in _place_landmarks(landmarks, scale).items()]
     parts += [
         draw_click_target(step, scale) for step in range(0, view.length + 1, scale.steps_per_target)
     ]
@@ -75,6 +70,14 @@ def timeline(
         data_id="here",
     )
     return Markup("".join(parts) + here)
+
+
+def _place_landmarks(landmarks: Sequence[LandmarkView], scale: Scale) -> dict[float, LandmarkView]:
+    """Map x coordinates to landmarks. Within a step, the kind listed last in `LANDMARKS` wins."""
+    kinds = list(LANDMARKS)
+    drawable = [mark for mark in landmarks if mark.kind in kinds]
+    drawable.sort(key=lambda mark: kinds.index(mark.kind))
+    return {scale.at(mark.step): mark for mark in drawable}
 
 
 class Scale:
@@ -97,19 +100,23 @@ def draw_branch(
     branch: BranchView, rows: dict[str, int], scale: Scale, current_step: int
 ) -> Markup:
     """Draw a branch from its fork point; the current branch is solid up to the current step."""
-    y, start, end = rows[branch.name], scale.at(branch.parts_at), scale.at(branch.length)
+    y = rows[branch.name]
+    start = scale.at(branch.parts_at)
+    end = scale.at(branch.length)
     if branch.current:
-        behind = line((LEFT, y), (scale.at(current_step), y), "ink", 2)
-        return Markup(
-            behind + line((scale.at(current_step), y), (max(end, LEFT + 1), y), "dim", 2, "3 4")
-        )
-    from_ours = rows.get(branch.parent, rows[next(iter(rows))])
-    name = f"┬ {branch.name}"
-    at_right = end + 6 if end < RIGHT - 150 else start
+        cursor = (scale.at(current_step), y)
+        past = line((LEFT, y), cursor, "ink", 2)
+        future = line(cursor, (max(end, LEFT + 1), y), "dim", 2, "3 4")
+        return Markup(past + future)
+    parent_y = rows.get(branch.parent, next(iter(rows.values())))
+    if end < RIGHT - 150:  # the name fits after the line
+        name_x, name_y = end + 6, y
+    else:
+        name_x, name_y = start, y - 7
     return group(
-        line((start, from_ours), (start, y), "rule", 1.5),
+        line((start, parent_y), (start, y), "rule", 1.5),
         line((start, y), (end, y), "dim", 1.5),
-        draw_text(at_right, y - (0 if at_right > end else 7), name, "durable", size=11),
+        draw_text(name_x, name_y, f"┬ {branch.name}", "durable", size=11),
         tip=f"branch {branch.name}: {branch.length} steps",
         data_target=f"branch {branch.name}",
     )

@@ -67,10 +67,11 @@ class BoardAnimationBuilder(KeyframeAnimation):
             if old and old.markup == sprite.markup:
                 continue
             is_learned = sprite.depth == Level.ROW or part in cursors
-            ms = times.get(part, ends if is_learned else stored)
-            if (is_learned and not old and part in self._layouts[number].rows) or (
-                sprite.depth in (Level.GROUP, Level.AXIS, Level.ARROW) and part not in times
-            ):
+            default_ms = ends if is_learned else stored
+            ms = times.get(part, default_ms)
+            is_new_row = is_learned and not old and part in self._layouts[number].rows
+            is_scenery = sprite.depth in (Level.GROUP, Level.AXIS, Level.ARROW)
+            if is_new_row or (is_scenery and part not in times):
                 ms = begins - FADE_MS  # the scenery is ready before anything travels
             if old:
                 self._fade(old, ms, self.tracks[old][-1].at, 0)

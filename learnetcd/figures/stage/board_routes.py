@@ -130,7 +130,8 @@ def place_labels(board: Board, layout: BoardLayout, routes: Sequence[Route]) -> 
     for marker in board.markers:
         if marker.label:
             has_tiles = any(tile.row == marker.row for tile in board.tiles)
-            y = layout.rows[marker.row].y + (TILE_HEIGHT if has_tiles else 28) / 2 + 11
+            row_height = TILE_HEIGHT if has_tiles else 28
+            y = layout.rows[marker.row].y + row_height / 2 + 11
             box = Box(marker_x(marker, layout), y, text_width(marker.label, is_code=False) + 6, 16)
             place_label(marker.id, list(_horizontal_candidates(box)))
     for arrow, points in routes:

@@ -56,8 +56,17 @@ def in_focus(markup: Markup, element: str, subjects: Collection[str]) -> Markup:
 def _recede_tag(tag: re.Match[str]) -> str:
     def recede_color(paint: re.Match[str]) -> str:
         attribute, color = paint.groups()
-        table = AREAS if attribute == "fill" and tag[1] in ("rect", "circle") else OUTLINES
-        faint = table[color].light if color in table else "none" if color in TERMS else color
-        return f'{attribute}="{DIM if tag[1] == "text" else faint}"'
+        return f'{attribute}="{_receded_color(tag[1], attribute, color)}"'
 
-    return re.sub(r'(fill|stroke)="(#\w+)"', recede_color, tag[0]).replace(' font-weight="700"', "")
+    receded = re.sub(r'(fill|stroke)="(#\w+)"', recede_color, tag[0])
+    return receded.replace(' font-weight="700"', "")
+
+
+def _receded_color(shape: str, attribute: str, color: str) -> str:
+    if shape == "text":
+        return DIM
+    is_area = attribute == "fill" and shape in ("rect", "circle")
+    table = AREAS if is_area else OUTLINES
+    if color in table:
+        return table[color].light
+    return "none" if color in TERMS else color

@@ -64,14 +64,19 @@ class KeyframeAnimation:
     def _show_caption(self, beat: Beat, layout: Layout | BoardLayout, ends: float) -> None:
         """Show the caption from the start of its beat until there has been time to read it."""
         sprite = Sprite(Layer.CAPTION, caption(beat.caption, layout, 19)[0])
-        self._fade(sprite, self.now and self.now + FADE_MS, sprite.at, 1)
+        appears_ms = self.now + FADE_MS if self.now else 0  # the first caption does not fade in
+        self._fade(sprite, appears_ms, sprite.at, 1)
         self.now = ends + LAND_MS + READING_MS + READING_MS_PER_WORD * len(beat.caption.split())
         self._fade(sprite, self.now, sprite.at, 0)
         self.last_caption = sprite
 
     def _fade(self, sprite: Sprite, ms: float, at: Box, opacity: int) -> None:
-        keys = [Keyframe(ms, at, 1 - opacity), Keyframe(ms + FADE_MS, at, opacity)]
-        self.tracks[sprite] += keys if ms else [Keyframe(0, at, opacity)]
+        track = self.tracks[sprite]
+        if ms:
+            track.append(Keyframe(ms, at, 1 - opacity))
+            track.append(Keyframe(ms + FADE_MS, at, opacity))
+        else:
+            track.append(Keyframe(0, at, opacity))
 
 
 def keyframe_css(key: Keyframe) -> str:

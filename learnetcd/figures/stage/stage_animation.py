@@ -105,13 +105,17 @@ def animate_beats(
     style = (
         f"@media(prefers-reduced-motion:no-preference){{.still{{display:none}}"
         f".film{{display:inline}}{rules}}}"
-        + ("" if light else f"@media(prefers-color-scheme:dark){{{dark}}}")
     )
+    if not light:
+        style += f"@media(prefers-color-scheme:dark){{{dark}}}"
     return image(
-        layout.width, layout.height + 68, " ".join(beat.caption for beat in beats),
-        element("style", Markup(style)), element("g", *still, class_="still"),
+        layout.width,
+        layout.height + 68,
+        " ".join(beat.caption for beat in beats),
+        element("style", Markup(style)),
+        element("g", *still, class_="still"),
         element("g", *shapes, class_="film", display="none"),
-    )  # fmt: skip
+    )
 
 
 class AnimationBuilder(KeyframeAnimation):
@@ -224,7 +228,10 @@ class AnimationBuilder(KeyframeAnimation):
         for member, left in timers(beat.after, self.longest_ms).items():
             ms = arrivals.get(member, begins) + self._pause_at_majority(beat, member)
             lengths = self.arcs[member]
-            lengths += [(ms, lengths[-1][1] if lengths else left), (ms + LAND_MS, left)]
+            previous = left
+            if lengths:
+                _, previous = lengths[-1]
+            lengths += [(ms, previous), (ms + LAND_MS, left)]
         self.visible = set(after)
         return latest
 

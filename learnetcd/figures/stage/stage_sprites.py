@@ -166,9 +166,15 @@ def draw_timer_arc(radius: float, left: float, color: str = WIRE) -> Markup:
     """What is left of a timer, as a fraction of the ring around a disc."""
     circumference = 2 * math.pi * (radius + 6)
     return element(
-        "circle", r=radius + 6, fill="none", stroke=color, stroke_width=5, transform="rotate(-90)",
-        stroke_dasharray=circumference, stroke_dashoffset=circumference * (1 - left) or None,
-    )  # fmt: skip
+        "circle",
+        r=radius + 6,
+        fill="none",
+        stroke=color,
+        stroke_width=5,
+        transform="rotate(-90)",
+        stroke_dasharray=circumference,
+        stroke_dashoffset=circumference * (1 - left) or None,
+    )
 
 
 def client(request: Client | None, layout: Layout) -> Markup:
@@ -306,9 +312,15 @@ def draw_rectangle(
     """A rectangle, centered on the origin or on `at`."""
     x, y = at[:2] if at else (0, 0)
     return element(
-        "rect", x=x - size.width / 2, y=y - size.height / 2, width=size.width, height=size.height,
-        rx=rx, fill=fill, stroke=stroke or None,
-    )  # fmt: skip
+        "rect",
+        x=x - size.width / 2,
+        y=y - size.height / 2,
+        width=size.width,
+        height=size.height,
+        rx=rx,
+        fill=fill,
+        stroke=stroke or None,
+    )
 
 
 def arrowhead(start: Point, tip: Point, color: str) -> Markup:

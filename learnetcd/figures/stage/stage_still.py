@@ -44,9 +44,10 @@ KIND_PRIORITY = (
 def thumbnail(stage: Stage) -> Markup:
     """The decisive frame of a scene, or else one that is typical of the run."""
     (beat,) = select_key_beats(stage, 1)
-    markup, layout = draw_beat(beat, 620 if beat.board is None else BOARD_WIDTH)
     if beat.board is None:
+        markup, layout = draw_beat(beat, 620)
         return image(layout.width, layout.height, beat.caption, markup)
+    markup, layout = draw_beat(beat, BOARD_WIDTH)
     # Boards differ in shape, and the pictures in a list should not.
     width = max(layout.width, layout.height * THUMBNAIL_RATIO)
     height = width / THUMBNAIL_RATIO
@@ -182,8 +183,17 @@ def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
     """An SVG document with its own background, so that it is also readable on a dark page."""
     background = element("rect", width=width, height=height, rx=10, fill=GROUND)
     return element(
-        "svg", element("title", title), background, *parts, xmlns="http://www.w3.org/2000/svg",
-        viewBox=f"0 0 {width:.0f} {height:.0f}", width=width, height=height, role="img",
-        font_family=sprites.SANS, font_size=13, text_anchor="middle",
+        "svg",
+        element("title", title),
+        background,
+        *parts,
+        xmlns="http://www.w3.org/2000/svg",
+        viewBox=f"0 0 {width:.0f} {height:.0f}",
+        width=width,
+        height=height,
+        role="img",
+        font_family=sprites.SANS,
+        font_size=13,
+        text_anchor="middle",
         stroke_width=1.5,
-    )  # fmt: skip
+    )
