@@ -23,17 +23,20 @@ from learnetcd.session.views import BranchView
 
 def branch_views(cursor: Cursor) -> tuple[BranchView, ...]:
     """All branches, of all histories."""
-    return tuple(
-        BranchView(
-            name=branch.name,
-            parent=branch.parent,
-            parts_at=branch.fork_step,
-            length=branch.length,
-            current=(history_index, branch.name) == (cursor.history_index, cursor.timeline.branch),
-        )
-        for history_index, history in enumerate(cursor.histories)
-        for branch in history.timeline.branches()
-    )
+    views = []
+    for history_index, history in enumerate(cursor.histories):
+        is_current_history = history_index == cursor.history_index
+        views += [
+            BranchView(
+                name=branch.name,
+                parent=branch.parent,
+                parts_at=branch.fork_step,
+                length=branch.length,
+                current=is_current_history and branch.name == cursor.timeline.branch,
+            )
+            for branch in history.timeline.branches()
+        ]
+    return tuple(views)
 
 
 def switch(cursor: Cursor, name: str) -> None:
@@ -52,21 +55,24 @@ def rename(cursor: Cursor, old: str, new: str) -> None:
     if not new or new in _branch_names(cursor):
         raise UserError(f"Cannot name a branch {new!r}: the name is empty or already in use.")
     cursor.histories[history_index].rename(old, new)
-    for positions in (cursor.undo_stack, cursor.redo_stack):
-        positions[:] = [
-            replace(one, branch=new) if (one.history, one.branch) == (history_index, old) else one
-            for one in positions
-        ]
+    for stack in (cursor.undo_stack, cursor.redo_stack):
+        for index, position in enumerate(stack):
+            if position.history == history_index and position.branch == old:
+                stack[index] = replace(position, branch=new)
     cursor.ran_to = None
 
 
 def compare(cursor: Cursor, left: str, right: str) -> Comparison:
     """Two branches side by side, with the first difference."""
-    (a, _), (b, _) = _find_branch(cursor, left), _find_branch(cursor, right)
-    here, timelines = cursor.position, [cursor.histories[index].timeline for index in {a, b}]
+    left_index, _ = _find_branch(cursor, left)
+    right_index, _ = _find_branch(cursor, right)
+    left_history = cursor.histories[left_index]
+    right_history = cursor.histories[right_index]
+    here = cursor.position
+    timelines = [cursor.histories[index].timeline for index in {left_index, right_index}]
     positions = [(timeline, timeline.branch, timeline.step) for timeline in timelines]
     try:
-        return comparison.compare(cursor.histories[a], left, cursor.histories[b], right)
+        return comparison.compare(left_history, left, right_history, right)
     finally:
         for timeline, branch, step in positions:
             timeline.switch(branch, step)
@@ -87,7 +93,8 @@ def set_profile(cursor: Cursor, name: str) -> None:
 
 def adopt(cursor: Cursor, other: Cursor) -> None:
     """Take over the histories of another cursor, and go to its position."""
-    position, first = other.position, len(cursor.histories)
+    position = other.position
+    first = len(cursor.histories)
     has_unsaved = other.unsaved
     with cursor.move():
         for history in other.histories:
@@ -104,7 +111,9 @@ def _adopt_history(cursor: Cursor, history: History) -> None:
     existing = set(_branch_names(cursor))
     cursor.histories.append(history)
     for branch in history.timeline.branches():
-        name = branch.name if branch.parent else history.origin.title or branch.name
+        name = branch.name
+        if not branch.parent and history.origin.title:
+            name = history.origin.title
         if name != branch.name or name in existing:
             history.rename(branch.name, cursor.unique_branch_name(name))
 

@@ -46,23 +46,19 @@ class MemberSummary(NamedTuple):
 
 
 def member_summaries(world: World) -> dict[int, MemberSummary]:
-    """The facts of all members."""
+    """Summarize every member."""
     return {member: _summarize_member(world, member) for member in world.member_ids}
 
 
 def _summarize_member(world: World, member: int) -> MemberSummary:
     if not world.alive(member):
-        return MemberSummary("down", 0, "", "", 0, 0)
+        return MemberSummary(role="down", term=0, vote="", disk="", snapshot=0, committed=0)
     raft = world.member(member).raft
-    log, end = raft.log, raft.log.durable_index
-    return MemberSummary(
-        role="paused" if world.paused(member) else world_queries.role_name(world, member),
-        term=raft.term,
-        vote=member_name(raft.vote) if raft.vote != NO_MEMBER else "none",
-        disk=f"{end}@{log.term_at(end)}" if end else "empty",
-        snapshot=log.snapshot_index,
-        committed=log.commit_index,
-    )
+    log = raft.log
+    role = "paused" if world.paused(member) else world_queries.role_name(world, member)
+    vote = "none" if raft.vote == NO_MEMBER else member_name(raft.vote)
+    disk = f"{log.durable_index}@{log.term_at(log.durable_index)}" if log.durable_index else "empty"
+    return MemberSummary(role, raft.term, vote, disk, log.snapshot_index, log.commit_index)
 
 
 def plan_next_change(world: World, recorded: Iterable[Decision] = ()) -> tuple[list[Decision], str]:
@@ -70,28 +66,35 @@ def plan_next_change(world: World, recorded: Iterable[Decision] = ()) -> tuple[l
 
     Also returns a description of the action that caused the change, or "" if there was none.
     """
-    scout, before = Lookahead(world, recorded), member_summaries(world)
-    until, recorded_until = world.now + max_wait_ms(world), world.now + RECORDED_WAIT_MS
-    while (decision := scout.next()) is not None:
-        if scout.world.now >= (recorded_until if scout.is_replaying else until):
+    lookahead = Lookahead(world, recorded)
+    before = member_summaries(world)
+    free_deadline = world.now + max_wait_ms(world)
+    replay_deadline = world.now + RECORDED_WAIT_MS
+    while (decision := lookahead.next()) is not None:
+        deadline = replay_deadline if lookahead.is_replaying else free_deadline
+        if lookahead.world.now >= deadline:
             break
-        is_automatic = isinstance(decision, PassTime) or world_queries.is_automatic(
-            scout.world, decision
-        )
-        scout.decide(decision)
-        if not is_automatic or member_summaries(scout.world) != before:
-            finish_current_millisecond(scout, set(scout.world.member_ids))
-            if is_automatic:
+        is_action = _is_action(lookahead.world, decision)
+        lookahead.decide(decision)
+        if is_action or member_summaries(lookahead.world) != before:
+            finish_current_millisecond(lookahead, set(lookahead.world.member_ids))
+            if not is_action:
                 break
-            return scout.decisions, intervention_sentence(scout.world, decision) or decision.text()
-    return scout.decisions, ""
+            description = intervention_sentence(lookahead.world, decision) or decision.text()
+            return lookahead.decisions, description
+    return lookahead.decisions, ""
+
+
+def _is_action(world: World, decision: Decision) -> bool:
+    """Whether a decision is an intervention, which would not have happened by itself."""
+    return not isinstance(decision, PassTime) and not world_queries.is_automatic(world, decision)
 
 
 # --- in words -------------------------------------------------------------------------------------
 
 
 def describe_changes(before: dict[int, MemberSummary], after: dict[int, MemberSummary]) -> str:
-    """`S2: role follower → candidate, term 0 → 1; S3: ...`; empty if nothing did."""
+    """`S2: role follower → candidate, term 0 → 1; S3: ...`; empty if nothing changed."""
     return "; ".join(
         f"{member_name(member)}: {_describe_difference(before.get(member), now)}"
         for member, now in after.items()

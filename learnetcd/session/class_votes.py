@@ -28,7 +28,8 @@ def vote_sentences(history: History) -> Iterator[tuple[Narration, ClassVote]]:
         for step, text in vote.timeline_sentences():
             number += 1
             if step <= history.timeline.played_to:
-                at_ms, event_id = history.time_of(step), (0, step, number)
+                at_ms = history.time_of(step)
+                event_id = (0, step, number)
                 yield Narration(step, at_ms, 0, text, "", "", True, event_id), vote
 
 
@@ -38,11 +39,13 @@ def explain_vote(history: History, subject: Subject) -> Explanation | None:
     vote = votes.get(subject)
     if vote is None:
         return None
-    lines = [
-        ("+" if index == vote.right else "-", f"{count} of the class: {option}", "")
-        for index, (option, count) in enumerate(zip(vote.options, vote.counts, strict=True))
-    ]
-    return Explanation(vote.question, (*lines, (" ", vote.why, "")) if vote.why else tuple(lines))
+    lines = []
+    for index, (option, count) in enumerate(zip(vote.options, vote.counts, strict=True)):
+        symbol = "+" if index == vote.right else "-"
+        lines.append((symbol, f"{count} of the class: {option}", ""))
+    if vote.why:
+        lines.append((" ", vote.why, ""))
+    return Explanation(vote.question, tuple(lines))
 
 
 def merge_into_narration(
@@ -54,9 +57,9 @@ def merge_into_narration(
         for sentence, _ in vote_sentences(history)
         if first_step <= max(1, sentence.step) and sentence.step <= last_step
     ]
-    return (
-        tuple(sorted((*narration, *new), key=lambda sentence: sentence.step)) if new else narration
-    )
+    if not new:
+        return narration
+    return tuple(sorted((*narration, *new), key=lambda sentence: sentence.step))
 
 
 def merge_into_landmarks(
@@ -67,4 +70,6 @@ def merge_into_landmarks(
         LandmarkView(sentence.step, sentence.at_ms, "question", sentence.text)
         for sentence, _ in vote_sentences(history)
     ]
-    return tuple(sorted((*marks, *new), key=lambda mark: mark.step)) if new else marks
+    if not new:
+        return marks
+    return tuple(sorted((*marks, *new), key=lambda mark: mark.step))

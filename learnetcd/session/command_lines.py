@@ -44,7 +44,9 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
     """Return the request of a command line; a `UserError` says what is wrong with the line."""
     try:
         args = shlex.split(line)
-        global_flags, args = parse(GLOBAL_FLAGS, args[1:] if args[:1] == ["etcdctl"] else args)
+        if args[:1] == ["etcdctl"]:
+            args = args[1:]
+        global_flags, args = parse(GLOBAL_FLAGS, args)
         name = args[0] if args else ""
         if name not in KEY_VERBS:
             raise unknown_name_error("verb", name, KEY_VERBS)

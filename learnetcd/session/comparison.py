@@ -12,11 +12,13 @@ starts just before the first step at which the decisions differ.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
 
 from learnetcd.session.run_tree import History
 from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.world import World
 
@@ -55,28 +57,39 @@ class Comparison:
 
 def compare(left: History, left_branch: str, right: History, right_branch: str) -> Comparison:
     """Compare two branches. This moves both histories, and the caller has to move them back."""
-    ours, theirs = left.timeline.decisions(left_branch), right.timeline.decisions(right_branch)
-    pairs = enumerate(zip_longest(ours, theirs), start=1)
-    # Shared steps are the same objects, and `is` is much faster than `==`.
-    first = next((step for step, (a, b) in pairs if a is not b and a != b), 0)
-    low = max(1, (first or len(ours)) - STEPS_BEFORE)
-    high = min(max(len(ours), len(theirs)), low + STEPS_BEFORE + STEPS_AFTER)
-    our_sentences, our_end = _sentences_between(left, left_branch, low, high)
-    their_sentences, their_end = _sentences_between(right, right_branch, low, high)
+    left_decisions = left.timeline.decisions(left_branch)
+    right_decisions = right.timeline.decisions(right_branch)
+    shorter, longer = sorted((len(left_decisions), len(right_decisions)))
+    shared = _common_prefix_length(left_decisions, right_decisions)
+    first_difference = shared + 1 if shared < shorter else 0
+
+    low = max(1, min(shared + 1, longer) - STEPS_BEFORE)
+    high = min(longer, low + STEPS_BEFORE + STEPS_AFTER)
+    left_texts, left_end = _sentences_between(left, left_branch, low, high)
+    right_texts, right_end = _sentences_between(right, right_branch, low, high)
     steps = tuple(
         ComparedStep(
             step,
-            our_sentences.get(step, ""),
-            their_sentences.get(step, ""),
-            same=(not first or step < first) and step in our_sentences and step in their_sentences,
+            left_texts.get(step, ""),
+            right_texts.get(step, ""),
+            same=step <= shared and step in left_texts and step in right_texts,
         )
         for step in range(low, high + 1)
     )
-    our_lines, their_lines = (state_lines(end, VISIBLE_ENTRIES) for end in (our_end, their_end))
-    ends = tuple(zip_longest(our_lines, their_lines, fillvalue=""))
-    is_prefix = bool(first) and first > min(len(ours), len(theirs))
-    verdicts = (_verdict(our_end), _verdict(their_end))
-    return Comparison(left_branch, right_branch, 0 if is_prefix else first, steps, ends, verdicts)
+
+    left_lines = state_lines(left_end, VISIBLE_ENTRIES)
+    right_lines = state_lines(right_end, VISIBLE_ENTRIES)
+    ends = tuple(zip_longest(left_lines, right_lines, fillvalue=""))
+    verdicts = (_verdict(left_end), _verdict(right_end))
+    return Comparison(left_branch, right_branch, first_difference, steps, ends, verdicts)
+
+
+def _common_prefix_length(left: Sequence[Decision], right: Sequence[Decision]) -> int:
+    for index, (a, b) in enumerate(zip(left, right, strict=False)):
+        # Shared steps are the same objects, and `is` is much faster than `==`.
+        if a is not b and a != b:
+            return index
+    return min(len(left), len(right))
 
 
 def _verdict(end: World) -> str:
@@ -92,8 +105,11 @@ def _sentences_between(
     timeline.switch(branch, low - 1)
     texts: dict[int, str] = {}
     narration = history.narrator.narration(low, min(high, timeline.length))
-    for sentence in [item for item in narration if not item.aside]:
-        texts[sentence.step] = (
-            f"{texts[sentence.step]} {sentence.text}" if sentence.step in texts else sentence.text
-        )
+    for sentence in narration:
+        if sentence.aside:
+            continue
+        if sentence.step in texts:
+            texts[sentence.step] += f" {sentence.text}"
+        else:
+            texts[sentence.step] = sentence.text
     return texts, timeline.world_at(timeline.length)

@@ -108,7 +108,8 @@ class Cursor:
             timeline.seek(before)
         self.before = timeline.world.fork()
         timeline.seek(position.step)
-        self.later_ms, self.follows = position.later_ms, position.follows
+        self.later_ms = position.later_ms
+        self.follows = position.follows
 
     def record(self, decision: Decision, verb: str, tried: World | None = None) -> None:
         """Record a decision. If it starts a branch, name the branch after the action."""
@@ -117,14 +118,16 @@ class Cursor:
             self.listener.decide(timeline, decision)
             self.follows = True
             return
-        branch, step = timeline.branch, timeline.step
+        branch = timeline.branch
+        step = timeline.step
         is_replay = self.steps_ahead > 0 and decision == timeline.decision(step + 1)
         if self.listener is None or is_replay:  # what a listener did is recorded as well
             timeline.decide(decision, tried)
         else:
             self.listener.decide(timeline, decision)
         if timeline.branch != branch:
-            name = f"{verb or decision.text().split(' ')[0]} at {step}"
+            verb = verb or decision.text().split(" ")[0]
+            name = f"{verb} at {step}"
             self.history.rename(timeline.branch, self.unique_branch_name(name))
         if timeline.step == timeline.length:
             self.follows = True
@@ -137,7 +140,8 @@ class Cursor:
 
         If `step_size` is given, the resulting position becomes a stop for that step size.
         """
-        start, before = self.position, self.world.fork()
+        start = self.position
+        before = self.world.fork()
         try:
             yield
         except ListenerError:
@@ -193,7 +197,9 @@ class Cursor:
 
     def unique_branch_name(self, wanted: str) -> str:
         """Return `wanted`, with a number appended if that name is taken."""
-        taken, name, number = {branch for branch, _ in self.branch_lengths()}, wanted, 1
+        taken = {branch for branch, _ in self.branch_lengths()}
+        name = wanted
+        number = 1
         while name in taken:
             number += 1
             name = f"{wanted} ({number})"

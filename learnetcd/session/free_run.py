@@ -27,23 +27,30 @@ class RunOutcome(NamedTuple):
     sentence: str
 
 
+class _DueDecision(NamedTuple):
+    at_ms: int
+    decision: Decision
+
+
 STOPPED = RunOutcome(False, "Stopped: another view moved this session.")
 
 
 def run_to_next_change(stepper: Stepper) -> RunOutcome:
     """Run to the next change (see `changes`), and describe it or explain its absence."""
     cursor = stepper.cursor
-    before, start_ms = changes.member_summaries(cursor.world), cursor.world.now
-    follows_a_run = cursor.steps_ahead > 0
+    before = changes.member_summaries(cursor.world)
+    start_ms = cursor.world.now
+    was_replaying = cursor.steps_ahead > 0
     with stepper.move(StepSize.CHANGE):
         cursor.later_ms = 0
         planned, action_text = stepper.plan_change()
         stepper.execute_all(planned)
     world = cursor.world
-    found = changes.describe_changes(before, changes.member_summaries(world)) or action_text
-    if found:
-        return RunOutcome(True, found)
-    if follows_a_run and not cursor.steps_ahead:
+    if description := changes.describe_changes(before, changes.member_summaries(world)):
+        return RunOutcome(True, description)
+    if action_text:
+        return RunOutcome(True, action_text)
+    if was_replaying and not cursor.steps_ahead:
         return RunOutcome(False, changes.END_OF_SCRIPT_NOTICE)
     return RunOutcome(False, changes.explain_no_change(world, world.now - start_ms))
 
@@ -52,29 +59,33 @@ def run_until(stepper: Stepper, lock: RLock, condition: Condition, limit_ms: int
     """Run in slices, releasing the lock between them. Stop if another thread moves the cursor."""
     cursor = stepper.cursor
     with lock:
-        start, before, until = cursor.position, cursor.world.fork(), cursor.world.now + limit_ms
+        start = cursor.position
+        before = cursor.world.fork()
+        until = cursor.world.now + limit_ms
         cursor.later_ms = 0
         here = cursor.position
     while True:
         with lock:
             if cursor.position != here:
                 return STOPPED
-            ended = _run_slice(stepper, condition, until)
+            outcome = _run_slice(stepper, condition, until)
             here = cursor.position
-            if ended is not None:
+            if outcome is not None:
                 cursor.history.record_stop(StepSize.CHANGE)
                 if here != start:
                     cursor.push_undo(start)
                     cursor.before = before
-                return ended
+                return outcome
 
 
 def _run_slice(stepper: Stepper, condition: Condition, until: int) -> RunOutcome | None:
     """Run one slice; None if the run is not over."""
-    cursor, outcome = stepper.cursor, None
+    cursor = stepper.cursor
+    outcome = None
     first = cursor.timeline.step + 1
     for _ in range(SLICE_STEPS):
-        world, text = cursor.world, condition.text
+        world = cursor.world
+        text = condition.text
         if condition.holds(world):
             outcome = RunOutcome(True, f"{text}: true at {world.now:,} ms, step {world.step}.")
             break
@@ -93,16 +104,17 @@ def _run_slice(stepper: Stepper, condition: Condition, until: int) -> RunOutcome
 def advance(stepper: Stepper, ms: int) -> None:
     """Run for `ms` of the cluster's time, or for one slice if that is shorter."""
     cursor = stepper.cursor
-    start, before = cursor.position, cursor.world.fork()
+    start = cursor.position
+    before = cursor.world.fork()
     until = cursor.world.now + cursor.later_ms + ms
     first = cursor.timeline.step + 1
     for _ in range(SLICE_STEPS):
         due = _next_due(stepper)
-        if due is None or due[0] > until:
+        if due is None or due.at_ms > until:
             cursor.later_ms = max(0, until - cursor.world.now)
             break
         cursor.later_ms = 0
-        stepper.execute(due[1])
+        stepper.execute(due.decision)
     cursor.history.mark_free_run(first, cursor.timeline.step)
     if cursor.timeline.step >= first:
         cursor.before = before
@@ -111,12 +123,14 @@ def advance(stepper: Stepper, ms: int) -> None:
     cursor.ran_to = cursor.position
 
 
-def _next_due(stepper: Stepper) -> tuple[int, Decision] | None:
+def _next_due(stepper: Stepper) -> _DueDecision | None:
     """The next decision and its time. A recorded user action is due immediately."""
     decision = stepper.next_decision()
     if decision is None:
         return None
     for due in stepper.cursor.world.choices():
         if due.decision == decision:
-            return due.at, decision
-    return (decision.ms if isinstance(decision, PassTime) else stepper.cursor.world.now), decision
+            return _DueDecision(due.at, decision)
+    if isinstance(decision, PassTime):
+        return _DueDecision(decision.ms, decision)
+    return _DueDecision(stepper.cursor.world.now, decision)

@@ -50,7 +50,8 @@ def choice_text(world: World, decision: Decision) -> str:
         case FireTimer(member=member):
             return f"{member_name(member)} {_timer_text(world, member)}"
         case Sync(member=member):
-            disk, sync = world.disk(member), world.machine(member).sync
+            disk = world.disk(member)
+            sync = world.machine(member).sync
             records = sync.written - disk.synced if sync else 0
             return f"{member_name(member)} disk: sync {count(records, 'record')}"
         case ApplyCommitted(member=member):
@@ -66,29 +67,31 @@ def choice_text(world: World, decision: Decision) -> str:
 
 
 def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
-    sender, receiver, number = decision.sender, decision.receiver, decision.number
     packet = world.network.packets.get(decision.key)
     kind = message_name(packet.message) if packet else "message"
     copy = f".{decision.copy}" if decision.copy else ""
-    what = f"{member_name(sender)}→{member_name(receiver)} {kind} ({number}{copy})"
+    link = f"{member_name(decision.sender)}→{member_name(decision.receiver)}"
+    message = f"{link} {kind} ({decision.number}{copy})"
     match decision:
         case Deliver():
-            return f"deliver {what}"
+            return f"deliver {message}"
         case Duplicate():
-            return f"duplicate {what}"
+            return f"duplicate {message}"
         case Drop():
-            at_cut = (sender, receiver) in world.cuts
-            reason = "cut" if at_cut else "lost" if world.alive(receiver) else "down"
-            return f"drop {what}: {reason}"
+            return f"drop {message}: {_drop_reason(world, decision)}"
+
+
+def _drop_reason(world: World, drop: Drop) -> str:
+    if (drop.sender, drop.receiver) in world.cuts:
+        return "cut"
+    return "lost" if world.alive(drop.receiver) else "down"
 
 
 def _timer_text(world: World, member: int) -> str:
     """Which timer is due first: Raft's, or the timeout of a client's request."""
-    raft = world.member(member).raft
-    tick, deadline = raft.deadline(), world.member(member).deadline()
-    is_raft = tick is not None and deadline == (
-        world.member(member).started_at + tick * raft.config.tick_ms
-    )
-    if not is_raft:
+    state = world.member(member)
+    raft = state.raft
+    tick = raft.deadline()
+    if tick is None or state.deadline() != state.started_at + tick * raft.config.tick_ms:
         return "request timeout"
     return "heartbeat timer" if isinstance(raft.role, Leader) else "election timer"

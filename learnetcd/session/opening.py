@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from learnetcd.errors import UserError
 from learnetcd.old_names.scenes import current_scene_name
@@ -50,23 +50,21 @@ def open_scene(
     if members is not None and not 1 <= members <= 7:
         raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
     scene = current_scene_name(scene or "")
-    opened = library.load_scene(scene, 1 if seed is None else seed) if scene else None
+    scene_seed = 1 if seed is None else seed
+    opened = library.load_scene(scene, scene_seed) if scene else None
     setup = opened.setup if opened else Setup()
     if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
-        setup = replace(setup.with_hold_proposals(), api=setup.api if api else V2)
+        setup = setup.with_hold_proposals()
+        if not api:
+            setup = replace(setup, api=V2)
     if student_code is not None and "apply" in student_code.functions:
         api = V2  # their store replaces only the v2 store
-    setup = replace(
-        setup,
-        members=setup.members if members is None else tuple(range(1, members + 1)),
-        profile=setup.profile if profile is None else profile,
-        seed=setup.seed if seed is None else seed,
-        api=api if api and api != SCENE_API else setup.api,
-    )
+    setup = _with_overrides(setup, members, profile, seed, api)
     if student_code is not None:
         setup = _with_student_code(setup, student_code, student_members)
     if opened is None:
-        return start_history(setup, Origin(api=V2 if api == V2 else V3))
+        user_api = V2 if api == V2 else V3
+        return start_history(setup, Origin(api=user_api))
     return start_history(setup, Origin.of(opened, scene))
 
 
@@ -75,15 +73,32 @@ def replay_with_student_code(
 ) -> History:
     """Replay a recording for as long as its decisions are possible with a student's code."""
     setup = _with_student_code(recording.setup, student_code, student_members)
-    timeline, missing = Timeline(setup, InvariantChecker()), ""
+    timeline = Timeline(setup, InvariantChecker())
+    reason = ""
     try:
         for decision in recording.decisions:
             timeline.decide(decision)
     except UserError as error:  # impossible now, or written by a later version
-        missing = f"Step {timeline.length + 1} cannot be replayed with your code: {error}"
+        reason = f"Step {timeline.length + 1} cannot be replayed with your code: {error}"
     history = History(timeline, Origin(recording.title))
-    history.truncation_reason = missing
+    history.truncation_reason = reason
     return history
+
+
+def _with_overrides(
+    setup: Setup, members: int | None, profile: str | None, seed: int | None, api: str | None
+) -> Setup:
+    """Replace the settings that the user has specified."""
+    overrides: dict[str, Any] = {}
+    if members is not None:
+        overrides["members"] = tuple(range(1, members + 1))
+    if profile is not None:
+        overrides["profile"] = profile
+    if seed is not None:
+        overrides["seed"] = seed
+    if api and api != SCENE_API:
+        overrides["api"] = api
+    return replace(setup, **overrides)
 
 
 def _with_student_code(setup: Setup, code: StudentCode, members: Collection[int]) -> Setup:

@@ -85,14 +85,15 @@ def grade_prediction(
     question: Prediction, answer: int, timeline: Timeline, narrator: TimelineNarrator
 ) -> PredictionResult:
     """Compare an answer with the actual outcome of the run."""
-    world, last = timeline.world, len(question.options) - 1
+    world = timeline.world
+    last = len(question.options) - 1
     outcome = question.outcome(world)
     came_true = last if outcome is None else outcome
     explain = why.why_not if came_true == last else why.why
-    found = explain(timeline, narrator, question.subject(world))
+    explanation = explain(timeline, narrator, question.subject(world))
     verdict = "Correct" if answer == came_true else "Incorrect"
-    sentence = f"{verdict}: {question.options[came_true]}. {found.title}"
-    return PredictionResult(answer == came_true, came_true, sentence, found)
+    sentence = f"{verdict}: {question.options[came_true]}. {explanation.title}"
+    return PredictionResult(answer == came_true, came_true, sentence, explanation)
 
 
 # --- who leads next? ------------------------------------------------------------------------------
@@ -168,7 +169,8 @@ OUTCOME_OPTIONS = {
 
 
 def _client_outcome_question(record: ClientRecord) -> Prediction:
-    number, member = record.request_id, member_name(record.member)
+    number = record.request_id
+    member = member_name(record.member)
 
     def outcome(world: World) -> int | None:
         response = world.clients[number].answer
@@ -186,24 +188,33 @@ def _client_outcome_question(record: ClientRecord) -> Prediction:
 # --- what comes next? -----------------------------------------------------------------------------
 
 
+NEW_TERM = 0
+NEW_COMMIT = 1
+"""The positions of this question's options."""
+
+
 def next_event_question(world: World) -> Prediction:
     """Ask about the next major event, for use when no other question applies."""
-    before = _max_term_and_commit(world)
+    old_term, old_commit = _max_term_and_commit(world)
 
     def outcome(now: World) -> int | None:
-        changes = (new > old for old, new in zip(before, _max_term_and_commit(now), strict=True))
-        return next((option for option, is_new in enumerate(changes) if is_new), None)
+        term, commit = _max_term_and_commit(now)
+        if term > old_term:
+            return NEW_TERM
+        return NEW_COMMIT if commit > old_commit else None
 
     def describe_subject(now: World) -> Subject:
         latest = max(world_queries.running_members(now), key=lambda member: member.raft.term)
-        if outcome(now) == 1:
+        if outcome(now) == NEW_COMMIT:
             return Subject.entry(latest.id, latest.raft.log.commit_index)
         leader = world_queries.leader_of_latest_term(now)
         others = [member.id for member in world_queries.running_members(now) if member.id != leader]
-        return Subject.role(others[0] if outcome(now) is None and others else latest.id)
+        if outcome(now) is None and others:
+            return Subject.role(others[0])
+        return Subject.role(latest.id)
 
     return Prediction(
-        key=f"next after {before}",
+        key=f"next after ({old_term}, {old_commit})",
         question="What happens next?",
         options=(
             "a member starts an election in a new term",
@@ -219,4 +230,5 @@ def _max_term_and_commit(world: World) -> tuple[int, int]:
     """The highest term and the highest commit index among the running members."""
     members = world_queries.running_members(world)
     terms = (member.raft.term for member in members)
-    return max(terms, default=0), max((m.raft.log.commit_index for m in members), default=0)
+    commit_indexes = (member.raft.log.commit_index for member in members)
+    return max(terms, default=0), max(commit_indexes, default=0)

@@ -12,6 +12,7 @@ other clients continue in the meantime but are not counted.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 from learnetcd.core.member.request import Outcome, Request
 from learnetcd.core.tracing import TraceEvent, member_name
@@ -37,14 +38,33 @@ MODES = {
 """The read modes of each API, with their sources."""
 
 
+@dataclass
+class _Cost:
+    """The work that a read caused."""
+
+    messages: int = 0
+    log_entries: int = 0
+    disk_writes: int = 0
+
+    def __str__(self) -> str:
+        parts = []
+        if self.messages:
+            parts.append(count(self.messages, "message"))
+        if self.log_entries:
+            parts.append(count(self.log_entries, "log entry", "log entries"))
+        if self.disk_writes:
+            parts.append(count(self.disk_writes, "disk write"))
+        return ", ".join(parts) or "nothing"
+
+
 def compare_reads(world: World, member: int, key: str, api: str) -> Explanation:
     """Read a key from a member in each mode, and report the results."""
     path = f"/{key.lstrip('/')}" if api == V2 else key
     note = stores.other_store_note(world, stores.get_request(api, path, "local"))
     lines: list[Line] = []
     for mode, citation in MODES[api].items():
-        sign, result = _try_read(world, member, stores.get_request(api, path, mode))
-        lines.append((sign, f"{mode}: {result}", citation))
+        symbol, result = _try_read(world, member, stores.get_request(api, path, mode))
+        lines.append((symbol, f"{mode}: {result}", citation))
     ways = "Three" if api == V2 else "Two"
     title = f"{ways} ways to get {key} from {member_name(member)} at {world.now:,} ms"
     remarks = filter(None, [note, *_caveats(world, member)])
@@ -53,7 +73,7 @@ def compare_reads(world: World, member: int, key: str, api: str) -> Explanation:
 
 
 def _caveats(world: World, member: int) -> Iterator[str]:
-    """Why a response that is not stale may still be less than it seems."""
+    """Yield warnings that apply even if every mode returned current data."""
     truth = GroundTruth(world)
     missing = truth.commit_index - world_queries.applied_index(world, member)
     if missing > 0 and world.alive(member):
@@ -65,6 +85,26 @@ def _caveats(world: World, member: int) -> Iterator[str]:
 
 def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
     """Try one mode and report its response and cost, marked `+` if it returned current data."""
+    request_id = world.clients.last_id + 1
+    trial, cost = _run_read(world, Submit(member, request_id, request))
+    record = trial.clients[request_id]
+    response = record.answer
+    if response is None or response.outcome is Outcome.UNKNOWN:
+        summary = f"no response within {(trial.now - world.now) // 1000} s"
+        if cost == _Cost():
+            return "-", f"{summary}."
+    else:
+        summary = f"{result_text(record)}, after {record.answered_at - record.asked_at} ms"
+    actual = RequestOutcomes(trial).describe(record)
+    if actual.startswith("stale: "):
+        return "-", f"{summary}, which is {actual}. Cost: {cost}."
+    succeeded = response is not None and response.outcome is Outcome.DONE
+    symbol = "+" if succeeded else "-"
+    return symbol, f"{summary}. Cost: {cost}."
+
+
+def _run_read(world: World, read: Submit) -> tuple[World, _Cost]:
+    """Run a fork of the world until the read and all the work that it caused are finished."""
     appended: list[int] = []
 
     def record_append(_member: int, event: TraceEvent) -> None:
@@ -72,12 +112,14 @@ def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
             appended.append(event.last - event.first + 1)
 
     trial = world.fork(tracer=record_append)
-    number, until = trial.clients.last_id + 1, trial.now + LIMIT_S * 1000
-    trial.decide(Submit(member, number, request))
-    caused, messages, entries, writes = {trial.step}, 0, sum(appended), 0
-    while trial.now < until and (
-        trial.clients[number].answer is None or _has_pending_effects(trial, caused)
-    ):
+    deadline = trial.now + LIMIT_S * 1000
+    trial.decide(read)
+    caused = {trial.step}
+    cost = _Cost(log_entries=sum(appended))
+    while trial.now < deadline:
+        has_response = trial.clients[read.request_id].answer is not None
+        if has_response and not _has_pending_effects(trial, caused):
+            break
         decision = trial.next_decision()
         if decision is None:
             break
@@ -85,27 +127,12 @@ def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
         trial.decide(decision)
         if trial.cause in caused and not isinstance(decision, FireTimer):
             caused.add(trial.step)
-            messages += isinstance(decision, Deliver | Drop)
-            writes += isinstance(decision, Sync)
-            entries += sum(appended)
-    record = trial.clients[number]
-    response, actual = record.answer, RequestOutcomes(trial).describe(record)
-    if response is None or response.outcome is Outcome.UNKNOWN:
-        summary = f"no response within {(trial.now - world.now) // 1000} s"
-        if not (messages or entries or writes):
-            return "-", f"{summary}."
-    else:
-        summary = f"{result_text(record)}, after {record.answered_at - record.asked_at} ms"
-    is_stale = actual.startswith("stale: ")
-    summary += f", which is {actual}" if is_stale else ""
-    is_good = response is not None and response.outcome is Outcome.DONE and not is_stale
-    costs = (
-        count(messages, "message"),
-        count(entries, "log entry", "log entries"),
-        count(writes, "disk write"),
-    )
-    cost = ", ".join(text for text in costs if not text.startswith("0 ")) or "nothing"
-    return "+" if is_good else "-", f"{summary}. Cost: {cost}."
+            cost.log_entries += sum(appended)
+            if isinstance(decision, Deliver | Drop):
+                cost.messages += 1
+            elif isinstance(decision, Sync):
+                cost.disk_writes += 1
+    return trial, cost
 
 
 def _has_pending_effects(trial: World, caused: set[int]) -> bool:

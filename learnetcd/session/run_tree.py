@@ -154,9 +154,11 @@ class History:
     def of(recording: Recording) -> History:
         """Queue a recording, whose steps are replayed on demand or by `continue_replay`."""
         history = History(Timeline(recording.setup, InvariantChecker()), Origin(recording.title))
-        history.recording, history.class_votes = recording, recording.class_votes
-        if found := library.find_incident(recording.decisions, recording.setup.seed):
-            history.origin, history.setup_steps = Origin.of(found[0]), found[1]
+        history.recording = recording
+        history.class_votes = recording.class_votes
+        if incident := library.find_incident(recording.decisions, recording.setup.seed):
+            scene, history.setup_steps = incident
+            history.origin = Origin.of(scene)
         history.narrator.queue_recording(recording)
         history.mark_free_run(1, history.timeline.length)
         history.continue_replay(0)
@@ -175,7 +177,8 @@ class History:
     @cached_property
     def storyboard(self) -> Storyboard:
         """How the stage presents the run. A recording of a library scene has that scene's."""
-        scene, title = self.origin.scene, current_scene_name(self.origin.title)
+        scene = self.origin.scene
+        title = current_scene_name(self.origin.title)
         if scene is None and title in library.scene_names():
             scene = library.load_scene(title)
         if scene is None:

@@ -112,7 +112,8 @@ class Session(NavigationMethods, ActionMethods, RequestMethods, QueryMethods):
         """Play a recording as far as it can be played, and stay there (see `load`)."""
         history = History.of(recording)
         timeline = history.timeline
-        history.continue_replay(timeline.length if replay_all else INITIAL_REPLAY_STEPS)
+        steps = timeline.length if replay_all else INITIAL_REPLAY_STEPS
+        history.continue_replay(steps)
         if timeline.is_played:
             timeline.seek(timeline.length)
         return Session(history)

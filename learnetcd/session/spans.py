@@ -2,7 +2,7 @@
 
     steps 1 to 9      S2: follower, from step 1 candidate in term 1, from step 8 leader
                       RequestVote S2→S1: sent in step 2, delivered in step 4
-                      vote yes     S1→S2: sent in step 6, delivered in step 8
+                      vote granted S1→S2: sent in step 6, delivered in step 8
 
 The view of a single step shows that a message is in flight, but not when it was sent or when it
 will arrive. This module finds both by replaying the steps on a copy of the world, which leaves the
@@ -55,15 +55,16 @@ def span(
     timeline: Timeline, narrator: TimelineNarrator, title: str, first: int, last: int
 ) -> SpanView:
     """Build a single view of steps `first` through `last` of the current branch."""
+    if not timeline.length:
+        raise UserError("There is nothing to draw yet. Take a step first.")
     if not 1 <= first <= last <= timeline.length:
         raise UserError(
             f"Steps {first} to {last} are out of range: {timeline.branch} has steps 1 to "
             f"{timeline.length}."
-            if timeline.length
-            else "There is nothing to draw yet. Take a step first."
         )
     world = timeline.world_at(first - 1)
-    began_ms, builder = world.now, SpanBuilder(world)
+    began_ms = world.now
+    builder = SpanBuilder(world)
     for step in range(first, last + 1):
         builder.replay_step(timeline.decision(step))
     return SpanView(
@@ -108,7 +109,8 @@ class SpanBuilder:
         """Take one step."""
         world = self.world
         arriving = self._delivered_message(decision)
-        pending, violated = set(world.clients.pending), len(world_queries.violations(world))
+        pending = set(world.clients.pending)
+        violation_count = len(world_queries.violations(world))
         notice_counts = {
             number: len(world.clients[number].notices) for number in world.clients.watching
         }
@@ -122,7 +124,7 @@ class SpanBuilder:
         self._record_fault(decision, member)
         self._record_members()
         self._record_clients(pending, notice_counts)
-        for violation in world_queries.violations(world)[violated:]:
+        for violation in world_queries.violations(world)[violation_count:]:
             self._add_marker(0, "violation", f"VIOLATED: {violation.title}")
 
     # -- messages -------------------------------------------------------------------------------
@@ -171,9 +173,10 @@ class SpanBuilder:
     def _record_members(self) -> None:
         """Record the members whose role, term or commit index changed."""
         for member in self.world.member_ids:
-            before, now = self._progress.get(member), self._progress_of(member)
+            before = self._progress.get(member)
+            now = self._progress_of(member)
             self._progress[member] = now
-            if before is None or before[:2] != now[:2]:
+            if before is None or before.role != now.role or before.term != now.term:
                 stretch = StretchView(member, self.world.step, now.role, now.term)
                 self.stretches.append(stretch)
                 if before is not None and now.role not in {"down", "paused"}:
@@ -194,25 +197,21 @@ class SpanBuilder:
                 0, "fault", f"cut {describe_cut(decision.links, self.world.member_ids)}"
             )
         elif isinstance(decision, FAULTS):
-            parts = decision.text().split()
-            self._add_marker(member, "fault", parts[0] if member else " ".join(parts))
+            words = decision.text().split()
+            label = words[0] if member else " ".join(words)
+            self._add_marker(member, "fault", label)
 
     def _record_clients(self, pending: set[int], notice_counts: dict[int, int]) -> None:
         """Record this step's requests, responses and watch events.
 
         `notice_counts` holds the number of events that each watcher had received before the step.
         """
-        clients, step = self.world.clients, self.world.step
+        clients = self.world.clients
+        step = self.world.step
         for record in clients.latest(MAX_CLIENTS_PER_STEP):
             if record.asked_in == step:
-                number = record.request_id
-                self._add_marker(
-                    record.member, "client", f"c{number} {label_of_request(record.request)}"
-                )
-                notice_counts[number] = 0
-                at_once = record.answer is not None and record.answer.outcome is not Outcome.WAITING
-                if at_once and is_about_a_key(record.request):
-                    self._add_marker(record.member, "client", label_of_response(record))
+                self._record_request(record)
+                notice_counts[record.request_id] = 0
         for number in sorted(pending - set(clients.pending)):
             record = clients[number]
             self._add_marker(record.member, "client", label_of_response(record))
@@ -220,6 +219,14 @@ class SpanBuilder:
             for notice in clients[number].notices[count:]:
                 for text in labels_of_notice(notice):
                     self._add_marker(clients[number].member, "client", f"c{number} {text}")
+
+    def _record_request(self, record: ClientRecord) -> None:
+        """Record a new request, and its response if that was immediate."""
+        label = f"c{record.request_id} {label_of_request(record.request)}"
+        self._add_marker(record.member, "client", label)
+        has_response = record.answer is not None and record.answer.outcome is not Outcome.WAITING
+        if has_response and is_about_a_key(record.request):
+            self._add_marker(record.member, "client", label_of_response(record))
 
 
 def message_label(message: Message) -> str:
@@ -229,9 +236,9 @@ def message_label(message: Message) -> str:
         case AppendEntries(entries=entries) if entries:
             return f"{kind} {log_text(entries)}"
         case RequestVoteReply(granted=granted):
-            return f"vote {'granted' if granted else 'rejected'}"
+            return "vote granted" if granted else "vote rejected"
         case PreVoteReply(granted=granted):
-            return f"pre-vote {'granted' if granted else 'rejected'}"
+            return "pre-vote granted" if granted else "pre-vote rejected"
         case AppendEntriesReply(rejected=rejected):
             return f"no match at {message.index}" if rejected else f"match {message.index}"
         case _:
@@ -253,18 +260,17 @@ def is_about_a_key(request: Request) -> bool:
 
 def label_of_response(record: ClientRecord) -> str:
     """Return a request's outcome, including the value for a read: `c2 done x=1`."""
-    return (
-        client_line(record)
-        if is_about_a_key(record.request)
-        else f"c{record.request_id} {outcome_text(record.outcome)}"
-    )
+    if is_about_a_key(record.request):
+        return client_line(record)
+    return f"c{record.request_id} {outcome_text(record.outcome)}"
 
 
 def labels_of_notice(notice: Event | WatchResponse) -> list[str]:
-    """Return labels for a watch notification: `told x=1`, or `told -x` for a deleted key."""
+    """Return labels for a watch notification: `event x=1`, or `event -x` for a deleted key."""
     if isinstance(notice, WatchResponse):
         if notice.canceled:
             return ["too late"]
         return [f"event {describe_event(event).removeprefix('put ')}" for event in notice.events]
-    key = key_text(notice.node.key)
-    return [f"event -{key}" if notice.is_removal else f"event {node_text(notice.node)}"]
+    if notice.is_removal:
+        return [f"event -{key_text(notice.node.key)}"]
+    return [f"event {node_text(notice.node)}"]

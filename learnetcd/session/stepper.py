@@ -50,7 +50,8 @@ class Stepper:
     def plan_step(self, step_size: StepSize) -> list[Decision]:
         """The decisions for one key press. On recorded steps, they end by the next stop."""
         decisions = step_sizes.plan(self.cursor.world, step_size, self.cursor.decisions_ahead())
-        step, length = self.cursor.timeline.step, self.cursor.timeline.length
+        step = self.cursor.timeline.step
+        length = self.cursor.timeline.length
         if self.cursor.follows and step < length:
             del decisions[self.cursor.history.stop_after(step, step_size) - step :]
         return decisions
@@ -111,7 +112,8 @@ class Stepper:
 
     def run_command(self, command: SceneCommand, *before: Decision) -> None:
         """Execute some decisions and then a scene command, as one move."""
-        cursor, step_size = self.cursor, self.cursor.history.origin.step_size
+        cursor = self.cursor
+        step_size = self.cursor.history.origin.step_size
         command.plan(cursor.world, step_size)  # fail before recording anything if it is impossible
         with self.move(StepSize.CHANGE):
             self._record_display_time(command.text.split(" ")[0])

@@ -10,6 +10,7 @@ reads that go through the log.
 from __future__ import annotations
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, Method, ReadKind, Request, WatchRequest
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
@@ -63,24 +64,32 @@ def only_store_with(world: World, key: str) -> str:
     name = key.lstrip("/")
     members = world_queries.running_members(world) if name else []
     in_v2 = any(member.node_at(name) for member in members)
-    spellings = (text_to_bytes(name), text_to_bytes(f"/{name}"))
-    in_v3 = any(member.v3.store.keys.get(one) for member in members for one in spellings)
-    return "" if in_v2 == in_v3 else V2 if in_v2 else V3
+    in_v3 = any(_has_v3_key(member, name) for member in members)
+    if in_v2 == in_v3:
+        return ""
+    return V2 if in_v2 else V3
+
+
+def _has_v3_key(member: Member, name: str) -> bool:
+    """Whether a member's v3 store has this key, with or without a leading slash."""
+    return any(member.v3.store.keys.get(text_to_bytes(key)) for key in (name, f"/{name}"))
 
 
 def other_store_note(world: World, request: Request) -> str:
     """If this is a read of a key that only the other store has, a sentence that says so."""
     match request:
         case KeyRequest(method=Method.GET):
-            api, key = V2, request.path
+            api = V2
+            key = request.path
         case V3Request(message=RangeRequest(range_end=b"") as read):
-            api, key = V3, read.key.decode(errors="replace")
+            api = V3
+            key = read.key.decode(errors="replace")
         case _:
             return ""
-    found = only_store_with(world, key)
-    if found in ("", api):
+    store = only_store_with(world, key)
+    if store in ("", api):
         return ""
-    return f"{key.lstrip('/')} is in the {found} store, which a {api} read does not see."
+    return f"{key.lstrip('/')} is in the {store} store, which a {api} read does not see."
 
 
 def _is_v3(api: str) -> bool:

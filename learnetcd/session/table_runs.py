@@ -91,5 +91,9 @@ def _with_row_names(text: str, table: Table) -> str:
     names = [name.split()[0].strip("()") for name in table.names if name]
     if len(set(names)) < len(table.rows) or not all(name.isalpha() for name in names):
         return text
-    names = [f"({name})" if len(name) == 1 and name.islower() else name for name in names]
-    return re.sub(r"\bS([1-7])\b", lambda member: names[int(member[1]) - 1], text)
+    return re.sub(r"\bS([1-7])\b", lambda member: _row_label(names[int(member[1]) - 1]), text)
+
+
+def _row_label(name: str) -> str:
+    """Put a single lowercase letter in parentheses, as in Raft Figure 7."""
+    return f"({name})" if len(name) == 1 and name.islower() else name

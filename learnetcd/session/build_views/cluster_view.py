@@ -15,6 +15,7 @@ that it will recover when it restarts.
 from __future__ import annotations
 
 from functools import partial
+from math import ceil
 
 from learnetcd.core.member.api_v3.v3_descriptions import describe_response_body
 from learnetcd.core.member.api_v3.v3_request import V3Request
@@ -48,6 +49,9 @@ from learnetcd.simulator.world import World
 MAX_CLIENTS = 60
 """The maximum number of requests in a view; older ones are omitted."""
 
+MAX_VISIBLE_EVENTS = 3
+"""How many of a watcher's most recent events are shown."""
+
 
 class ClusterViewBuilder:
     """Builds the views of one world, marking what changed since the previous one."""
@@ -72,7 +76,8 @@ class ClusterViewBuilder:
         return self._down_member_view(member)
 
     def _running_member_view(self, raft: Raft) -> MemberView:
-        log, role, member = raft.log, raft.role, raft.id
+        log = raft.log
+        member = raft.id
         machine = self.world.machine(member)
         return MemberView(
             id=member,
@@ -84,9 +89,9 @@ class ClusterViewBuilder:
             vote=raft.vote,
             leader=raft.leader,
             timer=self._next_timer_view(raft),
-            votes=vote_tally(raft, role) if isinstance(role, Candidate) else (),
+            votes=_votes_if_candidate(raft),
             votes_needed=votes_needed(raft),
-            peers=peer_views(raft, role) if isinstance(role, Leader) else (),
+            peers=_peers_if_leader(raft),
             first_index=log.first_index,
             last_index=log.last_index,
             last_term=log.last_term,
@@ -112,6 +117,7 @@ class ClusterViewBuilder:
         stored = world_queries.stored_state(self.world, member)
         machine = self.world.machine(member)
         last_index = stored.snapshot.index + len(stored.entries)
+        last_term = stored.entries[-1].term if stored.entries else stored.snapshot.term
         configuration = stored.snapshot.configuration
         return MemberView(
             id=member,
@@ -128,7 +134,7 @@ class ClusterViewBuilder:
             peers=(),
             first_index=stored.snapshot.index + 1,
             last_index=last_index,
-            last_term=stored.entries[-1].term if stored.entries else stored.snapshot.term,
+            last_term=last_term,
             durable_index=last_index,
             commit_index=stored.hard_state.commit_index,
             applied_index=stored.snapshot.index,
@@ -153,30 +159,37 @@ class ClusterViewBuilder:
         deadline = raft.deadline()
         if deadline is None:
             return None
-        is_leader = isinstance(raft.role, Leader)
-        ticks = raft.config.heartbeat_ticks if is_leader else raft.election_timeout
-        machine, tick_ms = self.world.machine(raft.id), raft.config.tick_ms
+        if isinstance(raft.role, Leader):
+            kind = "heartbeat"
+            ticks = raft.config.heartbeat_ticks
+        else:
+            kind = "election"
+            ticks = raft.election_timeout
+        machine = self.world.machine(raft.id)
+        tick_ms = raft.config.tick_ms
         due = machine.to_cluster_time(self.world.member(raft.id).started_at + deadline * tick_ms)
-        left = max(0, due - self.now)
+        remaining_ms = max(0, due - self.now)
         return TimerView(
-            kind="heartbeat" if is_leader else "election",
-            fires_in_ms=left,
+            kind=kind,
+            fires_in_ms=remaining_ms,
             full_ms=ticks * tick_ms * NORMAL_RATE // machine.rate,
-            fires_in_ticks=-(-left * machine.rate // (NORMAL_RATE * tick_ms)),
+            fires_in_ticks=ceil(remaining_ms * machine.rate / (NORMAL_RATE * tick_ms)),
         )
 
     def _changed_fields(self, member: int) -> frozenset[str]:
         """Return the fields of the member's row that differ from the previous world."""
         if self.before is None or member not in self.before.member_ids:
             return frozenset()
-        previous, current = _row_values(self.before, member), _row_values(self.world, member)
+        previous = _row_values(self.before, member)
+        current = _row_values(self.world, member)
         return frozenset(name for name in current if current[name] != previous.get(name))
 
     # -- logs ----------------------------------------------------------------------------------
 
     def _entry_views(self, raft: Raft) -> marks.Entries:
         """Return a running member's entries, compared with its previous log."""
-        before, member = self.before, raft.id
+        before = self.before
+        member = raft.id
         log_before = None
         if before is not None and before.alive(member):
             log_before = before.member(member).raft.log
@@ -263,6 +276,14 @@ def peer_views(raft: Raft, role: Leader) -> tuple[PeerView, ...]:
     )
 
 
+def _votes_if_candidate(raft: Raft) -> tuple[tuple[int, bool | None], ...]:
+    return vote_tally(raft, raft.role) if isinstance(raft.role, Candidate) else ()
+
+
+def _peers_if_leader(raft: Raft) -> tuple[PeerView, ...]:
+    return peer_views(raft, raft.role) if isinstance(raft.role, Leader) else ()
+
+
 def _row_values(world: World, member: int) -> dict[str, object]:
     """Return the values in a member's row, keyed by `MemberView` field name."""
     disk = world.disk(member)
@@ -283,15 +304,14 @@ def _row_values(world: World, member: int) -> dict[str, object]:
             "last_index": stored.snapshot.index + len(stored.entries),
         }
     raft = world.member(member).raft
-    role = raft.role
     return values | {
         "term": raft.term,
         "vote": raft.vote,
         "leader": raft.leader,
         # The timer is always counting down, so only a reset counts as a change.
         "timer": (raft.election_started_at, raft.election_timeout),
-        "votes": vote_tally(raft, role) if isinstance(role, Candidate) else (),
-        "peers": peer_views(raft, role) if isinstance(role, Leader) else (),
+        "votes": _votes_if_candidate(raft),
+        "peers": _peers_if_leader(raft),
         "last_index": raft.log.last_index,
         "last_term": raft.log.last_term,
         "durable_index": raft.log.durable_index,
@@ -300,10 +320,6 @@ def _row_values(world: World, member: int) -> dict[str, object]:
         "snapshot_index": raft.log.snapshot_index,
         "configuration": raft.configuration,
     }
-
-
-MAX_VISIBLE_EVENTS = 3
-"""How many of a watcher's most recent events are shown."""
 
 
 def requested_revision(record: ClientRecord) -> int:
@@ -318,13 +334,7 @@ def result_text(record: ClientRecord) -> str:
     if response is None or response.outcome is Outcome.WAITING:
         return notifications_text(record.notices[-MAX_VISIBLE_EVENTS:])
     if isinstance(response, V3MemberResponse):
-        if response.refused:
-            return str(response.refused)
-        if revision := requested_revision(record):
-            # The header has the current revision, at which the value may be different.
-            return f"{describe_response_body(response.response)} at revision {revision}"
-        text = v3_response_text(record.request, response)
-        return text.removeprefix("ok ")  # "done" is shown next to it
+        return _v3_result_text(record, response)
     if response.error is not None and isinstance(record.request, V3Request):
         return response.error.cause  # a timeout, whose code belongs to the v2 API
     if response.error is not None:
@@ -339,3 +349,13 @@ def result_text(record: ClientRecord) -> str:
     if event.action == "get":
         return event.node.value or "(empty)"
     return f"{event.action} at {event.node.modified_index}"
+
+
+def _v3_result_text(record: ClientRecord, response: V3MemberResponse) -> str:
+    if response.refused:
+        return str(response.refused)
+    if revision := requested_revision(record):
+        # The header has the current revision, at which the value may be different.
+        return f"{describe_response_body(response.response)} at revision {revision}"
+    text = v3_response_text(record.request, response)
+    return text.removeprefix("ok ")  # "done" is shown next to it

@@ -90,7 +90,9 @@ def dissect_record(data: bytes) -> tuple[PieceView, ...]:
     assert parsed is not None, "a record has a length"
     body = parsed.record.encode()
     padding = data[LENGTH_BYTES + len(body) :]
-    description = f"{len(body)} bytes" + (f", plus {len(padding)} of padding" if padding else "")
+    description = f"{len(body)} bytes"
+    if padding:
+        description += f", plus {len(padding)} of padding"
     pieces = [PieceView(data[:LENGTH_BYTES], "length", description)]
     for span in spans(walpb.Record, body):
         pieces += _dissect_field(span, body, RECORD_DATA_TYPES.get(parsed.type))
@@ -114,9 +116,11 @@ def wire_view(message: Message) -> WireView:
         )
     body = messages.encode(message)
     if isinstance(message, AppendEntries):
-        kind, frame = StreamKind.APPEND, AppendEncoder().encode(message)
+        kind = StreamKind.APPEND
+        frame = AppendEncoder().encode(message)
     else:
-        kind, frame = StreamKind.MESSAGE, MessageEncoder().encode(message)
+        kind = StreamKind.MESSAGE
+        frame = MessageEncoder().encode(message)
     head = frame[: len(frame) - len(body)]
     pieces = [PieceView(head[-LENGTH_BYTES:], "length", f"{len(body)} bytes follow")]
     if kind is StreamKind.APPEND:
@@ -150,20 +154,23 @@ def _dissect_field(
     yield PieceView(raw[: len(raw) - len(inner)], _field_name(span.name), description)
     if nested_type is None:
         yield from dissect_v3_message(InternalRaftRequest, inner, f"{_field_name(span.name)}.")
-        return
+    else:
+        yield from _dissect_nested_message(nested_type, inner, _field_name(span.name))
+
+
+def _dissect_nested_message(message: type[Protobuf], data: bytes, name: str) -> Iterator[PieceView]:
+    """Yield the fields of the message in the field `name`, with any secret values redacted."""
     try:
-        inner_spans = spans(nested_type, inner)
+        fields = spans(message, data)
     except MalformedMessageError as error:  # from another release of etcd: show the plain bytes
-        yield PieceView(inner, _field_name(span.name), str(error))
+        yield PieceView(data, name, str(error))
         return
-    is_secret = any(
-        inner_span.name == "path" and is_auth_path(inner_span.value) for inner_span in inner_spans
-    )
-    for inner_span in inner_spans:
-        for piece in _dissect_field(inner_span, inner):
-            is_hidden = is_secret and inner_span.name in VALUE_FIELDS and inner_span.value
+    is_secret = any(field.name == "path" and is_auth_path(field.value) for field in fields)
+    for field in fields:
+        is_hidden = is_secret and field.name in VALUE_FIELDS and bool(field.value)
+        for piece in _dissect_field(field, data):
             text = REDACTED if is_hidden else piece.text
-            yield replace(piece, name=f"{_field_name(span.name)}.{piece.name}", text=text)
+            yield replace(piece, name=f"{name}.{piece.name}", text=text)
 
 
 def dissect_v3_message(
@@ -200,7 +207,9 @@ def _field_name(name: str) -> str:
 
 def _value_text(span: Span) -> str:
     """The value of a field in words."""
-    value, last = span.value, span.name.rpartition(".")[2].partition("[")[0]
+    value = span.value
+    last_part = span.name.split(".")[-1]
+    field, _, _ = last_part.partition("[")  # without an index, as in `voters[0]`
     match value:
         case None:
             return "the fields that follow"
@@ -208,9 +217,9 @@ def _value_text(span: Span) -> str:
             return "yes" if value else "no"
         case Enum():
             return value.name
-        case int() if last == "crc":
+        case int() if field == "crc":
             return f"{value:08x}, over all records so far"
-        case int() if last in MEMBER_FIELDS:
+        case int() if field in MEMBER_FIELDS:
             return member_name(value) if value != NO_MEMBER else "0: no member"
         case int():
             return str(value)

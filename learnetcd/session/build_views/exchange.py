@@ -121,7 +121,8 @@ def equivalent_commands(request: Request, url: str, flags: tuple[str, ...]) -> t
     http_request = request_lines.http_request(request)
     line = request_lines.etcdctl_command(request, url, *flags)
     curl = request_lines.curl_command(http_request, url) if http_request is not None else ""
-    return curl, f"ETCDCTL_API=2 {line}" if line else ""
+    etcdctl = f"ETCDCTL_API=2 {line}" if line else ""
+    return curl, etcdctl
 
 
 # --- responses ------------------------------------------------------------------------------------
@@ -130,14 +131,18 @@ def equivalent_commands(request: Request, url: str, flags: tuple[str, ...]) -> t
 def response_bytes(record: ClientRecord) -> bytes:
     """Return the response as a real member would send it; empty if there is none yet."""
     result = record.answer
-    if result is None or (
-        result.event is None and result.error is None and result.outcome is not Outcome.WAITING
-    ):
+    if result is None:
+        return b""
+    is_watching = result.outcome is Outcome.WAITING
+    if result.event is None and result.error is None and not is_watching:
         return b""
     header = ("X-Etcd-Cluster-Id", f"{CLUSTER_ID:x}")
     response = key_responses.to_http_response(header, False, result)
-    length = "" if result.outcome is Outcome.WAITING else f"Content-Length: {len(response.body)}"
-    head = response.head() + (f"{length}\r\n" if length else "Transfer-Encoding: chunked\r\n")
+    head = response.head()
+    if is_watching:
+        head += "Transfer-Encoding: chunked\r\n"
+    else:
+        head += f"Content-Length: {len(response.body)}\r\n"
     events = b"".join(
         key_responses.event_chunk(notice) for notice in record.notices if isinstance(notice, Event)
     )
@@ -166,13 +171,16 @@ def no_response_reason(record: ClientRecord) -> str:
 def annotate_lines(data: bytes, first: str, body: str) -> Iterator[PieceView]:
     """Yield the lines of a request or response, each with its meaning."""
     head, blank, rest = data.partition(CRLF + CRLF)
-    for number, line in enumerate(head.split(CRLF) if head else ()):
-        meaning = describe_header(line) if number else first or describe_status_line(line)
-        yield PieceView(line + CRLF, "", meaning)
+    if head:
+        start_line, *headers = head.split(CRLF)
+        yield PieceView(start_line + CRLF, "", first or describe_status_line(start_line))
+        for header in headers:
+            yield PieceView(header + CRLF, "", describe_header(header))
     if blank:
         yield PieceView(CRLF, "", "end of the headers")
     for number, line in enumerate(rest.splitlines(keepends=True)):
-        yield PieceView(line, "", body if number == 0 else "")
+        meaning = body if number == 0 else ""
+        yield PieceView(line, "", meaning)
 
 
 def describe_header(line: bytes) -> str:
@@ -182,5 +190,8 @@ def describe_header(line: bytes) -> str:
 
 def describe_status_line(line: bytes) -> str:
     """The meaning of a status line."""
-    status = line.split(b" ")[1:2]
-    return STATUS_DESCRIPTIONS.get(int(status[0]), "") if status and status[0].isdigit() else ""
+    match line.split(b" "):
+        case [_, status, *_] if status.isdigit():
+            return STATUS_DESCRIPTIONS.get(int(status), "")
+        case _:
+            return ""

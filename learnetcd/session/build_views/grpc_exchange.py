@@ -84,10 +84,8 @@ def equivalent_v3_commands(request: V3Request, url: str, long_timeout: bool) -> 
     """Return the curl and etcdctl commands; `long_timeout` gives etcdctl a ten-minute timeout."""
     call = request_lines.rpc_for_request(request.message)
     flags = ("--command-timeout", "10m") if long_timeout else ()
-    return (
-        "" if call is None else request_lines.curl_command(*call, url),
-        request_lines.etcdctl_command(request.message, url, *flags),
-    )
+    curl = "" if call is None else request_lines.curl_command(*call, url)
+    return curl, request_lines.etcdctl_command(request.message, url, *flags)
 
 
 def response_pieces(record: ClientRecord) -> Iterator[PieceView]:
@@ -108,7 +106,8 @@ def status_of(result: MemberResponse) -> Status:
     """Return the call's gRPC status."""
     if isinstance(result, V3MemberResponse):
         return DONE if result.refused is None else result.refused.status
-    return Status(Code.UNAVAILABLE, "" if result.error is None else result.error.cause)
+    cause = "" if result.error is None else result.error.cause
+    return Status(Code.UNAVAILABLE, cause)
 
 
 # --- line by line, and byte by byte ---------------------------------------------------------------

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.session.run_tree import History
@@ -16,7 +18,11 @@ def cluster_view(
     """A world of the current branch, with marks on what has changed since `before`."""
     builder = ClusterViewBuilder(world, before, later_ms)
     checker = world.judge
-    active = checker if checker and not checker.is_suspended else None
+    violations = checker.violations if checker else ()
+    holding_count = invariant_count = 0
+    if checker and not checker.is_suspended:
+        holding_count = checker.holding_count
+        invariant_count = len(checker.invariants)
     return ClusterView(
         scene=history.origin.title,
         profile=world.setup.profile,
@@ -31,9 +37,9 @@ def cluster_view(
         cuts=tuple(sorted(world.cuts)),
         walls=describe_cut(world.cuts, world.member_ids),
         broken_rules=_disabled_rules(history, world),
-        safe=active.holding_count if active else 0,
-        invariants=len(active.invariants) if active else 0,
-        violated=tuple(v.name for v in checker.violations) if checker else (),
+        safe=holding_count,
+        invariants=invariant_count,
+        violated=tuple(violation.name for violation in violations),
         is_part=world.setup.others_outside,
         api=history.user_api,
     )
@@ -44,19 +50,22 @@ def invariant_views(world: World) -> tuple[InvariantView, ...]:
     checker = world.judge
     if checker is None:
         return ()
-    broken = {violation.invariant: violation for violation in checker.violations}
-    return tuple(
-        InvariantView(
+    violations = {violation.invariant: violation for violation in checker.violations}
+    views = []
+    for invariant in checker.invariants:
+        view = InvariantView(
             name=invariant.name,
             sentence=invariant.sentence,
             citation=invariant.citation,
-            violation=str(broken[invariant.id]) if invariant.id in broken else "",
-            violated_at=broken[invariant.id].at if invariant.id in broken else 0,
+            violation="",
+            violated_at=0,
             checked=checker.check_count(invariant.id),
         )
-        for invariant in checker.invariants
-        if invariant.id in broken or not checker.is_suspended
-    )
+        if violation := violations.get(invariant.id):
+            views.append(replace(view, violation=str(violation), violated_at=violation.at))
+        elif not checker.is_suspended:
+            views.append(view)
+    return tuple(views)
 
 
 def rule_views(history: History) -> tuple[RuleView, ...]:
@@ -69,5 +78,9 @@ def rule_views(history: History) -> tuple[RuleView, ...]:
 
 
 def _disabled_rules(history: History, world: World) -> tuple[str, ...]:
-    broken = {rule for member in world.member_ids for rule in world.config(member).rules.broken}
-    return () if history.origin.hides_rules else tuple(sorted(broken))
+    if history.origin.hides_rules:
+        return ()
+    disabled: set[str] = set()
+    for member in world.member_ids:
+        disabled.update(world.config(member).rules.broken)
+    return tuple(sorted(disabled))

@@ -4,7 +4,7 @@
     msg = hello            modified 7, created 7
     jobs/
     jobs/1 = a             modified 9, created 9        4 s to live
-    c12 watches jobs and below
+    c12 watches jobs recursively
     9 create jobs/1=a      8 delete lock      ...       the newest of at most 1000 events
 
 This is exactly what clients see when they read from this member, so a lagging member's key space is
@@ -33,41 +33,45 @@ EMPTY_KEYSPACE = KeyspaceView(0, (), (), ())
 
 def keyspace_view(member: Member, count: int) -> KeyspaceView:
     """The key space, with up to `count` keys, watchers and events."""
-    store, watchers = member.store, tuple(member.watchers)
+    store = member.store
+    watchers = tuple(member.watchers)
     return KeyspaceView(
-        store.etcd_index,
-        tuple(key_view(node, member.wall_ns) for node in islice(client_nodes(store), count)),
-        tuple(map(watcher_text, watchers[-count:])),
-        tuple(last_events(store, count)),
-        (store.history.start_index, len(store.history)),
-        store.history.capacity,
+        etcd_index=store.etcd_index,
+        keys=tuple(key_view(node, member.wall_ns) for node in islice(client_nodes(store), count)),
+        watchers=tuple(map(watcher_text, watchers[-count:])),
+        events=tuple(last_events(store, count)),
+        ring=(store.history.start_index, len(store.history)),
+        ring_size=store.history.capacity,
     )
 
 
 def client_nodes(store: Store) -> islice[Node]:
     """The nodes below `/1`, each directory before its contents."""
-    item = find(store.root, namespace.CLIENTS)
-    return islice(walk_nodes(item) if item is not None else iter(()), 1, None)
+    root = find(store.root, namespace.CLIENTS)
+    nodes = () if root is None else walk_nodes(root)
+    return islice(nodes, 1, None)  # without the root itself
 
 
 def key_view(node: Node, wall_ns: int) -> KeyView:
     """One key."""
-    left = node.with_ttl_at(wall_ns).ttl if node.expires_ns is not None else None
+    seconds_left = node.with_ttl_at(wall_ns).ttl if node.expires_ns is not None else None
     path = namespace.to_client_path(node.key)
     return KeyView(
-        path, node.value or "", node.is_dir, node.created_index, node.modified_index, left
+        path, node.value or "", node.is_dir, node.created_index, node.modified_index, seconds_left
     )
 
 
 def watcher_text(watcher: Watcher) -> str:
-    """A watcher in words: `c12 watches /jobs and below`."""
+    """A watcher in words: `c12 watches /jobs recursively`."""
     path = namespace.to_client_path(watcher.key) or "/"
-    return f"c{watcher.id} watches {path}" + (" recursively" if watcher.recursive else "")
+    text = f"c{watcher.id} watches {path}"
+    return f"{text} recursively" if watcher.recursive else text
 
 
 def last_events(store: Store, count: int) -> list[str]:
     """The most recent events, newest first, excluding those for internal keys."""
-    history, texts = store.history, []
+    history = store.history
+    texts = []
     for index in range(history.last_index, max(history.start_index, 1) - 1, -1):
         event: Event = history.event(index)
         if namespace.is_client_key(event.node.key):

@@ -50,7 +50,8 @@ def lazy_entry_views(
     """The entries of a living member, compared with its log `before` to mark what changed."""
 
     def build_entry_views(first: int, last: int) -> tuple[EntryView, ...]:
-        first, last = max(first, log.first_index), min(last, log.last_index)
+        first = max(first, log.first_index)
+        last = min(last, log.last_index)
         return tuple(map(build_entry_view, log.entries(first, last))) if first <= last else ()
 
     def build_entry_view(entry: Entry) -> EntryView:
@@ -95,7 +96,8 @@ def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
     A simulated disk stores values, so the bytes are generated here. Each checksum covers all
     preceding records, so the running sum starts at the oldest record still available.
     """
-    crc, views = 0, []
+    crc = 0
+    views = []
     for number, record in disk.last_records(ALL_RECORDS):
         data, crc = dissector.pack_with_crc(*dissector.encode_record(record), crc)
         pieces = partial(dissector.dissect_record, data)

@@ -36,7 +36,8 @@ class TimelineNarrator:
 
     def narration(self, first: int, last: int) -> tuple[Narration, ...]:
         """The sentences of steps first to last of the current branch."""
-        first, last = max(1, first), min(last, self.timeline.length)
+        first = max(1, first)
+        last = min(last, self.timeline.length)
         return tuple(
             sentence for narrated in self._replay(first, last) for sentence in narrated.sentences
         )
@@ -59,7 +60,8 @@ class TimelineNarrator:
 
     def _current_branch_landmarks(self) -> BranchLandmarks:
         """The marks of the current branch, up to its end; of a recording, what was played."""
-        branch_marks, last = self._landmarks_of(self.timeline.branch), self.timeline.played_to
+        branch_marks = self._landmarks_of(self.timeline.branch)
+        last = self.timeline.played_to
         if branch_marks.replayed_to < last:
             self._replay_to(branch_marks, last)
         return branch_marks

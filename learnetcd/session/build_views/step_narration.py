@@ -91,7 +91,8 @@ class StepNarrator:
 
     def find_landmarks(self, decision: Decision) -> StepNarration:
         """Execute one decision and return only its marks, which is much faster than `narrate`."""
-        world, self._events = self.world, []
+        world = self.world
+        self._events = []
         violations = len(world_queries.violations(world))
         action_text = intervention_sentence(world, decision) if isinstance(decision, FAULTS) else ""
         world.decide(decision)
@@ -125,7 +126,8 @@ class StepNarrator:
     def _narrate_event(
         self, member: int, event: TraceEvent | str, event_id: tuple[int, int, int]
     ) -> Narration:
-        step, now = self.world.step, self.world.now
+        step = self.world.step
+        now = self.world.now
         if isinstance(event, str):
             return Narration(step, now, member, event, "", "", landmark=False, event_id=event_id)
         return Narration(
@@ -157,7 +159,8 @@ class StepNarrator:
 
         marks = []
         if isinstance(decision, FAULTS):
-            marks.append(mark("disk" if isinstance(decision, FailDisk) else "fault", action_text))
+            kind = "disk" if isinstance(decision, FailDisk) else "fault"
+            marks.append(mark(kind, action_text))
         for member, event in self._events:
             if event.landmark:
                 marks.append(mark(landmark_kind(event), event_sentence(event, member)))

@@ -48,31 +48,40 @@ MAX_VERSIONS = 20
 
 def store_view(member: Member, count: int) -> V3StoreView:
     """Build the view of the store, with up to `count` keys, leases and watchers."""
-    v3, keys = member.v3, member.v3.store.keys
+    v3 = member.v3
+    keys = member.v3.store.keys
     leases = (lease for _, lease in v3.store.leases.by_id)
-    branch = v3.last_branch
+    branch = "" if v3.last_branch is None else v3.last_branch.branch
+    comparisons = () if v3.last_branch is None else v3.last_branch.comparisons
     # The latest change and its watchers are always included, however large the store is.
     latest = list(islice(keys.changes(keys.revision), count))
     names = dict.fromkeys(record.kv.key for record in latest)
     names.update((key, None) for key, _ in islice(keys.newest, count))
-    notified = {
-        watcher_id for record in latest for watcher_id in v3.watchers.notified_watchers(record)
-    }
-    watchers = nsmallest(
-        count, v3.watchers.all_progress(), key=lambda pair: pair[0].id not in notified
-    )
+    notified: set[int] = set()
+    for record in latest:
+        notified.update(v3.watchers.notified_watchers(record))
     return V3StoreView(
         revision=keys.revision,
         compacted=max(0, keys.compact_revision),
         keys=tuple(key_view(keys, key) for key in sorted(islice(names, count))),
         leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
-        watchers=tuple(
-            watcher_view(watcher, last_revision, watcher.id in notified)
-            for watcher, last_revision in watchers
-        ),
-        branch="" if branch is None else branch.branch,
-        comparisons=() if branch is None else branch.comparisons,
+        watchers=_watcher_views(member, notified, count),
+        branch=branch,
+        comparisons=comparisons,
         accounts=tuple(islice(describe_accounts(v3.store.accounts), count)),
+    )
+
+
+def _watcher_views(member: Member, notified: set[int], count: int) -> tuple[V3WatcherView, ...]:
+    """Build the views of up to `count` watchers, starting with those that were just notified."""
+
+    def rank(progress: tuple[Watcher, int]) -> int:
+        watcher, _ = progress
+        return 0 if watcher.id in notified else 1
+
+    return tuple(
+        watcher_view(watcher, last_revision, watcher.id in notified)
+        for watcher, last_revision in nsmallest(count, member.v3.watchers.all_progress(), key=rank)
     )
 
 
@@ -99,12 +108,14 @@ def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
 def describe_version(key: bytes, value: bytes, before: bytes) -> tuple[str, str]:
     """Return the name of the Kubernetes object in a value, if any, and the value as text."""
     name = objects.format_object_name(key, value)
-    return name, objects.summarize(value, before) if name else describe_value(key, value)
+    text = objects.summarize(value, before) if name else describe_value(key, value)
+    return name, text
 
 
 def lease_view(member: Member, lease: Lease) -> LeaseView:
     """Build the view of a lease, with its remaining TTL if this member tracks it."""
-    clock, leases = member.v3.lease_clock, member.v3.store.leases
+    clock = member.v3.lease_clock
+    leases = member.v3.store.leases
     left = None if clock is None else max(0, clock.remaining_seconds(lease.ID, now_ns(member)))
     return LeaseView(lease.ID, lease.TTL, left, tuple(map(format_bytes, leases.keys_of(lease.ID))))
 
@@ -123,5 +134,10 @@ def describe_accounts(accounts: Accounts) -> Iterator[str]:
 def watcher_view(watcher: Watcher, last_revision: int, is_notified: bool = False) -> V3WatcherView:
     """Build the view of a watcher, with the last revision that it has seen."""
     low, high = watcher.keys
-    end = b"\0" if high is None else b"" if high == low + b"\0" else high
+    if high is None:
+        end = b"\0"  # etcd's notation for a range with no upper bound
+    elif high == low + b"\0":
+        end = b""  # a single key
+    else:
+        end = high
     return V3WatcherView(watcher.id, describe_key_range(low, end), last_revision, is_notified)

@@ -106,12 +106,12 @@ def find_step(
     def has_received_input(world: World) -> bool:
         return member in world.member_ids and world.machine(member).inputs >= number
 
-    step = (
-        number
-        if member == 0
-        else narrator.step_of(event_id) or timeline.first_step(has_received_input) or 0
-    )
-    if not 1 <= step <= timeline.length:
+    step: int | None
+    if member == 0:  # an event outside any member is numbered by its step
+        step = number
+    else:
+        step = narrator.step_of(event_id) or timeline.first_step(has_received_input)
+    if step is None or not 1 <= step <= timeline.length:
         raise UserError("That did not happen on this branch.")
     return step
 
@@ -172,7 +172,8 @@ def _predict_delivery(world: World, key: PacketKey) -> list[Line]:
 
 def explain_timer(world: World, narrator: TimelineNarrator, member: int) -> Explanation:
     """Explain a timer: when it fires, when it was started, and what resets it."""
-    raft, name = world_queries.raft_of(world, member), member_name(member)
+    raft = world_queries.raft_of(world, member)
+    name = member_name(member)
     timer = world.machine(member).timer
     # The machine's timer also serves the timeouts of requests, so it may fire before Raft's.
     raft_timer = ClusterViewBuilder(world).member(member).timer
@@ -243,7 +244,8 @@ def _explain_timeout(timeline: Timeline, record: ClientRecord) -> list[Line]:
 def _explain_watcher(record: ClientRecord, subject: str) -> Explanation:
     name = member_name(record.member)
     notified = f"{name} notifies a watcher when it applies the change"
-    lines: list[Line] = [("+" if record.notices else "-", notified, "")]
+    symbol = "+" if record.notices else "-"
+    lines: list[Line] = [(symbol, notified, "")]
     if isinstance(record.request, V3Request):
         lines.append(explain_watch_resumption(record))
     else:
@@ -255,7 +257,9 @@ def _explain_watcher(record: ClientRecord, subject: str) -> Explanation:
 
 
 def _explain_response(narrator: TimelineNarrator, record: ClientRecord) -> list[Line]:
-    response, request, name = record.answer, record.request, member_name(record.member)
+    response = record.answer
+    request = record.request
+    name = member_name(record.member)
     assert response is not None, "only answered requests come here"
     if response.outcome is Outcome.UNKNOWN:
         if is_read(request):
@@ -271,20 +275,24 @@ def _explain_response(narrator: TimelineNarrator, record: ClientRecord) -> list[
     if response.outcome is Outcome.REFUSED and response.error is None:
         return [("-", f"{name} refused the connection, so nothing changed", "")]
     if isinstance(request, KeyRequest) and request.method is Method.GET:
-        match request.read:
-            case ReadKind.LOCAL:
-                source = f"{name}'s local store at etcd index {response.etcd_index}"
-                stale = f"the result may be stale: {name} cannot tell if it is behind"
-                return [
-                    ("+", f"it was served from {source}", "etcd v2: a local read"),
-                    ("-", stale, "Raft §8; Thesis §6.4"),
-                    ("~", "every member returns the latest value", "false: Raft §8"),
-                ]
-            case ReadKind.INDEX:
-                text = "a quorum confirmed the leader, and the read index has been applied"
-                return [("+", text, "Thesis §6.4")]
-            case ReadKind.QUORUM:
-                return [("+", "it went through the log like a write", "Raft §8")]
+        return _explain_v2_read(request.read, name, response.etcd_index)
     if response.outcome is Outcome.REFUSED:
         return [("-", "it was rejected, so nothing changed", "")]
     return [("+", f"its entry is committed, and {name} has applied it", "Raft §5.3")]
+
+
+def _explain_v2_read(read: ReadKind, name: str, etcd_index: int) -> list[Line]:
+    match read:
+        case ReadKind.LOCAL:
+            source = f"{name}'s local store at etcd index {etcd_index}"
+            stale = f"the result may be stale: {name} cannot tell if it is behind"
+            return [
+                ("+", f"it was served from {source}", "etcd v2: a local read"),
+                ("-", stale, "Raft §8; Thesis §6.4"),
+                ("~", "every member returns the latest value", "false: Raft §8"),
+            ]
+        case ReadKind.INDEX:
+            text = "a quorum confirmed the leader, and the read index has been applied"
+            return [("+", text, "Thesis §6.4")]
+        case ReadKind.QUORUM:
+            return [("+", "it went through the log like a write", "Raft §8")]

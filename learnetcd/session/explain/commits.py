@@ -308,7 +308,8 @@ def _describe_needed_acks(members: tuple[int, ...], count: int) -> str:
 def _replication_status(truth: GroundTruth, leader: int, member: int, index: int) -> Line:
     """Describe how far the entry, or its acknowledgment, has traveled."""
     world = truth.world
-    name, sender = member_name(member), member_name(leader)
+    name = member_name(member)
+    sender = member_name(leader)
     if member == leader:
         return (" ", f"{name}: its own fsync has not completed", "Thesis §10.2.1")
     if world.setup.others_outside and member not in world.member_ids:
@@ -333,7 +334,8 @@ def _replication_status(truth: GroundTruth, leader: int, member: int, index: int
             return (" ", f"{name}: its acknowledgment {how}", "")
     if {(leader, member), (member, leader)} & world.cuts:
         return (" ", f"{name}: the link is cut", "")
-    theirs, ours = world.member(member).raft.log, world.member(leader).raft.log
+    theirs = world.member(member).raft.log
+    ours = world.member(leader).raft.log
     if theirs.term_at(index) == ours.term_at(index) and theirs.durable_index < index:
         return (" ", f"{name}: its fsync has not completed", "Raft Figure 2")
     progress = getattr(world_queries.raft_of(world, leader).role, "progress", {}).get(member)

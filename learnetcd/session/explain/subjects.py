@@ -102,8 +102,11 @@ class Explanation:
 
 def verdict_lines(verdict: Verdict[Any]) -> tuple[Line, ...]:
     """Each clause of a rule, the unmet ones first."""
-    lines = [
-        ("+" if held else "-", sentence, verdict.rule.citation)
-        for held, sentence in verdict.reasons()
-    ]
-    return tuple(sorted(lines, key=lambda line: line[0] == "+"))
+    met: list[Line] = []
+    unmet: list[Line] = []
+    for holds, sentence in verdict.reasons():
+        if holds:
+            met.append(("+", sentence, verdict.rule.citation))
+        else:
+            unmet.append(("-", sentence, verdict.rule.citation))
+    return (*unmet, *met)

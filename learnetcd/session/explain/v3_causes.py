@@ -16,6 +16,7 @@ from learnetcd.core.member.api_v3.v3_descriptions import describe_event
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import V3MemberResponse
 from learnetcd.core.mvcc.errors import RuleViolationError
+from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.rules import COMPARE, format_bytes
 from learnetcd.core.mvcc.watch import build_event
 from learnetcd.core.tracing import member_name
@@ -61,7 +62,8 @@ def explain_v3_response(
     narrator: TimelineNarrator, record: ClientRecord, request: V3Request, result: V3MemberResponse
 ) -> Iterator[Line]:
     """Yield the reasons for a response."""
-    name, message = member_name(record.member), request.message
+    name = member_name(record.member)
+    message = request.message
     if isinstance(message, TxnRequest):
         yield from explain_txn_branch(narrator, record)
     if isinstance(result.refused, RuleViolationError):
@@ -87,9 +89,9 @@ def explain_v3_response(
 
 def is_missing_lease(response: Message | None) -> bool:
     """Whether a keep-alive or TTL response means that the lease does not exist."""
-    return (isinstance(response, LeaseKeepAliveResponse) and response.TTL == 0) or (
-        isinstance(response, LeaseTimeToLiveResponse) and response.grantedTTL == 0
-    )
+    if isinstance(response, LeaseKeepAliveResponse):
+        return response.TTL == 0
+    return isinstance(response, LeaseTimeToLiveResponse) and response.grantedTTL == 0
 
 
 def explain_txn_branch(narrator: TimelineNarrator, record: ClientRecord) -> Iterator[Line]:
@@ -104,21 +106,22 @@ def explain_txn_branch(narrator: TimelineNarrator, record: ClientRecord) -> Iter
             break
     if branch is None:
         return  # the request was rejected before any comparison
-    for held, found in sorted(branch.comparisons):
-        yield "+" if held else "-", found, COMPARE.citation
+    for holds, description in sorted(branch.comparisons):
+        symbol = "+" if holds else "-"
+        yield symbol, description, COMPARE.citation
     reason = "all comparisons are true" if branch.succeeded else "a comparison is false"
     yield " ", f"{reason}, so the transaction took its {branch.branch} branch", ""
 
 
 def explain_watch_resumption(record: ClientRecord) -> Line:
     """Explain how a client resumes a watch that has ended or may end."""
-    where = "etcd 3.4 mvcc/watchable_store.go"
+    source = "etcd 3.4 mvcc/watchable_store.go"
     last = record.notices[-1] if record.notices else None
     if isinstance(last, WatchResponse) and last.compact_revision:
         compacted = f"the events before revision {last.compact_revision} were compacted"
-        return "-", f"{compacted}: the client must reread the keys and start a new watch", where
+        return "-", f"{compacted}: the client must reread the keys and start a new watch", source
     name = member_name(record.member)
-    return " ", f"if {name} crashes, the client can resume elsewhere from the next revision", where
+    return " ", f"if {name} crashes, the client can resume elsewhere from the next revision", source
 
 
 # --- revisions and leases -------------------------------------------------------------------------
@@ -127,7 +130,8 @@ def explain_watch_resumption(record: ClientRecord) -> Line:
 def explain_revision(world: World, member: int, revision: int) -> Explanation:
     """Explain what a revision changed and which reads see it."""
     world_queries.raft_of(world, member)  # raises if the member is down
-    name, keys = member_name(member), world.member(member).v3.store.keys
+    name = member_name(member)
+    keys = world.member(member).v3.store.keys
     changes = list(keys.changes(revision, revision))
     if not changes:
         raise UserError(f"{name} has no revision {revision}.")
@@ -136,41 +140,53 @@ def explain_revision(world: World, member: int, revision: int) -> Explanation:
     lines: list[Line] = []
     for change in changes:
         key = format_bytes(change.kv.key)
-        past = [record.revision.main for record in keys.history(change.kv.key)]
-        last = min((later - 1 for later in past if later > revision), default=None)
-        first = max(revision, keys.compact_revision)
-        where = f"at revisions {first} to {last}" if last else f"at revision {first} or later"
-        where = f"at revision {first}" if first == last else where
+        revisions = _describe_visibility(keys, change.kv.key, revision)
         if change.is_tombstone:
             before = None if change.previous is None else keys.records.get(change.previous)
             if before is not None and before.kv.lease:
                 had = f"{key} had lease {format_lease_id(before.kv.lease)}"
                 lines.append((" ", f"{had}, and a lease's keys are deleted when it ends", LESSOR))
-            what = f"a read of {key} returns nothing"
+            lines.append((" ", f"a read of {key} returns nothing {revisions}", ""))
         else:
             version_text = f"it is version {change.kv.version} of {key}"
             since = f"which was created at revision {change.kv.create_revision}"
             lines.append((" ", f"{version_text}, {since}", "etcd 3.4 mvcc/key_index.go"))
-            what = f"a read of {key} returns this value"
-        lines.append((" ", f"{what} {where}", ""))
+            lines.append((" ", f"a read of {key} returns this value {revisions}", ""))
     return Explanation(title, tuple(lines))
+
+
+def _describe_visibility(keys: KeySpace, key: bytes, revision: int) -> str:
+    """Describe the revisions at which a read sees the change that `revision` made to a key."""
+    first = max(revision, keys.compact_revision)
+    changed_at = [record.revision.main for record in keys.history(key)]
+    last = min((later - 1 for later in changed_at if later > revision), default=None)
+    if last is None:
+        return f"at revision {first} or later"
+    if first == last:
+        return f"at revision {first}"
+    return f"at revisions {first} to {last}"
 
 
 def explain_lease(world: World, member: int, lease_id: int) -> Explanation:
     """Explain when a lease expires and whose clock measures its TTL."""
     world_queries.raft_of(world, member)  # raises if the member is down
-    name, found = member_name(member), world.member(member).v3.store.leases.by_id.get(lease_id)
-    if found is None:
+    name = member_name(member)
+    stored = world.member(member).v3.store.leases.by_id.get(lease_id)
+    if stored is None:
         return Explanation(
             f"{name} has no lease {format_lease_id(lease_id)}: it ended or never existed."
         )
-    lease = lease_view(world.member(member), found)
-    measured = f"{name} is the leader and tracks the TTL in memory; the log has no deadline"
+    lease = lease_view(world.member(member), stored)
     if lease.left is None:
-        measured = f"{name} is not the leader, so it does not track the TTL"
+        symbol = "-"
+        text = f"{name} is not the leader, so it does not track the TTL"
+    else:
+        symbol = "+"
+        text = f"{name} is the leader and tracks the TTL in memory; the log has no deadline"
     keys = ", ".join(lease.keys) or "no keys"
-    return Explanation(f"Lease {format_lease_id(lease_id)}, {lease.clock}.", (
-        ("+" if lease.left is not None else "-", measured, LESSOR),
+    lines = (
+        (symbol, text, LESSOR),
         (" ", f"each keep-alive resets its TTL to {lease.ttl:,} s", ""),
         (" ", f"when it expires, the leader revokes it, which deletes {keys}", ""),
-    ))  # fmt: skip
+    )
+    return Explanation(f"Lease {format_lease_id(lease_id)}, {lease.clock}.", lines)

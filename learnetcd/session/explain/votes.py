@@ -39,11 +39,11 @@ ELECTION = "Raft §5.2"
 
 def explain_role(world: World, member: int) -> Explanation:
     """Explain the role of a member."""
-    found = _explain_role(world, member)
+    explanation = _explain_role(world, member)
     if world.paused(member):
         paused = ("-", "it is paused, so it sends and learns nothing until it resumes", "")
-        return replace(found, lines=(paused, *found.lines))
-    return found
+        return replace(explanation, lines=(paused, *explanation.lines))
+    return explanation
 
 
 def _explain_role(world: World, member: int) -> Explanation:
@@ -93,12 +93,10 @@ def _explain_follower(world: World, raft: Raft) -> Explanation:
             return Explanation(title, (contact, (" ", f"{name} does not know yet that {news}", "")))
         return Explanation(title, (contact,))
     left = raft.election_timeout - raft.election_elapsed
-    candidate = "itself" if raft.vote == raft.id else member_name(raft.vote)
-    voted = (
-        f"it voted for {candidate} in term {raft.term}"
-        if raft.vote != NO_MEMBER
-        else f"it has not voted in term {raft.term}"
-    )
+    if raft.vote == NO_MEMBER:
+        voted = f"it has not voted in term {raft.term}"
+    else:
+        voted = f"it voted for {_voted_for(raft)} in term {raft.term}"
     return Explanation(
         f"{name} is a follower, but knows of no leader in term {raft.term}.",
         (
@@ -120,6 +118,10 @@ def _news_of_leader(world: World, leader: int) -> str:
     return ""
 
 
+def _voted_for(raft: Raft) -> str:
+    return "itself" if raft.vote == raft.id else member_name(raft.vote)
+
+
 def _time_since_contact(raft: Raft) -> str:
     """The time since the election timer was reset."""
     ticks = raft.election_elapsed
@@ -136,17 +138,22 @@ def explain_not_leader(world: World, member: int) -> Explanation:
     if isinstance(role, Leader):
         return explain_role(world, member)
     if not isinstance(role, Candidate):
-        found = _explain_follower(world, raft)
-        return Explanation(f"{name} is not the leader: it is not a candidate.",
-                           ((" ", found.title, ""), *found.lines))  # fmt: skip
+        follower = _explain_follower(world, raft)
+        title = f"{name} is not the leader: it is not a candidate."
+        return Explanation(title, ((" ", follower.title, ""), *follower.lines))
     votes = count(sum(role.votes.values()), "vote")
     needed = votes_needed(raft)
     lines = [_describe_voter_response(world, raft, role, voter) for voter in _voters(raft)]
     return Explanation(
         f"{name} is not the leader yet: it has {votes} in term {raft.term}, and needs {needed}.",
-        tuple(sorted(lines, key=lambda line: "- +".index(line[0]))),
+        tuple(sorted(lines, key=_obstacles_first)),
         needs=tuple(voter for voter in _voters(raft) if not role.votes.get(voter)),
     )
+
+
+def _obstacles_first(line: Line) -> int:
+    symbol, _, _ = line
+    return ["-", " ", "+"].index(symbol)
 
 
 def _describe_voter_response(world: World, raft: Raft, role: Candidate, voter: int) -> Line:
@@ -189,13 +196,13 @@ def explain_vote(world: World, voter: int, candidate: int = NO_MEMBER) -> Explan
     raft = world_queries.raft_of(world, voter)
     if raft.vote == NO_MEMBER or candidate not in (NO_MEMBER, raft.vote):
         return explain_withheld_vote(world, voter, candidate)
-    name, whom = member_name(voter), "itself" if raft.vote == voter else member_name(raft.vote)
-    first = (
-        "a candidate votes for itself"
-        if raft.vote == voter
-        else f"{whom} was the first eligible candidate to ask"
-    )
-    once = f"a member votes once per term, and {first}"
+    name = member_name(voter)
+    whom = _voted_for(raft)
+    if raft.vote == voter:
+        reason = "a candidate votes for itself"
+    else:
+        reason = f"{whom} was the first eligible candidate to ask"
+    once = f"a member votes once per term, and {reason}"
     durability = "the vote is saved to disk before it is sent, and lasts for the whole term"
     lines: tuple[Line, ...] = (("+", once, ELECTION), (" ", durability, "Raft Figure 2"))
     return Explanation(f"{name} voted for {whom} in term {raft.term}.", lines)
@@ -211,7 +218,8 @@ def explain_withheld_vote(world: World, voter: int, candidate: int = NO_MEMBER) 
         candidate = _other_candidate(world, voter)
     if candidate == NO_MEMBER:
         return _explain_no_candidate(raft)
-    whom, candidate_raft = member_name(candidate), world_queries.raft_of(world, candidate)
+    whom = member_name(candidate)
+    candidate_raft = world_queries.raft_of(world, candidate)
     term = _requested_term(candidate_raft)
     if term < raft.term:
         late = f"{whom} is asking for term {term}, but {name} is already in term {raft.term}"
@@ -233,7 +241,7 @@ def _explain_no_candidate(raft: Raft) -> Explanation:
     name = member_name(raft.id)
     if raft.vote == NO_MEMBER:
         return Explanation(f"{name} has not voted in term {raft.term}: there is no candidate.")
-    whom = "itself" if raft.vote == raft.id else member_name(raft.vote)
+    whom = _voted_for(raft)
     return Explanation(f"{name} voted for {whom} in term {raft.term}; there is no other candidate.")
 
 
@@ -293,7 +301,7 @@ def explain_term(world: World, narrator: TimelineNarrator, term: int) -> Explana
     if not lines:
         return Explanation(f"Term {term} had no leader: no member started an election.")
     candidates = [
-        one for one in election.votes if world_queries.role_name(world, one) == "candidate"
+        member for member in election.votes if world_queries.role_name(world, member) == "candidate"
     ]
     if any(world_queries.term(world, candidate) == term for candidate in candidates):
         title = f"Term {term} has no leader yet: no candidate has counted {election.needed} votes."

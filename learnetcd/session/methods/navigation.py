@@ -78,7 +78,8 @@ class NavigationMethods(SessionState):
     def execute_each(self, decisions: Iterable[Decision]) -> None:
         """Execute decisions as one move. Each may be computed from the world before it."""
         with self._stepper.move(StepSize.CHANGE):
-            self._cursor.later_ms, first = 0, self._timeline.step + 1
+            self._cursor.later_ms = 0
+            first = self._timeline.step + 1
             for decision in decisions:
                 self._stepper.execute(decision)
             self.history.mark_free_run(first, self._timeline.step)

@@ -57,7 +57,8 @@ class QueryMethods(SessionState):
         return history_view.cluster_view(self.history, timeline.world_at(step), before)
 
     def _build_current_view(self) -> ClusterView:
-        cursor, world = self._cursor, self._world.fork()
+        cursor = self._cursor
+        world = self._world.fork()
         return history_view.cluster_view(cursor.history, world, cursor.before, cursor.later_ms)
 
     @locked

@@ -180,10 +180,13 @@ class AttachedSession(ReadOnlySession):
     @locked
     def state_lines(self) -> tuple[str, ...]:
         """A line for each server."""
-        return tuple(
-            f"{view.name} {server.url}: {server.error}" if server.error else status_line(view)
-            for server, view in self._members
-        )
+        lines = []
+        for server, view in self._members:
+            if server.error:
+                lines.append(f"{view.name} {server.url}: {server.error}")
+            else:
+                lines.append(status_line(view))
+        return tuple(lines)
 
     @locked
     def choices(self) -> tuple[Choice, ...]:

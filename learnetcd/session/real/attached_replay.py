@@ -48,7 +48,8 @@ class AttachedReplay(ReadOnlySession):
         super().__init__(events)
         self._status_reports = tuple(status_reports)
         self._steps = [report.step for report in status_reports]
-        self._first, self._last = max(events.first, self._steps[0]), events.length
+        self._first = max(events.first, self._steps[0])
+        self._last = events.length
         self._step = self._last
         self._passed_ms = 0
 
@@ -97,7 +98,8 @@ class AttachedReplay(ReadOnlySession):
         """Advance to the next landmark and return its sentence."""
         self.forward(StepSize.CHANGE)
         sentences = self._events.between(self._step, self._step)
-        return RunOutcome(True, sentences[0].text if sentences else "")
+        text = sentences[0].text if sentences else ""
+        return RunOutcome(True, text)
 
     @locked
     def back(self, grain: StepSize = StepSize.MESSAGE) -> None:

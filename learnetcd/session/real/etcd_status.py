@@ -49,6 +49,7 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
     status = pages["/debug/vars"]["raft.status"]
     commit = int(status["commit"])
     voters = " ".join(map(str, members))
+    store = v3_store(pages[RANGE]) if RANGE in pages else {}
     return UNKNOWN_STATUS | {
         "id": int(identity["id"], 16),
         "name": str(identity["name"]),
@@ -58,7 +59,9 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
         "leader": int(status["lead"], 16),
         "votes_needed": majority(len(members)),
         "peers": [
-            peer_status(*item) for item in status["progress"].items() if item[0] != identity["id"]
+            peer_status(member, progress)
+            for member, progress in status["progress"].items()
+            if member != identity["id"]
         ],
         "first_index": commit + 1,  # etcd doesn't expose its entries
         "last_index": commit,
@@ -69,7 +72,7 @@ def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
         "configuration": f"voters=({voters})",
         "learner": bool(pages.get(STATUS, {}).get("isLearner")),
         "keyspace": keyspace(pages.get(KEYS, {}), pages),
-        "v3_store": v3_store(pages[RANGE]) if RANGE in pages else {},
+        "v3_store": store,
         "gates": {},
     }
 
@@ -105,10 +108,13 @@ def keyspace(tree: Json, pages: Mapping[str, Json]) -> dict[str, Any]:
     """Return the key space that clients see on this member."""
     keys = list(flatten_nodes(tree.get("node", {}).get("nodes", [])))
     watchers = int(pages.get("/v2/stats/store", {}).get("watchers", 0))
+    watcher_lines = []
+    if watchers:
+        watcher_lines.append(f"{watchers} watchers; etcd does not report their keys")
     return NO_KEYS | {
         "etcd_index": max((key["modified_index"] for key in keys), default=0),
         "keys": keys[:MAX_KEYS],
-        "watchers": [f"{watchers} watchers; etcd does not report their keys"] if watchers else [],
+        "watchers": watcher_lines,
     }
 
 
@@ -144,7 +150,8 @@ def v3_key_status(kv: Json) -> V3KeyView:
 def event_to_trace_line(event: Json, name: str) -> dict[str, Any]:
     """Convert a watch event to a line of the trace stream."""
     if "change" in event:
-        change, position = str(event["change"]), f"revision {int(event['revision'])}"
+        change = str(event["change"])
+        position = f"revision {int(event['revision'])}"
         citation = "etcd v3: Watch"
     else:
         node = event["node"]

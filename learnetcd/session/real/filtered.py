@@ -81,13 +81,17 @@ class FilteredSession(LiveSession):
 
     # -- stopped writes ---------------------------------------------------------------------------
 
-    def _is_held_write(self, request: Request) -> bool:
+    def _is_stopped_write(self, request: Request) -> bool:
         return any(may_write_prefix(request, prefix) for prefix in self.stop_at)
 
     def _next_stopped_write(self, requests: list[WaitingRequest]) -> list[WaitingRequest]:
         """The user's steps admit only stopped writes, one at a time."""
-        stopped = [item for item in requests if self._is_held_write(item[1].request)]
-        return [] if self._is_stepping() else stopped[:1]
+        if self._is_stepping():
+            return []
+        for member, submitted in requests:
+            if self._is_stopped_write(submitted.request):
+                return [(member, submitted)]
+        return []
 
     def _is_stepping(self) -> bool:
         """Whether a request that the user admitted or sent is waiting for its response."""
@@ -105,13 +109,12 @@ class FilteredSession(LiveSession):
     @locked
     def view(self) -> ClusterView:
         """Return the view, with the countdown next to the oldest stopped write."""
-        view, oldest = super().view(), next(iter(self._arrived_s), None)
-        clients = (
-            replace(client, result=self.countdown)
-            if client.id == oldest and client.outcome == "pending"
-            else client
-            for client in view.clients
-        )
+        view = super().view()
+        oldest = next(iter(self._arrived_s), None)
+        clients = list(view.clients)
+        for index, client in enumerate(clients):
+            if client.id == oldest and client.outcome == "pending":
+                clients[index] = replace(client, result=self.countdown)
         return replace(view, clients=tuple(clients))
 
     @locked
@@ -127,11 +130,11 @@ class FilteredSession(LiveSession):
 
     @property
     def background(self) -> BackgroundActivity:
-        """The latest steps that the cluster took by itself, and the requests it will serve so."""
+        """The latest steps that the cluster took by itself, and the requests awaiting a pass."""
         waiting = frozenset(
             submitted.request_id
             for _, submitted in self._stepper.waiting_requests
-            if not self._is_held_write(submitted.request)
+            if not self._is_stopped_write(submitted.request)
         )
         return self._background._replace(waiting=waiting)
 
@@ -140,7 +143,8 @@ class FilteredSession(LiveSession):
         """Update the countdown, and run a pass if one is due. The next action reports any error."""
         if self._is_closed:
             return
-        countdown, self._now_s = self.countdown, now_s
+        countdown = self.countdown
+        self._now_s = now_s
         try:
             if self._timeline.step != self._seen_step:
                 self._moved_s = now_s
@@ -162,7 +166,7 @@ class FilteredSession(LiveSession):
         stopped = [
             submitted.request_id
             for _, submitted in self._stepper.waiting_requests
-            if self._is_held_write(submitted.request)
+            if self._is_stopped_write(submitted.request)
         ]
         admitted = [
             request_id
@@ -187,9 +191,9 @@ class FilteredSession(LiveSession):
     def _serve_background_requests(self) -> None:
         """Admit the waiting background requests, and run until the cluster is idle again."""
         waiting = [
-            item
-            for item in self._stepper.deliverable_requests()
-            if not self._is_held_write(item[1].request)
+            (member, submitted)
+            for member, submitted in self._stepper.deliverable_requests()
+            if not self._is_stopped_write(submitted.request)
         ]
         if not waiting and not self._in_pass:
             return
@@ -199,8 +203,10 @@ class FilteredSession(LiveSession):
                 self._stepper.execute(Submit(member, submitted.request_id, submitted.request))
             for _ in range(MAX_PASS_STEPS):
                 world = self._world
-                is_idle = not self._can_finish_request() and world_queries.is_quiet(world)
-                if is_idle or (decision := world.next_decision()) is None:
+                if not self._can_finish_request() and world_queries.is_quiet(world):
+                    break
+                decision = world.next_decision()
+                if decision is None:
                     break
                 self._stepper.execute(decision)
             self._stepper.waiting_requests = self._thread.call(self._cluster.waiting_requests)
@@ -213,7 +219,8 @@ class FilteredSession(LiveSession):
     @contextmanager
     def _in_background(self) -> Iterator[None]:
         """Record that the steps in this block are not the user's."""
-        start, was_saved = self._timeline.step, not self.unsaved
+        start = self._timeline.step
+        was_saved = not self.unsaved
         yield
         if self._timeline.step == start:
             return
@@ -239,7 +246,8 @@ class FilteredSession(LiveSession):
 def may_write_prefix(request: Request, prefix: str) -> bool:
     """Whether a request may write a key with this prefix. A v2 key's leading slash is optional."""
     if isinstance(request, KeyRequest):
-        key, prefix = request.path.lstrip("/"), prefix.lstrip("/")
+        key = request.path.lstrip("/")
+        prefix = prefix.lstrip("/")
         holds_prefix = request.method is not Method.PUT and prefix.startswith(f"{key}/")
         return request.method is not Method.GET and (key.startswith(prefix) or holds_prefix)
     if not isinstance(request, V3Request):

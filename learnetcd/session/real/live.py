@@ -82,7 +82,8 @@ class LiveSession(Session):
 
         `api` is as for `Session.open`.
         """
-        api = api or (scene.setup.api if scene else None)
+        if scene and not api:
+            api = scene.setup.api
         self._scene = scene
         """The initial scene (see `real_scene`)."""
         self._temp_folder: TemporaryFolder | None = None
@@ -118,15 +119,12 @@ class LiveSession(Session):
             api=api or V2,
             wall_ms=wall_ms,
             beginnings=tuple(
-                InitialDisk.from_stored(member, found) for member, found in stored.items()
+                InitialDisk.from_stored(member, state) for member, state in stored.items()
             ),
         )
         if scene is not None:
             setup = setup.with_delays_of(scene.setup)
-        ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
-        title = f"live {ports}" if scene is None else f"live {scene.name} {ports}"
-        super().__init__(History(Timeline(setup, InvariantChecker()), Origin(title, api=api or V3)))
-        self.history.storyboard = Storyboard(self.picture if scene is None else scene.picture)
+        super().__init__(self._start_history(setup, api or V3))
         self._thread = ClusterThread(self._cluster)
         first_url = self.proxy_url or self.client_urls[0]
         self._details = LiveDetails(self._thread, self._cluster, self.client_urls, first_url)
@@ -140,6 +138,19 @@ class LiveSession(Session):
             raise
         self._cursor.saved = self._cursor.branch_lengths()
 
+    def _start_history(self, setup: Setup, api: str) -> History:
+        """Start the history of the simulated copy, with the members' ports in its title."""
+        ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
+        if self._scene is None:
+            title = f"live {ports}"
+            picture = self.picture
+        else:
+            title = f"live {self._scene.name} {ports}"
+            picture = self._scene.picture
+        history = History(Timeline(setup, InvariantChecker()), Origin(title, api=api))
+        history.storyboard = Storyboard(picture)
+        return history
+
     @locked
     def make_ready(self) -> None:
         """Run until there is a leader, and all members and the proxy accept clients."""
@@ -150,8 +161,9 @@ class LiveSession(Session):
             if (decision := self._stepper.next_decision()) is not None:
                 self._stepper.execute(decision)
             self._thread.call(self._cluster.settle)
-        for command in self._scene.start if self._scene is not None else ():
-            self.act(command.line)
+        if self._scene is not None:
+            for command in self._scene.start:
+                self.act(command.line)
         if self._proxy_settings is not None:
             self._thread.call(self._cluster.start_proxy, self._proxy_settings)
         self.history.record_stop(StepSize.CHANGE)
@@ -194,7 +206,8 @@ class LiveSession(Session):
     @property
     def invitation(self) -> tuple[str, ...]:
         """Example commands that write a key from another terminal. A proxy serves only v2."""
-        return self._details.example_commands(V2 if self.proxy_url else self.user_api)
+        api = V2 if self.proxy_url else self.user_api
+        return self._details.example_commands(api)
 
     def past(self) -> Session:
         """Return the run so far as a simulated session, which can be rewound."""
@@ -269,19 +282,16 @@ class LiveSession(Session):
 
     def _build_current_view(self) -> ClusterView:
         """Build the view of the simulated copy, and add details from the real members."""
-        view, world, details = super()._build_current_view(), self._world.fork(), self._details
-        return replace(
-            view,
-            members=tuple(
-                details.member(
-                    member, world.disk(member.id), world.machine(member.id).sync is not None
-                )
-                for member in view.members
-            ),
-            clients=tuple(
-                details.client(client, world.clients[client.id]) for client in view.clients
-            ),
-        )
+        view = super()._build_current_view()
+        world = self._world.fork()
+        members = []
+        for member in view.members:
+            is_syncing = world.machine(member.id).sync is not None
+            members.append(self._details.member(member, world.disk(member.id), is_syncing))
+        clients = [
+            self._details.client(client, world.clients[client.id]) for client in view.clients
+        ]
+        return replace(view, members=tuple(members), clients=tuple(clients))
 
     @locked
     def has_news(self) -> bool:
@@ -309,7 +319,8 @@ class LiveSession(Session):
         has_proxy_moved = self._seen_proxy not in (None, proxy)
         if self._timeline.step != here or waiting_ids != self._seen_waiting_ids or has_proxy_moved:
             self._has_updates = self._is_view_stale = True
-        self._seen_waiting_ids, self._seen_proxy = waiting_ids, proxy
+        self._seen_waiting_ids = waiting_ids
+        self._seen_proxy = proxy
 
     def _proxy(self) -> ProxyView | None:
         if self._cluster.proxy is None:

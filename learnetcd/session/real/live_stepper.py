@@ -64,7 +64,8 @@ class LiveStepper(Stepper):
     def __init__(self, cursor: Cursor, cluster: HeldCluster, thread: ClusterThread) -> None:
         """Step the members of `cluster`, whose simulated copy is the cursor's world."""
         super().__init__(cursor)
-        self._cluster, self._thread = cluster, thread
+        self._cluster = cluster
+        self._thread = thread
         self._lockstep = Lockstep(cluster, thread)
         self.waiting_requests: list[WaitingRequest] = []
         """In order of arrival."""
@@ -85,28 +86,30 @@ class LiveStepper(Stepper):
 
     def choices(self, simulated: tuple[Choice, ...]) -> tuple[Choice, ...]:
         """List the possible next steps, with admissible requests first and held requests last."""
-        first, waiting = self._admissible_requests(), self._steppable_requests()
-        held = [
-            admit_choice(*item)
-            for item in self.waiting_requests
-            if item not in waiting and self.cursor.world.alive(item[0])
-        ]
-        return (
-            *(admit_choice(*item) for item in first),
-            *simulated,
-            *(admit_choice(*item) for item in waiting if item not in first),
-            *(replace(choice, text=f"held: {choice.text}") for choice in held),
-        )
+        admissible = self._admissible_requests()
+        steppable = self._steppable_requests()
+        choices = [admit_choice(*waiting) for waiting in admissible]
+        choices += simulated
+        choices += [admit_choice(*waiting) for waiting in steppable if waiting not in admissible]
+        for member, submitted in self.waiting_requests:
+            if (member, submitted) not in steppable and self.cursor.world.alive(member):
+                choice = admit_choice(member, submitted)
+                choices.append(replace(choice, text=f"held: {choice.text}"))
+        return tuple(choices)
 
     def deliverable_requests(self) -> list[WaitingRequest]:
         """Return the waiting requests whose member is able to accept them."""
-        world = self.cursor.world
         return [
             (member, submitted)
             for member, submitted in self.waiting_requests
-            if world.alive(member) and not world.paused(member)
-            if "received" not in world.machine(member).held
+            if self._accepts_requests(member)
         ]
+
+    def _accepts_requests(self, member: int) -> bool:
+        world = self.cursor.world
+        if not world.alive(member) or world.paused(member):
+            return False
+        return "received" not in world.machine(member).held
 
     def _steppable_requests(self) -> list[WaitingRequest]:
         return self.request_filter(self.deliverable_requests())
@@ -123,31 +126,34 @@ class LiveStepper(Stepper):
         if len(self._admitted) >= MAX_ADMITTED:
             return []
         return [
-            (at, submitted)
-            for at, submitted in waiting
-            if (at, submitted.request) not in self._admitted
+            (member, submitted)
+            for member, submitted in waiting
+            if (member, submitted.request) not in self._admitted
         ]
 
     def _count_turn(self, decision: Decision) -> None:
         """Count an admitted request or a step of the cluster's turn."""
         if isinstance(decision, Submit) and not isinstance(decision.request, ClusterRequest):
-            if any(
-                submitted.request_id == decision.request_id
-                for _, submitted in self.waiting_requests
-            ):
+            waiting_ids = {submitted.request_id for _, submitted in self.waiting_requests}
+            if decision.request_id in waiting_ids:
                 self._admitted += ((decision.member, decision.request),)
         elif isinstance(decision, Deliver | Drop | FireTimer) and self._admitted:
-            world = self.cursor.world
-            is_busy = any(not packet.held for packet in world.packets())
-            is_busy |= world_queries.local_work(world, list(world.member_ids)) is not None
             self._cluster_steps += 1
-            if not is_busy or self._cluster_steps >= MAX_CLUSTER_STEPS:
-                self._admitted, self._cluster_steps = (), 0
+            if self._is_cluster_idle() or self._cluster_steps >= MAX_CLUSTER_STEPS:
+                self._admitted = ()
+                self._cluster_steps = 0
+
+    def _is_cluster_idle(self) -> bool:
+        world = self.cursor.world
+        if any(not packet.held for packet in world.packets()):
+            return False
+        return world_queries.local_work(world, list(world.member_ids)) is None
 
     def next_decision(self) -> Decision | None:
         """Prefer a waiting request, since its client has been blocked while the cluster paused."""
         self.catch_up()
-        for member, submitted in self._steppable_requests():
+        if waiting := self._steppable_requests():
+            member, submitted = waiting[0]
             return Submit(member, submitted.request_id, submitted.request)
         return super().next_decision()
 
@@ -170,13 +176,16 @@ class LiveStepper(Stepper):
     def _plan_admission(self, step_size: StepSize) -> list[Decision]:
         """Return the decisions that admit the oldest admissible request, if there is one."""
         self.catch_up()
-        for member, submitted in self._admissible_requests():
-            submit: Decision = Submit(member, submitted.request_id, submitted.request)
-            trial = self.cursor.world.fork()
-            trial.decide(submit)
-            rest = [] if step_size is StepSize.EFFECT else step_sizes.plan_local_work(trial, member)
-            return [submit, *rest]
-        return []
+        admissible = self._admissible_requests()
+        if not admissible:
+            return []
+        member, submitted = admissible[0]
+        submit = Submit(member, submitted.request_id, submitted.request)
+        trial = self.cursor.world.fork()
+        trial.decide(submit)
+        if step_size is StepSize.EFFECT:
+            return [submit]
+        return [submit, *step_sizes.plan_local_work(trial, member)]
 
     def next_request_id(self) -> int:
         """An ID that no other client uses."""
@@ -184,12 +193,12 @@ class LiveStepper(Stepper):
 
     def assign_request_ids(self, decisions: list[Decision]) -> list[Decision]:
         """Give a scene's requests IDs that no other client uses."""
-        return [
-            replace(recorded, request_id=self.next_request_id())
-            if isinstance(recorded, Submit)
-            else recorded
-            for recorded in decisions
-        ]
+        return [self._with_new_request_id(decision) for decision in decisions]
+
+    def _with_new_request_id(self, decision: Decision) -> Decision:
+        if isinstance(decision, Submit):
+            return replace(decision, request_id=self.next_request_id())
+        return decision
 
     # -- executing --------------------------------------------------------------------------------
 
@@ -198,7 +207,8 @@ class LiveStepper(Stepper):
         """Treat the block as a single move, which can't be undone on real members."""
         self.raise_pending_error()
         self.catch_up()
-        before, step = self.cursor.world.fork(), self.cursor.timeline.step
+        before = self.cursor.world.fork()
+        step = self.cursor.timeline.step
         yield
         if self.cursor.timeline.step != step:
             self.cursor.before = before
@@ -225,7 +235,8 @@ class LiveStepper(Stepper):
     def execute(self, decision: Decision, verb: str = "") -> None:
         """Apply a decision to the members, and then to the simulated copy."""
         reject_simulation_only(decision)
-        trial, expected_inputs = self.cursor.world.fork(), MemberInputs()
+        trial = self.cursor.world.fork()
+        expected_inputs = MemberInputs()
         trial.observer = lambda world, member, input, effects: expected_inputs.append(
             (member, input)
         )
@@ -235,16 +246,17 @@ class LiveStepper(Stepper):
         actual_inputs = self._lockstep.take_inputs()
         has_no_effect = expected_inputs and not actual_inputs
         if has_no_effect and not isinstance(decision, Crash | Restart | Drop):
+            receiver, _ = expected_inputs[0]
             raise UserError(
-                f"Cannot send {decision.text()!r} to {member_name(expected_inputs[0][0])}: it is "
-                "not responding."
+                f"Cannot send {decision.text()!r} to {member_name(receiver)}: it is not responding."
             )
         if wanted != decision and trial.now > self.cursor.world.now:
             self.cursor.record(PassTime(trial.now), verb)  # a lost message took its time, too
         applied = as_decisions(decision, actual_inputs, has_inputs=bool(expected_inputs))
         trial.observer = None
+        reusable_trial = trial if applied == [wanted] else None
         for recorded in applied:
-            self.cursor.record(recorded, verb, trial if applied == [wanted] else None)
+            self.cursor.record(recorded, verb, reusable_trial)
         self._count_turn(wanted)
         self._lockstep.compare({member for member, _ in actual_inputs}, self.cursor.world)
         self._notify_listener()
@@ -252,13 +264,14 @@ class LiveStepper(Stepper):
     def catch_up(self) -> None:
         """Handle events that no step causes: disconnected clients and unreachable peers."""
         with self.catch_up_scope():
-            cluster, world = self._cluster, self.cursor.world
+            cluster = self._cluster
+            world = self.cursor.world
             for member, slot in cluster.slots.items():
                 if slot.failure is not None and world.alive(member):
                     self.execute(Crash(member))
                     raise UserError(f"{member_name(member)} has stopped: {slot.failure}")
-            for member, about in self._thread.call(cluster.external_inputs):
-                decision = input_to_decision(member, about)
+            for member, external_input in self._thread.call(cluster.external_inputs):
+                decision = input_to_decision(member, external_input)
                 pending = self.cursor.world.clients.pending
                 if isinstance(decision, Cancel) and decision.request_id in pending:
                     self.abandoned_request = "The client gave up, but a write may still commit."
@@ -267,18 +280,19 @@ class LiveStepper(Stepper):
                 except ImpossibleDecisionError:
                     # The simulated copy isn't expecting this input, so it has no effect.
                     if not self.cursor.world.paused(member):
-                        self._thread.call(cluster.drop_input, member, about)
+                        self._thread.call(cluster.drop_input, member, external_input)
             self._update_waiting_requests(self._thread.call(cluster.waiting_requests))
 
     def _update_waiting_requests(self, waiting: list[WaitingRequest]) -> None:
         """Notice the clients that have left a gate without being admitted, and the new ones."""
         before = {request.request_id: member for member, request in self.waiting_requests}
-        now, world = {request.request_id for _, request in waiting}, self.cursor.world
+        now = {request.request_id for _, request in waiting}
+        world = self.cursor.world
         if now - before.keys():
             self.abandoned_request = ""
         elif any(
-            world.alive(before[id_]) and world.clients.get(id_) is None
-            for id_ in before.keys() - now
+            world.alive(before[request_id]) and world.clients.get(request_id) is None
+            for request_id in before.keys() - now
         ):
             self.abandoned_request = "The client gave up, and its request was discarded."
         self.waiting_requests = waiting
@@ -291,7 +305,8 @@ class LiveStepper(Stepper):
 
 def admit_choice(member: int, request: RequestSubmitted) -> Choice:
     """Return the choice that admits a waiting request to a member."""
-    name, number = member_name(member), request.request_id
+    name = member_name(member)
+    number = request.request_id
     submit = Submit(member, number, request.request)
     return Choice(f"{name} receives c{number}: {request_text(request.request)}", submit, 0)
 

@@ -73,7 +73,8 @@ class LiveDetails:
 
     def example_commands(self, api: str) -> tuple[str, ...]:
         """The etcdctl and curl commands that write a key, with the API's usual client first."""
-        record = ClientRecord(0, 1, put_request(api, "/msg" if api == V2 else "msg", "hello"), 0, 0)
+        key = "/msg" if api == V2 else "msg"
+        record = ClientRecord(0, 1, put_request(api, key, "hello"), 0, 0)
         view = exchange_view(record, self._first_url, LONG_TIMEOUT_FLAGS)
         return (view.curl, view.etcdctl) if api == V2 else (view.etcdctl, view.curl)
 
@@ -99,12 +100,13 @@ class LiveDetails:
         The real disk syncs every write, so records are shown as unsynced only while the member is
         waiting for a sync.
         """
-        everything = disk.written - disk.synced
+        written_since_sync = disk.written - disk.synced
+        unsynced = written_since_sync if awaits_sync else 0
         return replace(
             view,
-            unsynced_records=everything if awaits_sync else 0,
+            unsynced_records=unsynced,
             records=partial(self._records, view.id),
-            after_crash=partial(marks.describe_after_crash, disk, everything),
+            after_crash=partial(marks.describe_after_crash, disk, written_since_sync),
             files=partial(self._files, view.id),
             work=partial(self._tasks_view, view.id),
         )
@@ -131,7 +133,7 @@ class LiveDetails:
 
     def _records(self, member: int, count: int) -> tuple[RecordView, ...]:
         try:
-            found = self._thread.call(self._cluster.read_wal_records, member).records
+            records = self._thread.call(self._cluster.read_wal_records, member).records
         except (UserError, OSError):
             return ()
         return tuple(
@@ -143,7 +145,7 @@ class LiveDetails:
                 pieces=partial(dissector.dissect_record, data),
                 offset=placed.at.offset,
             )
-            for number, placed, data in list(found)[-count:]
+            for number, placed, data in list(records)[-count:]
         )
 
     def _files(self, member: int) -> tuple[FileView, ...]:
@@ -165,7 +167,8 @@ class LiveDetails:
     ) -> ExchangeView:
         if isinstance(request, V3Request) and isinstance(request.message, AccountRequest):
             return REDACTED_EXCHANGE  # also via the gateway, where the response may contain a token
-        url, exchange = self._urls[member - 1], self._cluster.capture.exchanges.get(number)
+        url = self._urls[member - 1]
+        exchange = self._cluster.capture.exchanges.get(number)
         if exchange is not None:
             return annotate_exchange(
                 request, url, LONG_TIMEOUT_FLAGS, exchange.request, exchange.response, record
@@ -183,21 +186,14 @@ class LiveDetails:
             gates = self._thread.call(self._cluster.waiting_at_gates, member)
         except UserError:
             return WorkView((), ())
-        return WorkView(
-            tuple(
-                TaskView(
-                    f"{task.name} ×{task.count}" if task.count > 1 else task.name,
-                    task.depth,
-                    task.waits_for,
-                    task.where,
-                    task.line,
-                )
-                for task in tasks
-            ),
-            tuple(
-                (name, describe_gate_input(about)) for name, waiting in gates for about in waiting
-            ),
-        )
+        task_views = []
+        for task in tasks:
+            name = f"{task.name} ×{task.count}" if task.count > 1 else task.name
+            task_views.append(TaskView(name, task.depth, task.waits_for, task.where, task.line))
+        waiting = []
+        for gate, inputs in gates:
+            waiting += [(gate, describe_gate_input(held)) for held in inputs]
+        return WorkView(tuple(task_views), tuple(waiting))
 
 
 def record_text(placed: LocatedRecord) -> str:

@@ -196,7 +196,8 @@ def count_surviving_records(disk: Disk, left: StoredState) -> int:
 
 def comparable_state(member: Member) -> tuple[object, ...]:
     """Return the member state that is compared."""
-    raft, log = member.raft, member.raft.log
+    raft = member.raft
+    log = member.raft.log
     election = (type(raft.role).__name__, raft.term, raft.vote, raft.leader)
     indexes = (log.last_index, log.durable_index, log.commit_index, log.applied_index)
     return (*election, log.last_term, *indexes, member.store.etcd_index)

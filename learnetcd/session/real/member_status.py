@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, replace
 from itertools import islice
+from math import ceil
 from typing import Any
 
 from learnetcd.core.member import namespace
@@ -71,8 +72,16 @@ NO_KEYS: dict[str, Any] = {
 """The placeholder for an unknown key space."""
 
 UNKNOWN_STATUS: dict[str, Any] = {
-    **dict.fromkeys(("term", "vote", "leader", "votes_needed", "last_index", "last_term"), 0),
-    **dict.fromkeys(("durable_index", "commit_index", "applied_index", "snapshot_index"), 0),
+    "term": 0,
+    "vote": 0,
+    "leader": 0,
+    "votes_needed": 0,
+    "last_index": 0,
+    "last_term": 0,
+    "durable_index": 0,
+    "commit_index": 0,
+    "applied_index": 0,
+    "snapshot_index": 0,
     "role": "down",
     "first_index": 1,
     "configuration": "",
@@ -92,8 +101,12 @@ UNKNOWN_STATUS: dict[str, Any] = {
 def status_of(member: Member, at: int) -> dict[str, Any]:
     """Return a member's status at time `at` on its own clock."""
     raft = member.raft
-    log, role = raft.log, raft.role
+    log = raft.log
+    role = raft.role
     first = max(log.first_index, log.last_index - MAX_ENTRIES + 1)
+    entries = log.entries(first, log.last_index) if first <= log.last_index else ()
+    votes = vote_tally(raft, role) if isinstance(role, Candidate) else []
+    peers = peer_views(raft, role) if isinstance(role, Leader) else ()
     return {
         "id": member.id,
         "role": role.name,
@@ -101,11 +114,9 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
         "vote": raft.vote,
         "leader": raft.leader,
         "timer": next_timer_status(member, at),
-        "votes": vote_tally(raft, role) if isinstance(role, Candidate) else [],
+        "votes": votes,
         "votes_needed": votes_needed(raft),
-        "peers": [asdict(peer) for peer in peer_views(raft, role)]
-        if isinstance(role, Leader)
-        else [],
+        "peers": [asdict(peer) for peer in peers],
         "first_index": log.first_index,
         "last_index": log.last_index,
         "last_term": log.last_term,
@@ -116,10 +127,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
         "configuration": str(raft.configuration),
         "learner": raft.configuration.is_learner(member.id),
         "unsynced_records": len(member.unsaved),
-        "entries": [
-            [entry.index, entry.term, entry_text(entry)]
-            for entry in (log.entries(first, log.last_index) if first <= log.last_index else ())
-        ],
+        "entries": [[entry.index, entry.term, entry_text(entry)] for entry in entries],
         "keyspace": keyspace_status(member),
         "v3_store": asdict(store_view(member, MAX_V3_KEYS)),
     }
@@ -127,15 +135,16 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
 
 def next_timer_status(member: Member, at: int) -> dict[str, Any] | None:
     """The Raft timer that fires next."""
-    raft, tick_ms = member.raft, member.config.tick_ms
+    raft = member.raft
+    tick_ms = member.config.tick_ms
     deadline = raft.deadline()
     if deadline is None:
         return None
     is_leader = isinstance(raft.role, Leader)
     ticks = raft.config.heartbeat_ticks if is_leader else raft.election_timeout
-    left = max(0, member.started_at + deadline * tick_ms - at)
+    remaining_ms = max(0, member.started_at + deadline * tick_ms - at)
     kind = "heartbeat" if is_leader else "election"
-    return asdict(TimerView(kind, left, ticks * tick_ms, -(-left // tick_ms)))
+    return asdict(TimerView(kind, remaining_ms, ticks * tick_ms, ceil(remaining_ms / tick_ms)))
 
 
 def entry_text(entry: Entry) -> str:
@@ -190,47 +199,42 @@ def truncate_node_value(node: Node) -> Node:
 # --- from JSON to a view ------------------------------------------------------------------------
 
 
+PLAIN_FIELDS = (
+    "id",
+    "role",
+    "term",
+    "vote",
+    "leader",
+    "votes_needed",
+    "first_index",
+    "last_index",
+    "last_term",
+    "durable_index",
+    "commit_index",
+    "applied_index",
+    "snapshot_index",
+    "configuration",
+    "learner",
+    "unsynced_records",
+)
+"""The fields that are the same in a status and in a view."""
+
+
 def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, int]) -> MemberView:
     """Build a member's view; `committed_terms` maps committed indexes to their terms."""
-    simple = {
-        name: status[name]
-        for name in (
-            "id",
-            "role",
-            "term",
-            "vote",
-            "leader",
-            "votes_needed",
-            "first_index",
-            "last_index",
-            "last_term",
-            "durable_index",
-            "commit_index",
-            "applied_index",
-            "snapshot_index",
-            "configuration",
-            "learner",
-            "unsynced_records",
-        )
-    }
-    our_terms = {index: term for index, term, _ in status["entries"]}
-    end = max(committed_terms, default=0)
-    conflicting = {
-        index  # entries past the last committed index conflict if the logs differ at that index
-        for index in our_terms
-        if (at := min(index, end)) in our_terms
-        if committed_terms.get(at, our_terms[at]) != our_terms[at]
-    }
+    plain_fields = {name: status[name] for name in PLAIN_FIELDS}
+    timer = TimerView(**status["timer"]) if status["timer"] else None
+    conflicting = _conflicting_indexes(status, committed_terms)
     entries = tuple(
         EntryView(index, term, text, entry_mark(status, index), index in conflicting, changed=False)
         for index, term, text in status["entries"]
     )
     return MemberView(
-        **simple,
+        **plain_fields,
         name=str(status.get("name") or member_name(status["id"])),
         alive=status["role"] != "down",
         paused=False,
-        timer=TimerView(**status["timer"]) if status["timer"] else None,
+        timer=timer,
         votes=tuple((voter, granted) for voter, granted in status["votes"]),
         peers=tuple(PeerView(**peer) for peer in status["peers"]),
         changed=frozenset(),
@@ -244,6 +248,15 @@ def build_member_view(status: Mapping[str, Any], committed_terms: Mapping[int, i
         keyspace=lambda count: keyspace_view(status["keyspace"], count),
         v3_store=lambda count: v3_store_view(status.get("v3_store", {}), count),
     )
+
+
+def _conflicting_indexes(status: Mapping[str, Any], committed_terms: Mapping[int, int]) -> set[int]:
+    """Return the indexes at which a member's log conflicts with the committed entries."""
+    terms = {index: term for index, term, _ in status["entries"]}
+    differing = {index for index, term in terms.items() if committed_terms.get(index, term) != term}
+    # Entries past the last committed index conflict if the logs differ at that index.
+    last_committed = max(committed_terms, default=0)
+    return {index for index in terms if min(index, last_committed) in differing}
 
 
 def entry_mark(status: Mapping[str, Any], index: int) -> Mark:
@@ -290,7 +303,7 @@ def v3_store_view(status: Mapping[str, Any], count: int) -> V3StoreView:
         "keys": tuple(keys),
         "leases": tuple(leases),
         "watchers": tuple(V3WatcherView(**watcher) for watcher in status["watchers"][:count]),
-        "comparisons": tuple((held, found) for held, found in status["comparisons"]),
+        "comparisons": tuple((holds, text) for holds, text in status["comparisons"]),
         "accounts": tuple(status.get("accounts", ())[:count]),
     }
     return V3StoreView(**{**status, **parts})
@@ -332,11 +345,9 @@ def view_with_changes(
 ) -> MemberView:
     """The view of a member, with its changed fields marked."""
     view = build_member_view(status, committed_terms)
-    changed = (
-        name
-        for name in HIGHLIGHTED_FIELDS
-        if before and getattr(before, name) != getattr(view, name)
-    )
+    if before is None:
+        return view
+    changed = (name for name in HIGHLIGHTED_FIELDS if getattr(before, name) != getattr(view, name))
     return replace(view, changed=frozenset(changed))
 
 

@@ -222,7 +222,10 @@ class ReadOnlySession:
 def status_line(member: MemberView) -> str:
     """Summarize a member and the tail of its log in one line."""
     log = member.entries(member.last_index - 4, member.last_index)
-    labels = [f"{NO_OP if entry.text == 'no-op' else entry.text}@{entry.term}" for entry in log]
+    labels = []
+    for entry in log:
+        text = NO_OP if entry.text == "no-op" else entry.text
+        labels.append(f"{text}@{entry.term}")
     log_text = f"[{' '.join(labels)}]" if log else ""
     fields = (member.name, member.role, f"t{member.term}", f"c{member.commit_index}")
     return f"{' '.join(fields)} a{member.applied_index} {log_text}".rstrip()

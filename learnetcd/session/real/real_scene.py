@@ -34,7 +34,8 @@ SUPPORTED_FIELDS = {
 
 def real_scene(name: str) -> Scene:
     """Load a scene for real members; raise `UserError` if a setup line is unsupported."""
-    scene, default = library.load_scene(name), Setup()
+    scene = library.load_scene(name)
+    default = Setup()
     for field in fields(Setup):
         is_default = getattr(scene.setup, field.name) == getattr(default, field.name)
         if not is_default and field.name not in SUPPORTED_FIELDS:

@@ -40,7 +40,8 @@ class RemoteEvents:
     def fork(self) -> RemoteEvents:
         """Return a copy that receives no new events, for replaying an attached session."""
         copy = RemoteEvents()
-        copy._steps, copy._clients = list(self._steps), dict(self._clients)
+        copy._steps = list(self._steps)
+        copy._clients = dict(self._clients)
         return copy
 
     @property
@@ -94,7 +95,8 @@ class RemoteEvents:
         del self._steps[:-MAX_STEPS]
 
     def _to_narration(self, line: Line, member: int) -> Narration:
-        text, step = printable(str(line["sentence"])), self.length + 1
+        text = printable(str(line["sentence"]))
+        step = self.length + 1
         request = line.get("fields", {}).get("request_id")
         if request in self._numbers:
             text = text.replace(f"c{request}", f"c{self._numbers[request]}")

@@ -26,7 +26,7 @@ class KeyspaceView:
     keys: tuple[KeyView, ...]
     """Each directory before its contents."""
     watchers: tuple[str, ...]
-    """`c12 watches /jobs and below`."""
+    """`c12 watches /jobs recursively`."""
     events: tuple[str, ...]
     """The newest first: `9 set x=1`."""
     ring: tuple[int, int] = (0, 0)

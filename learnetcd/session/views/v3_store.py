@@ -24,7 +24,9 @@ class VersionView:
         """`version 3 at 4`: the third put of the key, in revision 4."""
         if self.is_object:
             return f"resourceVersion {self.revision}"
-        return f"{f'version {self.version}' if self.version else 'deleted'} at {self.revision}"
+        if not self.version:
+            return f"deleted at {self.revision}"
+        return f"version {self.version} at {self.revision}"
 
 
 @dataclass(frozen=True, slots=True)
