@@ -42,7 +42,7 @@ HEADER_DESCRIPTIONS = {
     "content-length": "the body's length in bytes",
     "transfer-encoding": "the body is sent in chunks, one per event",
     "host": "the host that the client connected to",
-    "user-agent": "the user name and password",
+    "user-agent": "the client library",
     "x-forwarded-for": "the client behind a proxy",
     "accept": "the types that the client accepts",
     "connection": "whether the connection stays open",

@@ -43,7 +43,7 @@ HEADER_DESCRIPTIONS = {
     "hasleader": "fail the call if the member has no leader",
     ":status": "always 200 in gRPC; the outcome is in the trailers",
     "content-type": "the body consists of Protocol Buffers messages",
-    "grpc-message": "what the client accepts",
+    "grpc-message": "the error message, if any",
 }
 
 STATUS_DESCRIPTIONS = {

@@ -2,6 +2,8 @@
 
 import json
 
+from learnetcd.session.build_views.exchange import describe_header
+from learnetcd.session.build_views.grpc_exchange import header_pieces
 from learnetcd.session.session import Session
 from tests.session.demos import SimulatedDemo
 
@@ -130,3 +132,13 @@ def test_a_call_whose_member_crashes_has_no_response():
     broken = exchange_of(session, number)
     assert broken.told == ()
     assert broken.silence.startswith("no response: the connection to S1 broke")
+
+
+def test_the_user_agent_has_the_same_meaning_in_both_apis():
+    (piece,) = header_pieces({"user-agent": "grpc-go"}, "")
+    assert describe_header(b"User-Agent: curl") == piece.text == "the client library"
+
+
+def test_the_grpc_message_trailer_is_described_as_an_error_message():
+    (piece,) = header_pieces({"grpc-message": "etcdserver: no leader"}, "")
+    assert "error message" in piece.text
