@@ -120,32 +120,41 @@ def parse_assignment(data: dict[str, object], directory: Path) -> Assignment:
     """Validate the settings of an assignment. The path of a roster is relative to `directory`."""
     if unknown := [name for name in data if name not in (*SETTINGS, "points")]:
         raise unknown_name_error("setting", unknown[0], (*SETTINGS, "points"))
-    texts = {name: data.get(name, "") for name in ("title", "seed", "install")}
-    for name, text in texts.items():
-        if not isinstance(text, str) or not text.isprintable():
-            raise UserError(f"Expected one line of text in quotes for {name}, found {text!r}.")
-    title, seed, install = map(str, texts.values())
+    title = text_setting(data, "title") or "Assignment"
+    seed = text_setting(data, "seed")
+    install = text_setting(data, "install")
     points = dict[str, float]()
     for id_, weight in parse_points(data.get("points")):
         if points.setdefault(id_, weight) != weight:
             raise UserError(f"{exercise_label(id_)} is listed twice, with different points.")
     if not points:
         raise UserError("Expected a section [points] with lines such as `3.3 = 10`.")
-    if not seed and (personal := [id_ for id_ in points if id_ in TOPICS]):
+    personal = [id_ for id_ in points if id_ in TOPICS]
+    if personal and not seed:
         raise UserError(f'{personal[0]} needs a secret. Add: seed = "{secrets.token_hex(16)}"')
-    if not isinstance(partial_credit := data.get("partial_credit", False), bool):
+    partial_credit = data.get("partial_credit", False)
+    if not isinstance(partial_credit, bool):
         raise UserError(f"Expected true or false for partial_credit, found {partial_credit!r}.")
     listed = data.get("students", [])
     roster = read_roster(directory / listed) if isinstance(listed, str) else Roster()
     students = parse_students(list(roster.students) or listed)
-    title = title or "Assignment"
     return Assignment(points, title, seed, students, install, partial_credit, roster)
+
+
+def text_setting(data: dict[str, object], name: str) -> str:
+    """Return a setting that must be one line of text, or "" if it is not set."""
+    text = data.get(name, "")
+    if not isinstance(text, str) or not text.isprintable():
+        raise UserError(f"Expected one line of text in quotes for {name}, found {text!r}.")
+    return text
 
 
 def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]:
     """Yield IDs and weights. TOML reads `3.3 = 10` as a table 3 with a key 3."""
+    if not isinstance(table, dict):
+        return
     ids = {topic: topic for topic in TOPICS} | ids_by_label()
-    for key, value in table.items() if isinstance(table, dict) else ():
+    for key, value in table.items():
         id_ = f"{prefix}{key}".lower()
         if isinstance(value, dict):
             yield from parse_points(value, f"{id_}.")
@@ -164,10 +173,12 @@ def parse_students(names: object) -> tuple[str, ...]:
     if not isinstance(names, list):
         raise UserError(f'Expected ["ann", "bob"] or "roster.csv" for students, found {names!r}.')
     students = dict[str, str]()
-    for name in (str(name) if type(name) is int else name for name in names):
+    for entry in names:
+        name = str(entry) if type(entry) is int else entry  # a student ID needs no quotes
         if not isinstance(name, str) or not is_valid_name(name):
             raise UserError(f"Expected a user name or an email address, found {name!r}.")
-        if (folded := unicodedata.normalize("NFC", name).casefold()) in students:
+        folded = unicodedata.normalize("NFC", name).casefold()
+        if folded in students:
             raise UserError(f"The student {name} is listed twice.")
         students[folded] = name
     return tuple(students.values())

@@ -84,6 +84,11 @@ def file_of(lessons_dir: Path, id_: str) -> Path:
     return locate(lessons_dir, id_)
 
 
+def chapter_number(id_: str) -> int:
+    """Return the chapter of anything that can be assigned."""
+    return TOPICS[id_].chapter if id_ in TOPICS else chapter_by_id(id_).number
+
+
 def personal_questions(
     assignment: Assignment, student: str, id_: str
 ) -> list[predictions.Question]:
@@ -123,12 +128,13 @@ def write_common_files(assignment: Assignment, common: Path) -> None:
     """Write the assigned chapters, without the files of the exercises that are not needed."""
     ids = [id_ for id_ in assignment.points if id_ not in TOPICS]
     if any(isinstance(exercise_or_none(id_), OwnMember) for id_ in ids):
-        parts = (pair for found in exercises_by_part().values() for pair in found)
-        ids += [chapter.id_of(exercise) for chapter, exercise in parts]
+        for exercises in exercises_by_part().values():
+            ids += [chapter.id_of(exercise) for chapter, exercise in exercises]
     needed = [chapter_by_id(id_) for id_ in ids]
     folder.start(common, needed)
     for id_ in ids:  # a new folder has no file for a retired exercise
-        if not (path := folder.path_of(common, id_)).exists():
+        path = folder.path_of(common, id_)
+        if not path.exists():
             folder.write(path, folder.initial_text(id_))
     others = {folder.path_of(common, id_) for chapter in needed for id_ in ids_of(chapter)}
     for path in others - {folder.path_of(common, id_) for id_ in ids}:
@@ -145,22 +151,29 @@ def write_personal_files(assignment: Assignment, student: str, target: Path, com
     if earlier is not None and earlier.fault_seed != handout.fault_seed:
         raise UserError(f"{target} was made with another seed. Restore that seed, or use --output.")
     folder.write(target / FILE, f"{json.dumps(asdict(handout), indent=1)}\n")
-    files = {id_: file_of(common, id_).relative_to(common) for id_ in points}
-    rows = [f"| {exercise_heading(id_)} | `{files[id_]}` | {points[id_]:g} |" for id_ in points]
-    first = min(
-        TOPICS[id_].chapter if id_ in TOPICS else chapter_by_id(id_).number for id_ in points
-    )
-    source = shlex.quote(assignment.install) if assignment.install else "FOLDER_OF_LEARNETCD"
-    text = README.format(
-        title=handout.title, student=student, rows="\n".join(rows), chapter=first, source=source
-    )
-    folder.write(target / "README.md", text)
+    folder.write(target / "README.md", readme_text(assignment, student, common))
     for id_ in points:
         if id_ in TOPICS and not (path := file_of(target, id_)).exists():
             questions = personal_questions(assignment, student, id_)
             folder.write(path, predictions.format_sheet(id_, student, questions))
     if assignment.install:
         folder.write(target / services.WORKFLOW_FILE, services.workflow(assignment.install))
+
+
+def readme_text(assignment: Assignment, student: str, common: Path) -> str:
+    """Return a student's README, which lists the assigned files and their points."""
+    rows = []
+    for id_, points in assignment.points.items():
+        file = file_of(common, id_).relative_to(common)
+        rows.append(f"| {exercise_heading(id_)} | `{file}` | {points:g} |")
+    source = shlex.quote(assignment.install) if assignment.install else "FOLDER_OF_LEARNETCD"
+    return README.format(
+        title=assignment.title,
+        student=student,
+        rows="\n".join(rows),
+        chapter=min(map(chapter_number, assignment.points)),
+        source=source,
+    )
 
 
 def read_handout(lessons_dir: Path) -> Handout | None:

@@ -35,9 +35,14 @@ from learnetcd_lessons.grading.folder import stub
 
 OFFERED_MODULES = (
     "learnetcd.student_code.values",
-    *(f"learnetcd.core.wire.{name}" for name in ("crc32c", "protobuf", "walpb")),
-    *(f"learnetcd_lessons.checks.{name}" for name in ("clients", "clients_v3", "connection")),
-    *(f"learnetcd_lessons.checks.{name}" for name in ("configurations", "kubernetes")),
+    "learnetcd.core.wire.crc32c",
+    "learnetcd.core.wire.protobuf",
+    "learnetcd.core.wire.walpb",
+    "learnetcd_lessons.checks.clients",
+    "learnetcd_lessons.checks.clients_v3",
+    "learnetcd_lessons.checks.connection",
+    "learnetcd_lessons.checks.configurations",
+    "learnetcd_lessons.checks.kubernetes",
 )
 """The modules that any exercise may use, in addition to those that its stub imports from."""
 LOADERS = {"__import__", "eval", "exec", "importlib", "pkgutil", "runpy", "sys.modules"}
@@ -86,7 +91,9 @@ class Review:
     @property
     def rejection(self) -> str:
         """The feedback for a program that earns nothing, or ""."""
-        return self.forbidden_name and (
+        if not self.forbidden_name:
+            return ""
+        return (
             f"Your code uses {self.forbidden_name}, so it earns no points. Use only the standard "
             "library and the modules that the exercise's original file imports."
         )
@@ -127,8 +134,11 @@ def imports(tree: ast.Module) -> Iterator[tuple[str, str]]:
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             for alias in node.names:
-                top = alias.name.partition(".")[0]
-                yield (alias.asname, alias.name) if alias.asname else (top, top)
+                if alias.asname:
+                    yield alias.asname, alias.name
+                else:
+                    package = alias.name.partition(".")[0]
+                    yield package, package
         elif isinstance(node, ast.ImportFrom):
             module = "." * node.level + (node.module or "")
             for alias in node.names:
@@ -283,15 +293,20 @@ def node_sequences(tree: ast.Module, kept: Container[str] | None = None) -> set[
     for function in ast.walk(tree):
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             labels = [
-                node.attr
-                if isinstance(node, ast.Attribute) and (kept is None or node.attr in kept)
-                else type(node).__name__
+                node_label(node, kept)
                 for node in walk_code(ast.Module(function.body, []))
                 if not isinstance(node, ast.expr_context | ast.Module)
             ]
             starts = range(len(labels) - SEQUENCE_LENGTH + 1)
             sequences |= {tuple(labels[start : start + SEQUENCE_LENGTH]) for start in starts}
     return sequences
+
+
+def node_label(node: ast.AST, kept: Container[str] | None) -> str:
+    """Return the name of an attribute that keeps it, or else the node's type."""
+    if isinstance(node, ast.Attribute) and (kept is None or node.attr in kept):
+        return node.attr
+    return type(node).__name__
 
 
 def walk_code(node: ast.AST) -> Iterator[ast.AST]:

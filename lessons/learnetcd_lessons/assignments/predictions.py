@@ -14,6 +14,7 @@ import textwrap
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from string import ascii_uppercase
 from typing import TypeVar
 
 from learnetcd.core.raft.seeded_random import draw
@@ -40,7 +41,8 @@ class Dice:
     """Random choices that, unlike `random`'s, are the same in every version of Python."""
 
     def __init__(self, seed: int) -> None:
-        self._seed, self._count = seed % (1 << 31), 0
+        self._seed = seed % (1 << 31)
+        self._count = 0
 
     def roll(self, low: int, high: int) -> int:
         """Return a number from `low` to `high`."""
@@ -79,8 +81,9 @@ def number_question(
 
 def partition(side: Sequence[str]) -> str:
     """Return the command that separates some members from the others."""
-    sides = (sorted(side), [member for member in MEMBERS if member not in side])
-    return f"partition {'|'.join(''.join(group).replace('S', '') for group in sides)}"
+    others = [member for member in MEMBERS if member not in side]
+    groups = "".join(sorted(side)) + "|" + "".join(others)
+    return f"partition {groups.replace('S', '')}"
 
 
 def member_views(world: World) -> dict[str, MemberView]:
@@ -97,7 +100,8 @@ def election_question(dice: Dice) -> Question:
     timers = [f"timer {member} {count}" for member, count in ticks.items()]
     earliest = sorted(MEMBERS, key=ticks.__getitem__)
     faults = [partition(dice.sample(earliest[:4], dice.roll(1, 2)))]
-    faults += [f"crash {member}" for member in dice.sample(MEMBERS, dice.roll(0, 3) // 2)]
+    crash_count = dice.roll(0, 3) // 2
+    faults += [f"crash {member}" for member in dice.sample(MEMBERS, crash_count)]
     options = [Option(member, f"{member} leads") for member in MEMBERS]
     return Question(
         Round(
@@ -149,7 +153,8 @@ def commit_question(dice: Dice) -> Question:
     for key in "abcde":
         up = [member for member in followers if member not in down]
         if key in "bcd" and down and dice.roll(0, 4) == 0:
-            then.append(f"restart {down.pop(dice.roll(0, len(down) - 1))}")
+            restarted = down.pop(dice.roll(0, len(down) - 1))
+            then.append(f"restart {restarted}")
         elif up and dice.roll(0, 2) == 0:
             down += dice.sample(up, 1)
             then.append(f"crash {down[-1]}")
@@ -192,10 +197,12 @@ def read_question(dice: Dice) -> Question:
     then += [partition(minority), f"v3 put {leader} x={new}", CATCH_UP]
     (reader,) = dice.sample(order[:4], 1)
     # A linearizable read is asked for only where a later election cannot change its result.
-    is_serializable = dice.roll(0, 2) or (leader in minority and reader not in minority)
+    is_serializable = dice.roll(0, 2) > 0 or (leader in minority and reader not in minority)
     mode = "serializable" if is_serializable else "linearizable"
     get = f"v3 get {reader} x"
-    then += [f"{get} serializable" if is_serializable else get, "run until answered c4"]
+    if is_serializable:
+        get += " serializable"
+    then += [get, "run until answered c4"]
     options = [Option(str(value), f"c4 done x={value}") for value in sorted((old, middle, new))]
     return Question(
         Round(
@@ -267,7 +274,7 @@ def grade_sheet(path: Path, questions: Sequence[Question]) -> ExerciseResult:
     except UserError as error:
         return ExerciseResult(False, str(error).replace(str(path), path.name))
     correct = sum(
-        answer_sheet.has_answer(text, number, chr(ord("A") + question.correct_index()))
+        answer_sheet.has_answer(text, number, ascii_uppercase[question.correct_index()])
         for number, question in enumerate(questions, 1)
     )
     score = f"{correct} of {len(questions)}"

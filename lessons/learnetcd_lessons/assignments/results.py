@@ -51,12 +51,13 @@ def write_details(reports: Iterable[Report], out: TextIO) -> None:
 def detail_row(report: Report, grade: ExerciseGrade) -> tuple[object, ...]:
     """Return the cells for `COLUMNS`."""
     result = grade.result
+    done = "yes" if result.passed else "no"
     command_count = result.acts if result.passed and result.acts is not None else ""
     return (
         report.folder,
         grade.id,
         exercise_title(grade.id),
-        "yes" if result.passed else "no",
+        done,
         command_count,
         result.score,
         grade.saved.hints,
@@ -77,7 +78,8 @@ def format_points(points: float | None) -> str:
 
 def feedback(grade: ExerciseGrade) -> str:
     """Return text that can be passed on to the student, because it gives away no answer."""
-    score, text = grade.result.score, ADVICE.sub("", grade.result.sentence)
+    score = grade.result.score
+    text = ADVICE.sub("", grade.result.sentence)
     if score and handout.is_sheet(grade.id):
         return f"{score} answers are correct."
     return f"{text}\n\nIn all, {score} tests pass." if score else text
@@ -114,31 +116,35 @@ def gradescope_results(report: Report) -> dict[str, object]:
     """Return the contents of Gradescope's `results.json`.
 
     Sheets stay hidden until grades are published, or resubmitting would reveal their answers. Flags
-    are not among the tests, because a hidden test would show a student that there is something.
+    are not among the tests, because even a hidden test would tell a student about the flag.
     """
-    tests: list[dict[str, object]] = [
-        {
-            "name": exercise_heading(grade.id),
-            "score": grade.points or 0,
-            "max_score": grade.max_points,
-            "status": "passed" if grade.result.passed else "failed",
-            "output": feedback(grade),
-            "visibility": "after_published" if is_secret(grade) else "visible",
-        }
-        for grade in report.grades
-    ]
     skipped = [exercise_label(grade.id) for grade in report.grades if grade.points is None]
     notes = ["Answer sheets are shown once the grades are published."]
     if skipped:
         notes.insert(0, f"Not graded: {', '.join(skipped)}. Submit again, or tell your teacher.")
+    output = f"Not graded: {report.error}" if report.error else "\n".join(notes)
     return {
         "score": report.total or 0,
-        "output": f"Not graded: {report.error}" if report.error else "\n".join(notes),
+        "output": output,
         "extra_data": {"flags": report.all_flags},
         "output_format": "text",
         "test_output_format": "text",
         "stdout_visibility": "hidden",
-        "tests": tests,
+        "tests": [gradescope_test(grade) for grade in report.grades],
+    }
+
+
+def gradescope_test(grade: ExerciseGrade) -> dict[str, object]:
+    """Return one exercise's entry in `results.json`."""
+    status = "passed" if grade.result.passed else "failed"
+    visibility = "after_published" if is_secret(grade) else "visible"
+    return {
+        "name": exercise_heading(grade.id),
+        "score": grade.points or 0,
+        "max_score": grade.max_points,
+        "status": status,
+        "output": feedback(grade),
+        "visibility": visibility,
     }
 
 

@@ -25,6 +25,7 @@ from learnetcd_lessons.assignments.roster_table import (
 )
 
 KEYS = ("email", "user", "id", "name")
+SCIENTIFIC_NOTATION = re.compile(r"[\d.,]+E\+\d+", re.IGNORECASE)
 CERTAIN_LETTERS = re.compile(r"(?!.*[^ -~]{3})(?:[ -~\u2019áâäçéëíîóôöúüß]|\b[ÁÂÄÇÉËÍÎÓÔÖÚÜ])*")
 """Text that is the same in the Windows code pages for Latin scripts, and unlikely in others."""
 
@@ -55,30 +56,47 @@ def read_roster(path: Path) -> Roster:
     roster = Roster(source=describe_source(path, table, key, filled))
     roster.notes += [f"Skipped line {row.line}: {row.text}" for row in sorted(table.skipped)]
     for row in table.rows:
-        named, where = names_in(table, row), f"{path}, line {row.line}"
-        name = named.get(key) or (named["former"] if "identifier" in table.header else "")
-        if not is_valid_name(name) or (key == "email" and not EMAIL.fullmatch(name)):
-            reject_row(roster, row, f"{where}: {describe_invalid_name(table, row, key, name)}")
-            continue
-        if key == "id" and re.fullmatch(r"[\d.,]+E\+\d+", name, re.IGNORECASE):
-            raise UserError(f"{where}: {name} is rounded. Format the column as text.")
-        others = (named["name"], *(cell for kind, cell in table.cells(row) if kind in KEYS[:3]))
-        doubt = row.doubt
-        if key == "name" and name in roster.students:  # with an ID, a row for each section is fine
-            doubt = f"{name} is listed twice. If they are two students, add a column Student ID."
-        if roster.students.setdefault(name, others) != others:
-            raise UserError(f"{where}: {name} is listed twice.")
-        for read in dict.fromkeys([name, named["name"]]):
-            if not (table.is_unicode or CERTAIN_LETTERS.fullmatch(read)):
-                advice = "If that is misspelled, save the roster as CSV UTF-8."
-                roster.notes.append(f"Read line {row.line} as {read}. {advice}")
-        if doubt:
-            roster.doubts.append((name, f"{where}: {doubt}"))
-        if is_valid_name(former := named["former"]) and former != name:
-            roster.former_names[name] = former
+        add_student(roster, table, row, key, where=f"{path}, line {row.line}")
     if not roster.students:
         raise UserError(f"{path} lists no students.")
     return roster
+
+
+def add_student(roster: Roster, table: Table, row: Row, key: str, where: str) -> None:
+    """Add a row's student to the roster, under the name in the column of the kind `key`."""
+    names = names_in(table, row)
+    former_name = names["former"]
+    name = names.get(key, "")
+    if not name and "identifier" in table.header:  # no GitHub account is linked yet
+        name = former_name
+    if not is_valid_name(name) or (key == "email" and not EMAIL.fullmatch(name)):
+        reject_row(roster, row, f"{where}: {describe_invalid_name(table, row, key, name)}")
+        return
+    if key == "id" and SCIENTIFIC_NOTATION.fullmatch(name):
+        raise UserError(f"{where}: {name} is rounded. Format the column as text.")
+
+    identifiers = [cell for kind, cell in table.cells(row) if kind in ("email", "user", "id")]
+    aliases = (names["name"], *identifiers)
+    doubt = row.doubt
+    if key == "name" and name in roster.students:  # with an ID, a row for each section is fine
+        doubt = f"{name} is listed twice. If they are two students, add a column Student ID."
+    if roster.students.setdefault(name, aliases) != aliases:
+        raise UserError(f"{where}: {name} is listed twice.")
+
+    if not table.is_unicode:
+        note_uncertain_spellings(roster, row, [name, names["name"]])
+    if doubt:
+        roster.doubts.append((name, f"{where}: {doubt}"))
+    if is_valid_name(former_name) and former_name != name:
+        roster.former_names[name] = former_name
+
+
+def note_uncertain_spellings(roster: Roster, row: Row, names: list[str]) -> None:
+    """Add a note for each name whose spelling depends on our guess at the file's encoding."""
+    advice = "If that is misspelled, save the roster as CSV UTF-8."
+    for name in dict.fromkeys(names):
+        if not CERTAIN_LETTERS.fullmatch(name):
+            roster.notes.append(f"Read line {row.line} as {name}. {advice}")
 
 
 def describe_invalid_name(table: Table, row: Row, key: str, name: str) -> str:
@@ -108,17 +126,25 @@ def is_valid_name(name: str) -> bool:
 
 def names_in(table: Table, row: Row) -> dict[str, str]:
     """Return a row's first cell of each kind, with the full name as `Kim Lee`."""
-    named = dict(reversed(table.cells(row)))
-    if "last" in named or "first" in named:
-        parts = (named.get(kind, named.get("name", "")) for kind in ("first", "last"))
-        named["name"] = " ".join(parts).strip()
+    names = dict(reversed(table.cells(row)))
+    if "last" in names or "first" in names:
+        other_part = names.get("name", "")  # next to `First name`, `Name` is the last name
+        first = names.get("first", other_part)
+        last = names.get("last", other_part)
+        names["name"] = f"{first} {last}".strip()
     for kind in ("name", "former"):
-        named[kind] = " ".join(reversed(named.get(kind, "").split(", ", 1)))
-    return named
+        names[kind] = first_name_first(names.get(kind, ""))
+    return names
+
+
+def first_name_first(name: str) -> str:
+    """Turn `Lee, Kim` into `Kim Lee`."""
+    last, comma, first = name.partition(", ")
+    return f"{first} {last}" if comma else name
 
 
 def mark_row_numbers(table: Table) -> None:
-    """Let a column that only counts the rows give way to one that tells the students apart."""
+    """Stop treating a column of row numbers as IDs, if another column identifies the students."""
     if "id" not in table.kinds:
         return
     column = table.kinds.index("id")
@@ -126,16 +152,23 @@ def mark_row_numbers(table: Table) -> None:
     rows = [table.cells(row) for row in table.rows]
     ids = [[cell for kind, cell in row if kind == "id"] for row in rows]
     names = {names_in(table, row)["name"] for row in table.rows} - {""}
-    is_replaceable = all(row[1:] for row in ids) or (heading != "id" and len(names) == len(rows))
+    has_second_id = all(len(row) > 1 for row in ids)
+    has_unique_names = len(names) == len(rows)
+    is_replaceable = has_second_id or (heading != "id" and has_unique_names)
     is_counter = all(row and re.fullmatch(r"\d{1,3}", row[0]) for row in ids)
     if heading in ("no", "number", "id") and is_counter and is_replaceable:
-        was_key = not any(kind in KEYS[:2] for row in rows for kind, _ in row)
+        was_key = not any(kind in ("email", "user") for row in rows for kind, _ in row)
         table.kinds[column] = "former" if was_key else ""
 
 
 def describe_source(path: Path, table: Table, key: str, filled: set[str]) -> str:
     """Name the columns from which the students' names come."""
-    kinds = ({key, "first", "last"} if key == "name" else {key}) & filled or filled
+    key_kinds = {"name", "first", "last"} if key == "name" else {key}
+    kinds = key_kinds & filled
+    if not kinds:
+        kinds = filled
     columns = [name for name, kind in zip(table.header, table.kinds, strict=False) if kind in kinds]
-    shown = " and ".join(columns if key == "name" else columns[:1])
-    return f"the column {shown} of {path}" if shown else str(path)
+    if key != "name":
+        columns = columns[:1]
+    headings = " and ".join(columns)
+    return f"the column {headings} of {path}" if headings else str(path)

@@ -5,7 +5,9 @@ from __future__ import annotations
 import csv
 import re
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 from pathlib import Path
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.text import is_utf_16, normalize_newlines
@@ -24,7 +26,7 @@ FOREIGN_HEADINGS = {
     "first": r"pr[ée]nom|nombre|nome|voornaam",
     "last": r"nom(defamille)?|apellidos?|cognome|sobrenome|achternaam",
 }
-"""These count only if there are none of the above, so that they rename nobody."""
+"""Used only if no heading is in `HEADINGS`, so that they never change a student's name."""
 LABEL = r"(grand |sub)?(totals?|notes?|source|generated|exported|printed)"
 TOTAL = re.compile(r"(grand |sub)?totals? ", re.IGNORECASE)
 REMARK = re.compile(
@@ -33,6 +35,9 @@ REMARK = re.compile(
     re.IGNORECASE,
 )
 EMAIL = re.compile(r"[^\s@]+@[^\s@]+")
+DECORATED_NUMBER = re.compile(r"""^(?:="|'|#)?(\d+)(?:"|[.,]0+)?$""")
+WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx and .xls
+HEADER_SEARCH_ROWS = 20
 OPEN_QUOTE = "a quote is left open, and hides the next lines. Close it."
 
 
@@ -53,7 +58,7 @@ class Row:
 
 @dataclass(slots=True)
 class Table:
-    """The students' rows, and the others."""
+    """The students' rows, and the rows that were skipped."""
 
     header: list[str]
     kinds: list[str]
@@ -71,6 +76,14 @@ class Table:
         ]
 
 
+class Layout(NamedTuple):
+    """One way to read a file: all of its rows, the header among them, and each column's kind."""
+
+    rows: list[Row]
+    header: Row
+    kinds: list[str]
+
+
 def read_table(path: Path) -> Table:
     """Read a file with or without headings."""
     text, is_unicode = decode(path)
@@ -78,62 +91,96 @@ def read_table(path: Path) -> Table:
         return Table([], ["email"], addresses, is_unicode)
     splits = [split_rows(path, text, delimiter) for delimiter in ",;\t|"]
     all_rows, header, kinds = find_header(path, splits)
+    if "github_username" in header.cells:
+        kinds = [classroom_column_kind(heading) for heading in header.cells]
     table = Table(header.cells, kinds, [], is_unicode)
-    if "github_username" in header.cells:  # empty until the student has linked an account
-        kinds[:] = ["former" if h == "identifier" else column_kind(h) for h in header.cells]
     for row in all_rows:
         if row.doubt == OPEN_QUOTE and (row.line <= header.line or is_remark(row)):
             raise UserError(f"{path}, line {row.line}: {OPEN_QUOTE}")
-        if row.cells == header.cells:
-            continue
-        if row.line < header.line and 2 < len([*filter(None, row.cells)]) == len(header.cells):
-            table.rows.append(replace(row, doubt="it is above the headings. Move or delete it."))
-        elif row.line < header.line or is_remark(row) or is_total(table, row):
-            table.skipped.append(row)
-        elif header.cells and any(row.cells[len(header.cells) :]):
-            doubt = "it has more cells than headings. Put a name with a comma in quotes."
-            table.rows.append(replace(row, doubt=doubt))
-        elif not header.cells and "".join(row.cells).count("@") > 1:
-            doubt = "it has several addresses. Add headings, or list one student on each line."
-            table.rows.append(replace(row, doubt=doubt))
-        else:
-            table.rows.append(row)
+        if row.cells != header.cells:
+            add_row(table, row, is_above_header=row.line < header.line)
     return table
+
+
+def add_row(table: Table, row: Row, is_above_header: bool) -> None:
+    """Add a row to the students or to the skipped rows, noting any doubt about it."""
+    width = len(table.header)
+    filled_cells = [cell for cell in row.cells if cell]
+    if is_above_header and width > 2 and len(filled_cells) == width:
+        table.rows.append(replace(row, doubt="it is above the headings. Move or delete it."))
+    elif is_above_header or is_remark(row) or is_total(table, row):
+        table.skipped.append(row)
+    elif table.header and any(row.cells[width:]):
+        doubt = "it has more cells than headings. Put a name with a comma in quotes."
+        table.rows.append(replace(row, doubt=doubt))
+    elif not table.header and "".join(row.cells).count("@") > 1:
+        doubt = "it has several addresses. Add headings, or list one student on each line."
+        table.rows.append(replace(row, doubt=doubt))
+    else:
+        table.rows.append(row)
 
 
 def list_of_addresses(text: str) -> list[Row]:
     """Read a file of nothing but addresses, unless it has two columns of them."""
-    lines = [(n, re.findall(r'[^\s,;|"]+', line)) for n, line in enumerate(text.split("\n"), 1)]
-    lines = [(number, words) for number, words in lines if words]
-    rows = [Row(number, [word]) for number, words in lines for word in words]
-    is_table = len(lines) > 1 and max(len(words) for _, words in lines) == 2
-    return rows if not is_table and all(EMAIL.fullmatch(row.cells[0]) for row in rows) else []
+    rows = []
+    widths = []
+    for number, line in enumerate(text.split("\n"), 1):
+        words = re.findall(r'[^\s,;|"]+', line)
+        if not all(map(EMAIL.fullmatch, words)):
+            return []
+        if words:
+            rows += [Row(number, [word]) for word in words]
+            widths.append(len(words))
+    has_two_columns = len(widths) > 1 and max(widths) == 2
+    return [] if has_two_columns else rows
 
 
-def find_header(path: Path, splits: list[list[Row]]) -> tuple[list[Row], Row, list[str]]:
-    """Choose among the ways to split a file. Return its rows, its header and the columns' kinds."""
-    headers = [
-        (rows, row, [column_kind(cell) for cell in row.cells])
-        for rows in splits
-        for position, row in enumerate(rows[:20])
-        if not any(map(EMAIL.fullmatch, row.cells))
-        if len(row.cells) > 1 or all(" " in t.cells[0] or is_remark(t) for t in rows[:position])
-    ]
-    if headers and any((best := max(headers, key=lambda found: len({*found[2], ""})))[2]):
-        return best
-    rows = max(splits, key=lambda rows: sum(len(row.cells) for row in rows))
+def find_header(path: Path, splits: list[list[Row]]) -> Layout:
+    """Choose the split and the header row that give the most kinds of known columns."""
+    layouts = []
+    for rows in splits:
+        for position, row in enumerate(rows[:HEADER_SEARCH_ROWS]):
+            kinds = [column_kind(cell) for cell in row.cells]
+            if any(kinds) and can_be_header(row, rows_above=rows[:position]):
+                layouts.append(Layout(rows, row, kinds))
+    if layouts:
+        return max(layouts, key=lambda layout: len(set(layout.kinds) - {""}))
+    finest_split = max(splits, key=lambda rows: sum(len(row.cells) for row in rows))
+    return infer_layout(path, finest_split)
+
+
+def can_be_header(row: Row, rows_above: list[Row]) -> bool:
+    """Whether a row could be the header. Below other user names, `sid` is a student."""
+    if any(map(EMAIL.fullmatch, row.cells)):
+        return False
+    if len(row.cells) > 1:
+        return True
+    return all(" " in above.cells[0] or is_remark(above) for above in rows_above)
+
+
+def infer_layout(path: Path, rows: list[Row]) -> Layout:
+    """Recognize user names or addresses in a file that has none of the `HEADINGS`."""
+    no_header = Row(0, [])
     listed = [row for row in rows if not is_remark(row)]
     if all(len(row.cells) == 1 and not re.search("[ @]", row.cells[0]) for row in listed):
-        return rows, Row(0, []), ["user"]
-    for position, row in enumerate(listed):
-        if any(kinds := ["email" if EMAIL.fullmatch(cell) else "" for cell in row.cells]):
-            header = listed[position - 1] if position else Row(0, [])
-            foreign = [column_kind(cell, FOREIGN_HEADINGS) for cell in header.cells]
-            if foreign[kinds.index("email") :][:1] != ["email"]:
-                return rows, Row(0, []), kinds
-            pairs = zip(kinds, foreign, strict=False)
-            return rows, header, [kind or other.replace("email", "") for kind, other in pairs]
+        return Layout(rows, no_header, ["user"])
+    for above, row in pairwise([no_header, *listed]):
+        kinds = ["email" if EMAIL.fullmatch(cell) else "" for cell in row.cells]
+        if "email" not in kinds:
+            continue
+        email_column = kinds.index("email")
+        foreign_kinds = [column_kind(cell, FOREIGN_HEADINGS) for cell in above.cells]
+        if email_column >= len(foreign_kinds) or foreign_kinds[email_column] != "email":
+            return Layout(rows, no_header, kinds)
+        return Layout(rows, above, list(map(combine_kinds, kinds, foreign_kinds)))
     raise UserError(f"{path} has no column named Email, Username, Student ID or Name.")
+
+
+def combine_kinds(cell_kind: str, heading_kind: str) -> str:
+    """Return a column's kind. Only its cells can tell an email address from a postal one."""
+    if "email" in (cell_kind, heading_kind):
+        return cell_kind
+    return heading_kind
 
 
 def is_remark(row: Row) -> bool:
@@ -145,8 +192,8 @@ def is_remark(row: Row) -> bool:
 def is_total(table: Table, row: Row) -> bool:
     """Whether a row is like `Total,25`, as opposed to that of a student called Kim Note."""
     label, *others = filter(None, row.cells)
-    read = {cell for _, cell in table.cells(row)} & {*others}
-    has_name = any(re.fullmatch(r"[^\W\d_].*|\d{5,}|.*@.*", cell) for cell in read)
+    student_cells = [cell for _, cell in table.cells(row) if cell in others]
+    has_name = any(re.fullmatch(r"[^\W\d_].*|\d{5,}|.*@.*", cell) for cell in student_cells)
     if has_name:
         return False
     if others and all(map(str.isdigit, others)) and TOTAL.match(label):
@@ -160,29 +207,37 @@ def decode(path: Path) -> tuple[str, bool]:
         data = path.read_bytes()
     except OSError as error:
         raise UserError(f"Cannot read the roster {path}: {error.strerror}.") from None
-    if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
+    if data.startswith(WORKBOOK_SIGNATURES):
         raise UserError(f"{path} is a workbook. Save it as CSV.")
+    encoding = "utf-16" if is_utf_16(data) else "utf-8"
     try:
-        return normalize_newlines(data.decode("utf-16" if is_utf_16(data) else "utf-8")), True
+        return normalize_newlines(data.decode(encoding)), True
     except UnicodeDecodeError:
         return normalize_newlines(data.decode("cp1252", errors="replace")), False
 
 
 def split_rows(path: Path, text: str, delimiter: str) -> list[Row]:
-    """Split a table into cells, without the decoration that spreadsheets add to numbers."""
+    """Split a table into rows of cells, leaving out the empty rows."""
     lines = [f"{line}\n" for line in text.split("\n")]
     reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
-    rows, start = [], 0
+    rows = []
+    start = 0
     try:
-        for raw in reader:
-            cells = [" ".join(cell.replace("\u200b", "").split()) for cell in raw]
-            cells = [re.sub(r"""^(?:="|'|#)?(\d+)(?:"|[.,]0+)?$""", r"\1", cell) for cell in cells]
-            doubt = check_quotes(lines[start : reader.line_num], len(raw), delimiter)
-            rows += [Row(start + 1, cells, doubt)] if any(cells) else []
+        for raw_cells in reader:
+            cells = [clean_cell(cell) for cell in raw_cells]
+            doubt = check_quotes(lines[start : reader.line_num], len(cells), delimiter)
+            if any(cells):
+                rows.append(Row(start + 1, cells, doubt))
             start = reader.line_num
     except csv.Error as error:
         raise UserError(f"{path}, line {start + 1}: {error}. Save it as CSV.") from None
     return rows
+
+
+def clean_cell(cell: str) -> str:
+    """Remove extra spaces, and the decoration that spreadsheets add to numbers."""
+    words = cell.replace("\N{ZERO WIDTH SPACE}", "").split()
+    return DECORATED_NUMBER.sub(r"\1", " ".join(words))
 
 
 def check_quotes(lines: list[str], width: int, delimiter: str) -> str:
@@ -195,6 +250,15 @@ def check_quotes(lines: list[str], width: int, delimiter: str) -> str:
         return OPEN_QUOTE
     has_row = any(line.count(delimiter) >= width - 1 for line in lines[1:])
     return "a quoted cell seems to contain the next rows. Put it on one line." if has_row else ""
+
+
+def classroom_column_kind(heading: str) -> str:
+    """Return a column's kind in a roster from GitHub Classroom.
+
+    `github_username` is empty until the student links an account, so a folder may have been handed
+    out under the `identifier`.
+    """
+    return "former" if heading == "identifier" else column_kind(heading)
 
 
 def column_kind(heading: str, headings: dict[str, str] = HEADINGS) -> str:

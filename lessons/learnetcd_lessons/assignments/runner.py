@@ -55,21 +55,18 @@ def check_exercises(
         if sandbox.deadline is not None and time.time() > sandbox.deadline:
             return checked | dict.fromkeys(remaining, CheckedExercise.not_graded(OUT_OF_TIME))
         job = submission_process.Job(
-            str(copy),
-            remaining,
-            secrets.token_hex(16),
-            fault_seed,
-            reviews_programs,
-            bool(sandbox.command),
-            sandbox.fallback_user,
-            partial_credit,
-            sandbox.deadline,
-            sandbox.memory_bytes,
+            folder=str(copy),
+            ids=remaining,
+            token=secrets.token_hex(16),
+            fault_seed=fault_seed,
+            reviews_programs=reviews_programs,
+            is_sandboxed=bool(sandbox.command),
+            user=sandbox.fallback_user,
+            partial_credit=partial_credit,
+            deadline=sandbox.deadline,
+            memory_bytes=sandbox.memory_bytes,
         )
-        limits_s = sum(submission_process.time_limits_s(id_)[1] for id_ in remaining)
-        timeout_s: float = STARTUP_S + limits_s * (1 + partial_credit)
-        if sandbox.deadline is not None:
-            timeout_s = min(timeout_s, sandbox.deadline - time.time() + SHUTDOWN_S)
+        timeout_s = job_timeout_s(job)
         process = sandbox.run_python(
             ["-m", submission_process.__name__], copy, timeout_s, json.dumps(asdict(job)).encode()
         )
@@ -81,13 +78,25 @@ def check_exercises(
     return checked
 
 
+def job_timeout_s(job: submission_process.Job) -> float:
+    """Return how long to wait for the process that grades a job."""
+    limits = map(submission_process.time_limits_s, job.ids)
+    checks_s = sum(wall_clock_s for _, wall_clock_s in limits)
+    if job.partial_credit:
+        checks_s *= 2  # a stage that fails runs again, to count its passing tests
+    if job.deadline is None:
+        return STARTUP_S + checks_s
+    return min(STARTUP_S + checks_s, job.deadline - time.time() + SHUTDOWN_S)
+
+
 def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercise]]:
     """Read the lines that start with the token, which the student's code is not given."""
     for line in output.split("\n"):
         if line.startswith(token):
             try:
                 report = json.loads(line.removeprefix(token))
-                result, flags = ExerciseResult(**report["result"]), tuple(report["flags"])
+                result = ExerciseResult(**report["result"])
+                flags = tuple(report["flags"])
                 if result.sentence != OUT_OF_TIME:
                     yield report["id"], CheckedExercise(result, flags)
                 elif result.score:

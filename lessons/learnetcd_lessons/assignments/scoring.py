@@ -124,9 +124,13 @@ def grade_lessons_folder(
     progress = saved_progress(copy)
     ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
     checked = check_exercises(sandbox, copy, ids)
-    grades = (award(id_, checked[id_], 1, progress) for id_ in ids)
-    whole = (replace(grade, points=1) if grade.result.passed else grade for grade in grades)
-    return Report(name, sender.name, tuple(whole))
+    grades = []
+    for id_ in ids:
+        grade = award(id_, checked[id_], 1, progress)
+        if grade.result.passed:
+            grade = replace(grade, points=1)
+        grades.append(grade)
+    return Report(name, sender.name, tuple(grades))
 
 
 def grade_assignment(
@@ -147,7 +151,8 @@ def grade_assignment(
     checked = check_exercises(
         sandbox, copy, shared, fault_seed, partial_credit=assignment.partial_credit
     )
-    progress, grades = saved_progress(copy), []
+    progress = saved_progress(copy)
+    grades = []
     for id_, weight in assignment.points.items():
         if id_ in problems:
             checked[id_] = CheckedExercise.not_graded(problems[id_])
@@ -180,12 +185,14 @@ def award(id_: str, checked: CheckedExercise, weight: float, progress: Progress)
 def earned_share(id_: str, result: ExerciseResult) -> float:
     """Return the share of an exercise's points. Deleting a question does not excuse it."""
     if not result.score:
-        return result.passed
+        return 1 if result.passed else 0
     correct, count = map(int, result.score.split(" of "))
     if id_.endswith(QUIZ):
         count = max(count, sum(not quiz.optional for quiz in chapter_by_id(id_).quizzes))
-    elif id_ not in TOPICS and isinstance(exercise := exercise_by_id(id_)[1], Predict):
-        count = len(exercise.rounds)
+    elif id_ not in TOPICS:
+        _, exercise = exercise_by_id(id_)
+        if isinstance(exercise, Predict):
+            count = len(exercise.rounds)
     return correct / count
 
 

@@ -5,14 +5,14 @@
     Ann Smith_4713_assignsubmission_file      Ann, but only if it contains Ann's handout
     mary.ann@example.edu                      never Ann
 
-A handout can be copied, so a name that is certain counts for more. In doubt, nothing is graded.
+A handout can be copied, so an unambiguous name outweighs it. When in doubt, nothing is graded.
 """
 
 from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from learnetcd.errors import UserError
@@ -56,8 +56,10 @@ def identify_sender(assignment: Assignment, label: str, handouts: Collection[str
     current = {old: name for name, old in former.items() if old not in assignment.students}
     sender = choose_sender(assignment, label, [current.get(name, name) for name in handouts])
     # The questions follow from the name under which the folder was handed out.
-    was_renamed = former.get(sender.handout) in current.keys() & handouts
-    return replace(sender, handout=former[sender.handout]) if was_renamed else sender
+    former_name = former.get(sender.handout)
+    if former_name in current and former_name in handouts:
+        return replace(sender, handout=former[sender.handout])
+    return sender
 
 
 def choose_sender(assignment: Assignment, label: str, handouts: Collection[str]) -> Sender:
@@ -67,28 +69,34 @@ def choose_sender(assignment: Assignment, label: str, handouts: Collection[str])
     agreed = [name for name in claimed if name in (certain or possible)]
     if len(agreed) == 1 or len(certain) == 1:
         (name,) = agreed or certain
-        foreign = sorted(set(handouts) - {name})
-        return Sender(name, name, tuple(f"contains the handout of {n[:100]}" for n in foreign))
+        classmates = sorted(set(handouts) - {name})
+        flags = tuple(f"contains the handout of {classmate[:100]}" for classmate in classmates)
+        return Sender(name, name, flags)
     if certain or len(claimed) > 1 or (claimed and possible):
         names = " or ".join(sorted({*certain, *possible, *claimed}))
         raise UserError(f"It could belong to {names}. Grade one submission with --student NAME.")
     if not claimed:
         return Sender(label, "", (f"{label} names no student",))
-    name = label if "@" in label else claimed[0]
-    return Sender(name, claimed[0], (f"{label} names no student; has the handout of {claimed[0]}",))
+    (owner,) = claimed
+    name = label if "@" in label else owner
+    return Sender(name, owner, (f"{label} names no student; has the handout of {owner}",))
 
 
 def named_students(assignment: Assignment, label: str) -> tuple[set[str], set[str]]:
     """Return the students whom a label names, and those whose name is only a part of it."""
-    sender, roster = split_platform_name(label)[0], assignment.roster
+    sender, _ = split_platform_name(label)
+    roster = assignment.roster
     known = {name: (name, *roster.students.get(name, ())) for name in assignment.students}
     if canvas := re.match(CANVAS_NAME, label):  # its ID tells namesakes apart
         with_id = {name: aliases for name, aliases in known.items() if canvas["id"] in aliases}
-        if any(found := match_names(with_id, sender, assignment.title)):
-            return {*found[0], *found[1]}, set()
-    found = match_names(known, sender, assignment.title)
+        certain, possible = match_names(with_id, sender, assignment.title)
+        if certain or possible:
+            return certain | possible, set()
+    certain, possible = match_names(known, sender, assignment.title)
+    if certain or possible:
+        return certain, possible
     former = {name: (old,) for name, old in roster.former_names.items()}
-    return found if any(found) else match_names(former, sender, assignment.title)
+    return match_names(former, sender, assignment.title)
 
 
 def match_names(
@@ -97,21 +105,40 @@ def match_names(
     """Return the students with an alias that is the sender's name, or else a part of it."""
     if same := {name for name in known if fold(name) == fold(sender)}:
         return same, set()
-    if "@" in sender:  # on Gradescope, the label lists all members of a group
-        addresses = fold(sender).split()
-        return {n for n in known if any(has_address(known[n], a) for a in addresses)}, set()
-    given, filler = words(sender), words(title)
-    certain, possible = set[str](), set[str]()
+    certain = set[str]()
+    possible = set[str]()
+    if "@" in sender:
+        for address in fold(sender).split():  # Gradescope lists all members of a group
+            certain |= {name for name, aliases in known.items() if has_address(aliases, address)}
+        return certain, possible
+    sender_words = words(sender)
+    title_words = words(title)
     for name, aliases in known.items():
-        for alias in (words(alias.partition("@")[0]) for alias in aliases):
-            rotated = [alias[start:] + alias[:start] for start in range(len(alias))]
-            for form in (*rotated, *(["".join(form)] for form in rotated)):
-                for start in range(len(given)):
-                    if given[start : start + len(form)] == form:
-                        rest = given[:start] + given[start + len(form) :]
-                        is_whole = all(FILLER.fullmatch(word) or word in filler for word in rest)
-                        (certain if is_whole else possible).add(name)
+        for rest in words_around_aliases(sender_words, aliases):
+            if all(FILLER.fullmatch(word) or word in title_words for word in rest):
+                certain.add(name)
+            else:
+                possible.add(name)
     return certain, possible
+
+
+def words_around_aliases(sender_words: list[str], aliases: tuple[str, ...]) -> Iterator[list[str]]:
+    """For each occurrence of an alias in a sender's name, yield the remaining words."""
+    for spelling in spellings(aliases):
+        for start in range(len(sender_words)):
+            end = start + len(spelling)
+            if sender_words[start:end] == spelling:
+                yield sender_words[:start] + sender_words[end:]
+
+
+def spellings(aliases: tuple[str, ...]) -> Iterator[list[str]]:
+    """Yield the ways to write each alias: `kim lee`, `kimlee`, `lee kim` and `leekim`."""
+    for alias in aliases:
+        parts = words(alias.partition("@")[0])
+        for start in range(len(parts)):
+            rotated = parts[start:] + parts[:start]
+            yield rotated
+            yield ["".join(rotated)]
 
 
 def has_address(aliases: tuple[str, ...], address: str) -> bool:

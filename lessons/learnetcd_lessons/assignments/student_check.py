@@ -26,6 +26,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import file_watch
 from learnetcd_lessons.terminal.messages import format_result
 
+MAX_QUESTIONS = 99
 OPTION = re.compile(r"^  [A-Z]   ", re.MULTILINE)
 
 
@@ -38,7 +39,7 @@ def assigned_ids(lessons_dir: Path, requested_id: str | None) -> list[str]:
 
 def describe_assignment(lessons_dir: Path | None) -> str:
     """Return what to do in an assignment's folder, or "" for any other place."""
-    handout = lessons_dir and read_handout(lessons_dir)
+    handout = read_handout(lessons_dir) if lessons_dir else None
     if not handout:
         return ""
     return (
@@ -60,9 +61,11 @@ def check_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
             result = check_work(lessons_dir, id_)
             progress.record(id_, result)
             print(f"\n{format_result(id_, result, lessons_dir)}", flush=True)
-        unfinished += [] if result.passed else [exercise_label(id_)]
+        if not result.passed:
+            unfinished.append(exercise_label(id_))
     if len(ids) > 1:
-        print(f"\nStill to do: {', '.join(unfinished)}." if unfinished else "\nReady to hand in.")
+        summary = f"Still to do: {', '.join(unfinished)}." if unfinished else "Ready to hand in."
+        print(f"\n{summary}")
     return 1 if unfinished else 0
 
 
@@ -73,7 +76,8 @@ def watch_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
         while check_assignment(lessons_dir, progress, [id_]) != 0:
             keys = "[Enter] check again   [n] next   [q] quit"
             print(f"\nWatching {path.relative_to(lessons_dir)}.   {keys}", flush=True)
-            if (key := file_watch.wait(path)) == "q":
+            key = file_watch.wait(path)
+            if key == "q":
                 return 0
             if key == "n":
                 break
@@ -82,9 +86,11 @@ def watch_assignment(lessons_dir: Path, progress: Progress, ids: Sequence[str]) 
 
 def check_work(lessons_dir: Path, id_: str) -> ExerciseResult:
     """Check a program or a run, with the student's own fault schedules."""
-    is_program = isinstance(exercise_by_id(id_)[1], Code)
-    if is_program and (rejection := review_program(id_, file_of(lessons_dir, id_)).rejection):
-        return ExerciseResult(False, rejection)
+    _, exercise = exercise_by_id(id_)
+    if isinstance(exercise, Code):
+        review = review_program(id_, file_of(lessons_dir, id_))
+        if review.rejection:
+            return ExerciseResult(False, review.rejection)
     handout = read_handout(lessons_dir)
     os.environ[fault_seeds.VARIABLE] = handout.fault_seed if handout else ""
     try:
@@ -99,12 +105,9 @@ def check_sheet_is_complete(path: Path) -> ExerciseResult:
         return ExerciseResult(False, f"{path.name} is missing. Restore the file that you received.")
     try:
         text = read_text(path, "answer sheet")
-        parts = answer_sheet.QUESTION.split(text)[1:]
-        sizes = {
-            int(number): len(OPTION.findall(block))
-            for number, block in zip(parts[::2], parts[1::2], strict=True)
-        }
-        numbers = range(1, min(max(sizes, default=0), 99) + 1)
+        sizes = count_options(text)
+        last_number = min(max(sizes, default=0), MAX_QUESTIONS)
+        numbers = range(1, last_number + 1)
         retired = [number for number in numbers if number not in sizes]
         given = answer_sheet.parse_answers(text, [sizes.get(n, 0) for n in numbers], retired)
     except UserError as error:
@@ -114,3 +117,10 @@ def check_sheet_is_complete(path: Path) -> ExerciseResult:
     if blank := [str(n) for n in numbers if n in sizes and given[n - 1] is None]:
         return ExerciseResult(False, f"Unanswered questions in {path.name}: {', '.join(blank)}.")
     return ExerciseResult(True, "Every question has an answer. They are graded when you hand in.")
+
+
+def count_options(sheet: str) -> dict[int, int]:
+    """Return how many options each question on a sheet has, by its number."""
+    _, *parts = answer_sheet.QUESTION.split(sheet)  # numbers alternate with texts
+    questions = zip(parts[::2], parts[1::2], strict=True)
+    return {int(number): len(OPTION.findall(text)) for number, text in questions}

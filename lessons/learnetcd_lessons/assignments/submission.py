@@ -17,6 +17,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path, PurePosixPath
+from typing import NamedTuple
 
 from learnetcd.text import is_utf_16, normalize_newlines
 from learnetcd_lessons.assignments import handout
@@ -36,6 +37,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
+MAX_LISTED_PATHS = 3
 CHECK_COMMAND = re.compile(r"^# .*learnetcd lesson check (\w+)(\.\w+)?", re.MULTILINE)
 FUTURE_IMPORT = "from __future__ import annotations"
 POSITION = re.compile(r"^(\d+|[a-z])_")
@@ -58,6 +60,19 @@ class Work:
     is_missing: bool = False
 
 
+class Rank(NamedTuple):
+    """A sort key that puts the file that most likely holds the work first."""
+
+    is_misplaced: bool
+    is_misnamed: bool
+    depth: int
+    path: PurePosixPath
+
+    def is_tied_with(self, other: Rank) -> bool:
+        """Whether neither file has a better place or a better name."""
+        return self.is_misplaced == other.is_misplaced and self.is_misnamed == other.is_misnamed
+
+
 def group_submissions(paths: Iterable[Path]) -> list[list[Path]]:
     """Group the files that a platform has saved separately for one student."""
     groups = dict[object, list[Path]]()
@@ -73,7 +88,8 @@ def group_submissions(paths: Iterable[Path]) -> list[list[Path]]:
 
 def handout_owners(files: Files) -> dict[PurePosixPath, str]:
     """Return the folders that say for whom they were written, or else the sheets that do."""
-    owners, sheets = {}, {}
+    owners = {}
+    sheets = {}
     for path, data in files.items():
         if data and path.name == handout.FILE:
             with suppress(ValueError, TypeError, LookupError, RecursionError):
@@ -88,11 +104,11 @@ def without_other_handouts(files: Files, student: str) -> Files:
     owners = {path: name for path, name in handout_owners(files).items() if path not in files}
     if student not in owners.values():
         return files
-    return {
-        path: data
-        for path, data in files.items()
-        if next((owners[parent] for parent in path.parents if parent in owners), student) == student
-    }
+
+    def owner_of(path: PurePosixPath) -> str:
+        return next((owners[parent] for parent in path.parents if parent in owners), student)
+
+    return {path: data for path, data in files.items() if owner_of(path) == student}
 
 
 def stage_work(files: Files, ids: Sequence[str], copy: Path) -> dict[str, Work]:
@@ -100,28 +116,40 @@ def stage_work(files: Files, ids: Sequence[str], copy: Path) -> dict[str, Work]:
     texts = {path: decode(data) for path, data in files.items() if data is not None}
     slots = {path: classify(path, text, ids) for path, text in texts.items()}
     strays = [path for path in files if not slots.get(path) and not NOT_WORK.search(str(path))]
-    saved = min((path for path in texts if path.name == PROGRESS_FILE), default=None)
-    folder.write(copy / PROGRESS_FILE, texts[saved] if saved else folder.NO_PROGRESS)
-    found = {}
-    for id_ in ids:
-        own = sorted((path for path in slots if slots[path] == slot_of(id_)), key=rank)
-        runs = [path for path in own if path.suffix == RECORDING_SUFFIX and is_run(id_)]
-        versions = {path: texts[path] for path in own if path.suffix != RECORDING_SUFFIX}
+    progress_files = [path for path in texts if path.name == PROGRESS_FILE]
+    progress = texts[min(progress_files)] if progress_files else folder.NO_PROGRESS
+    folder.write(copy / PROGRESS_FILE, progress)
+    return {id_: stage_exercise(id_, texts, slots, strays, copy) for id_ in ids}
+
+
+def stage_exercise(
+    id_: str,
+    texts: dict[PurePosixPath, str],
+    slots: dict[PurePosixPath, str],
+    strays: list[PurePosixPath],
+    copy: Path,
+) -> Work:
+    """Choose one exercise's file and recording, and write them to their places in `copy`."""
+    paths = sorted((path for path in slots if slots[path] == slot_of(id_)), key=rank)
+    versions = {path: texts[path] for path in paths if path.suffix != RECORDING_SUFFIX}
+    if not any(is_edited(id_, text) for text in versions.values()):
+        versions |= shared_programs(id_, texts, slots)
+    nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
+    work = choose_version(id_, versions, nearby)
+
+    target = handout.file_of(copy, id_)
+    if work.path:
+        if target.suffix == ".py":
+            copy_modules(texts, work.path.parent, target.parent)
+        folder.write(target, repair_pasted(id_, versions[work.path]))
+
+    recordings = [path for path in paths if path.suffix == RECORDING_SUFFIX]
+    if recordings and is_run(id_):
+        folder.write(target.with_suffix(RECORDING_SUFFIX), texts[recordings[0]])
         if not any(is_edited(id_, text) for text in versions.values()):
-            versions |= shared_programs(id_, texts, slots)
-        nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
-        found[id_] = work = choose_version(id_, versions, nearby)
-        target = handout.file_of(copy, id_)
-        if work.path:
-            if target.suffix == ".py":
-                copy_modules(texts, work.path.parent, target.parent)
-            folder.write(target, repair_pasted(id_, versions[work.path]))
-        if runs:
-            folder.write(target.with_suffix(RECORDING_SUFFIX), texts[runs[0]])
-            if not any(is_edited(id_, text) for text in versions.values()):
-                folder.write(target, folder.stub(*exercise_by_id(id_)))
-                found[id_] = Work(runs[0])
-    return found
+            folder.write(target, folder.stub(*exercise_by_id(id_)))
+            return Work(recordings[0])
+    return work
 
 
 def shared_programs(
@@ -131,12 +159,14 @@ def shared_programs(
     if not original_name(id_).endswith(".py") or slot_of(id_) != id_:
         return {}
     definition = re.compile(rf"^def {file_stems()[id_]}\(", re.MULTILINE)
-    return {
-        path: text
-        for path, text in sorted(texts.items(), key=lambda item: rank(item[0]))
-        if ".py" in path.suffixes and slots[path] not in (LAB_FILE, MEMBER_FILE)
-        if id_ in checked_ids(text) or (definition.search(text) and not slot_by_place(path))
-    }
+    programs = {}
+    for path in sorted(texts, key=rank):
+        if ".py" not in path.suffixes or slots[path] in (LAB_FILE, MEMBER_FILE):
+            continue
+        text = texts[path]
+        if id_ in checked_ids(text) or (definition.search(text) and not slot_by_place(path)):
+            programs[path] = text
+    return programs
 
 
 def repair_pasted(id_: str, text: str) -> str:
@@ -174,26 +204,30 @@ def choose_version(id_: str, own: dict[PurePosixPath, str], strays: list[PurePos
     if not edited:
         if own and not strays:
             return Work(paths[0])
-        state = f"{paths[0].name} is unchanged" if own else f"{original_name(id_)} is missing"
-        return Work(None, f"{state}; found {list_paths(strays)}" if strays else state, (), not own)
+        problem = f"{paths[0].name} is unchanged" if own else f"{original_name(id_)} is missing"
+        if strays:
+            problem += f"; found {list_paths(strays)}"
+        return Work(None, problem, is_missing=not own)
     best, *others = edited.values()
-    if others and rank(best)[:2] == rank(others[0])[:2]:
+    if others and rank(best).is_tied_with(rank(others[0])):
         return Work(None, f"there are different versions: {list_paths([best, *others])}")
     if not others and slot_by_place(paths[0]) and not slot_by_place(best):
         others = paths[:1]
-    return Work(best, flags=(f"graded {best}, not {list_paths(others)}",) if others else ())
+    if others:
+        return Work(best, flags=(f"graded {best}, not {list_paths(others)}",))
+    return Work(best)
 
 
-def rank(path: PurePosixPath) -> tuple[bool, bool, int, PurePosixPath]:
+def rank(path: PurePosixPath) -> Rank:
     """Order files: first those in an exercise's place, then those with an exercise's name."""
     is_named = any(has_word(path, stem) for stem in file_stems().values())
-    return not slot_by_place(path), not is_named, len(path.parts), path
+    return Rank(not slot_by_place(path), not is_named, len(path.parts), path)
 
 
 def is_edited(id_: str, text: str) -> bool:
     """Whether a file has more than it had in the handout."""
     if handout.is_sheet(id_):
-        return any(match[2].strip() for match in answer_sheet.ANSWER.finditer(text))
+        return any(answer.strip() for _, answer in answer_sheet.ANSWER.findall(text))
     comments = re.compile(r'""".*?"""|#[^\n]*', re.DOTALL)
     original = folder.stub(*exercise_by_id(id_))
     return comments.sub("", text).split() != comments.sub("", original).split()
@@ -211,13 +245,20 @@ def classify(path: PurePosixPath, text: str, assigned: Sequence[str]) -> str:
         return LAB_FILE if has_raft_class else MEMBER_FILE
     if checked := {slot_of(id_) for id_ in checked_ids(text)}:
         return checked.pop() if len(checked) == 1 else ""  # see `shared_programs`
-    named = {
-        slot_of(id_)
-        for id_ in assigned
-        if has_word(path, file_stems()[id_]) or f"\ndef {file_stems()[id_]}(" in f"\n{text}"
-        if original_name(id_).endswith(".py") == is_program and not is_in_other_chapter(path, id_)
-    }
-    return named.pop() if len(named) == 1 else LAB_FILE if has_raft_class else ""
+    named = {slot_of(id_) for id_ in assigned if names_exercise(path, text, id_)}
+    if len(named) == 1:
+        return named.pop()
+    return LAB_FILE if has_raft_class else ""
+
+
+def names_exercise(path: PurePosixPath, text: str, id_: str) -> bool:
+    """Whether a file of the right type, or a function in it, is named after an exercise."""
+    is_program = ".py" in path.suffixes
+    needs_program = original_name(id_).endswith(".py")
+    if is_program != needs_program or is_in_other_chapter(path, id_):
+        return False
+    stem = file_stems()[id_]
+    return has_word(path, stem) or f"\ndef {stem}(" in f"\n{text}"
 
 
 def slot_by_place(path: PurePosixPath) -> str:
@@ -225,7 +266,9 @@ def slot_by_place(path: PurePosixPath) -> str:
     if path.match(LAB_FILE):
         return LAB_FILE
     stem = POSITION.sub("", path.stem)
-    for id_ in (id_ for id_, known in file_stems().items() if known == stem):
+    for id_, original_stem in file_stems().items():
+        if stem != original_stem:
+            continue
         home = "predictions" if id_ in TOPICS else f"{chapter_by_id(id_).number:02}_"
         if path.parent.name.startswith(home):
             return slot_of(id_)
@@ -234,7 +277,7 @@ def slot_by_place(path: PurePosixPath) -> str:
 
 def is_in_other_chapter(path: PurePosixPath, id_: str) -> bool:
     """Whether a file is in the folder of a chapter that the exercise does not belong to."""
-    number = TOPICS[id_].chapter if id_ in TOPICS else chapter_by_id(id_).number
+    number = handout.chapter_number(id_)
     match = re.search(r"(?:^|/)(\d\d)_[a-z_]+(/mine)?$", str(path.parent))
     return match is not None and int(match[1]) != number
 
@@ -275,9 +318,13 @@ def is_run(id_: str) -> bool:
 
 def decode(data: bytes) -> str:
     """Read a file as any editor may have saved it."""
-    return normalize_newlines(data.decode("utf-16" if is_utf_16(data) else "utf-8", "replace"))
+    encoding = "utf-16" if is_utf_16(data) else "utf-8"
+    return normalize_newlines(data.decode(encoding, "replace"))
 
 
 def list_paths(paths: Sequence[PurePosixPath]) -> str:
     """Name the first few paths."""
-    return ", ".join(map(str, paths[:3])) + (f" and {len(paths) - 3} more" if paths[3:] else "")
+    text = ", ".join(map(str, paths[:MAX_LISTED_PATHS]))
+    if len(paths) > MAX_LISTED_PATHS:
+        text += f" and {len(paths) - MAX_LISTED_PATHS} more"
+    return text

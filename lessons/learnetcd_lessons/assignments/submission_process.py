@@ -85,10 +85,13 @@ def main() -> None:
         try:
             review = review_exercise(job, id_)
         except (RecursionError, MemoryError):
-            review, result = Review(), ExerciseResult(False, "The program is nested too deeply.")
+            review = Review()
+            result = ExerciseResult(False, "The program is nested too deeply.")
         else:
-            rejection = ExerciseResult(False, review.rejection)
-            result = rejection if review.rejection else grade_exercise(job, id_, position)
+            if review.rejection:
+                result = ExerciseResult(False, review.rejection)
+            else:
+                result = grade_exercise(job, id_, position)
         report = {"id": id_, "result": result.to_dict(), "flags": review.flags}
         print(f"\n{job.token}{json.dumps(report)}", flush=True)
 
@@ -178,7 +181,8 @@ def count_passing_tests(job: Job, id_: str, stage: LabStage, share_s: float) -> 
         results = run_each_test(stage, path_of(folder, id_))
         return (token for passes, token in zip(results, tokens, strict=True) if passes)
 
-    written = run_in_child(job, id_, run_tests, min(time_limits_s(id_)[1], share_s))[1]
+    _, timeout_s = time_limits_s(id_)
+    _, written = run_in_child(job, id_, run_tests, min(timeout_s, share_s))
     return sum(token in written for token in tokens)
 
 
@@ -191,15 +195,25 @@ def run_in_child(job: Job, id_: str, task: Task, timeout_s: float) -> tuple[int 
         copy_files(Path(job.folder), Path(scratch), id_, job.user)
         if (pid := os.fork()) == 0:
             run_child(job, id_, Path(scratch), report.fileno(), task)
-        end = time.monotonic() + timeout_s
-        while not (status := os.waitpid(pid, os.WNOHANG))[0] and time.monotonic() < end:
-            time.sleep(POLL_S)
+        code = wait_for_exit(pid, timeout_s)
         with suppress(ProcessLookupError, PermissionError):
             os.killpg(pid, signal.SIGKILL)
-        end_children([] if status[0] else [pid])
+        unreaped = [pid] if code is None else []
+        end_children(unreaped)
         report.seek(0)
-        code = os.waitstatus_to_exitcode(status[1]) if status[0] else None
         return code, report.read(MAX_FILE_BYTES)
+
+
+def wait_for_exit(pid: int, timeout_s: float) -> int | None:
+    """Return a child's exit code, or None if it is still running after the timeout."""
+    deadline = time.monotonic() + timeout_s
+    while True:
+        exited_pid, status = os.waitpid(pid, os.WNOHANG)
+        if exited_pid:
+            return os.waitstatus_to_exitcode(status)
+        if time.monotonic() >= deadline:
+            return None
+        time.sleep(POLL_S)
 
 
 def end_children(known: list[int]) -> None:
@@ -213,11 +227,18 @@ def end_children(known: list[int]) -> None:
 
 def child_pids() -> Iterator[int]:
     """Yield the IDs of this process's children. Only Linux lists them."""
-    is_own = Path("/proc/self").resolve().name == str(os.getpid())  # not another namespace's
-    for path in Path("/proc").glob("[0-9]*") if is_own else ():
+    if Path("/proc/self").resolve().name != str(os.getpid()):
+        return  # /proc is missing, or belongs to another PID namespace
+    for path in Path("/proc").glob("[0-9]*"):
         with suppress(OSError, IndexError):  # the process has ended
-            if int((path / "stat").read_bytes().rpartition(b")")[2].split()[1]) == os.getpid():
+            if parent_pid(path) == os.getpid():
                 yield int(path.name)
+
+
+def parent_pid(process_dir: Path) -> int:
+    """Read the parent's ID from `/proc/PID/stat`, which begins `PID (NAME) STATE PARENT`."""
+    _, _, after_name = (process_dir / "stat").read_bytes().rpartition(b")")
+    return int(after_name.split()[1])
 
 
 def runs_code(id_: str) -> bool:
@@ -233,8 +254,9 @@ def copy_files(submission: Path, scratch: Path, id_: str, user: str) -> None:
             shutil.copyfile(path, scratch / path.name)
         elif path.name == wanted:
             shutil.copytree(path, scratch / path.name)
-    for path in (scratch, *scratch.rglob("*")) if user else ():
-        shutil.chown(path, user)
+    if user:
+        for path in (scratch, *scratch.rglob("*")):
+            shutil.chown(path, user)
 
 
 def parse_result(passed: bool, details: bytes, is_program: bool) -> ExerciseResult:
@@ -252,11 +274,14 @@ def parse_result(passed: bool, details: bytes, is_program: bool) -> ExerciseResu
 
 def run_child(job: Job, id_: str, folder: Path, report: int, task: Task) -> Never:
     """Run a task within the exercise's limits, and write what it yields to the file `report`."""
-    write, exit_process = os.write, os._exit  # before the student's code can replace them
+    # Look these up before the student's code can replace them.
+    write = os.write
+    exit_process = os._exit
     try:
         restrict_process(job, id_)
         directory = path_of(folder, id_).parent
-        os.chdir(directory if directory.is_dir() else folder)
+        working_dir = directory if directory.is_dir() else folder
+        os.chdir(working_dir)
         if runs_code(id_) and not starts_servers(id_):  # servers would inherit it
             sys.path.append(str(directory))  # last, so that no file replaces one of our modules
         for part in task(folder):
@@ -271,16 +296,9 @@ def restrict_process(job: Job, id_: str) -> None:
     discarded = os.open(os.devnull, os.O_RDWR)
     for descriptor in (0, 1, 2):
         os.dup2(discarded, descriptor)
-    cpu_s, memory = time_limits_s(id_)[0], job.memory_bytes
     with suppress(OSError):  # if the machine runs out of memory, Linux ends this process first
         Path("/proc/self/oom_score_adj").write_text("1000", encoding="ascii")
-    if starts_servers(id_):  # etcd reserves far more address space than it uses
-        limits = {resource.RLIMIT_DATA: 2 * memory, resource.RLIMIT_FSIZE: SERVER_FILE_BYTES}
-    else:
-        limits = {resource.RLIMIT_AS: memory, resource.RLIMIT_FSIZE: MAX_FILE_BYTES}
-    if job.is_sandboxed or job.user:  # otherwise, the teacher's own processes would count
-        limits[resource.RLIMIT_NPROC] = MAX_PROCESSES
-    for kind, limit in (limits | {resource.RLIMIT_CPU: cpu_s, resource.RLIMIT_CORE: 0}).items():
+    for kind, limit in resource_limits(job, id_).items():
         grace = 1 if kind == resource.RLIMIT_CPU else 0  # SIGXCPU first, then SIGKILL
         with suppress(ValueError, OSError):  # it is lower already, or the platform lacks it
             resource.setrlimit(kind, (limit, limit + grace))
@@ -289,6 +307,19 @@ def restrict_process(job: Job, id_: str) -> None:
         os.setgroups([])
         os.setgid(account.pw_gid)
         os.setuid(account.pw_uid)
+
+
+def resource_limits(job: Job, id_: str) -> dict[int, int]:
+    """Return an exercise's limits, by `setrlimit` resource."""
+    cpu_s, _ = time_limits_s(id_)
+    memory = job.memory_bytes
+    if starts_servers(id_):  # etcd reserves far more address space than it uses
+        limits = {resource.RLIMIT_DATA: 2 * memory, resource.RLIMIT_FSIZE: SERVER_FILE_BYTES}
+    else:
+        limits = {resource.RLIMIT_AS: memory, resource.RLIMIT_FSIZE: MAX_FILE_BYTES}
+    if job.is_sandboxed or job.user:  # otherwise, the teacher's own processes would count
+        limits[resource.RLIMIT_NPROC] = MAX_PROCESSES
+    return limits | {resource.RLIMIT_CPU: cpu_s, resource.RLIMIT_CORE: 0}
 
 
 if __name__ == "__main__":

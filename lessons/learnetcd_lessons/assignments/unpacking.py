@@ -14,6 +14,7 @@ import gzip
 import lzma
 import os
 import re
+import stat
 import struct
 import tarfile
 import zipfile
@@ -63,10 +64,17 @@ def read_files(paths: Sequence[Path]) -> Files:
     for path in paths:
         if not path.exists():
             raise UserError(f"{path} does not exist.")
-        own_name = split_platform_name(path.name)[1]
-        name = own_name if own_name[:1].isalnum() else path.name
-        reader.add_path(PurePosixPath("" if path.is_dir() else name), path)
+        reader.add_path(name_in_submission(path), path)
     return reader.files
+
+
+def name_in_submission(path: Path) -> PurePosixPath:
+    """Return a file's name without a platform's prefix. A folder becomes the submission's root."""
+    if path.is_dir():
+        return PurePosixPath()
+    _, own_name = split_platform_name(path.name)
+    name = own_name if own_name[:1].isalnum() else path.name
+    return PurePosixPath(name)
 
 
 class Reader:
@@ -82,8 +90,8 @@ class Reader:
         if not os.access(path, os.R_OK):
             self._skip(name, "no permission to read it")
         elif path.is_file():
-            self._add_file(name, path.stat().st_size, lambda: path.open("rb"), 0)
-        elif path.is_dir() and not any(os.path.exists(path / m) for m in ENVIRONMENT_MARKERS):
+            self._add_file(name, path.stat().st_size, lambda: path.open("rb"), depth=0)
+        elif path.is_dir() and not is_environment(path):
             for child in sorted(path.iterdir()):
                 if child.is_symlink():
                     self._skip(name / child.name, "a link")
@@ -97,8 +105,9 @@ class Reader:
         if not is_archive and name.suffix.lower() not in SUFFIXES:
             self.files[name] = None
             return
-        limit = MAX_TOTAL_BYTES if depth else MAX_ARCHIVE_BYTES
-        if size > (limit := limit if is_archive else MAX_FILE_BYTES):
+        archive_limit = MAX_TOTAL_BYTES if depth else MAX_ARCHIVE_BYTES
+        limit = archive_limit if is_archive else MAX_FILE_BYTES
+        if size > limit:
             self._skip(name, f"over the limit of {limit >> 20} MB")
             return
         if is_archive and depth == MAX_ARCHIVE_DEPTH:
@@ -106,7 +115,7 @@ class Reader:
             return
         try:
             with open_() or BytesIO() as file:
-                if is_archive and not depth:  # of a file on disk, only the work is read
+                if is_archive and not depth:  # an archive on disk need not fit in memory
                     self._add_archive(name, file, depth + 1)
                     return
                 self._count(name, size)
@@ -131,7 +140,10 @@ class Reader:
                 file = module.open(file)
         limit = MAX_ARCHIVE_BYTES if depth == 1 else MAX_TOTAL_BYTES
         limited = cast(IO[bytes], LimitedFile(file, limit))
-        (self._add_zip if magic.startswith(b"PK") else self._add_tar)(name, limited, depth)
+        if magic.startswith(b"PK"):
+            self._add_zip(name, limited, depth)
+        else:
+            self._add_tar(name, limited, depth)
         if depth > 1:  # or many small archives could each take long to unpack
             self._count(name, file.tell())
 
@@ -141,8 +153,9 @@ class Reader:
             for entry in archive.infolist():
                 if entry.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
                     raise zipfile.BadZipFile  # `zipfile` unpacks other methods without a limit
-                is_link = entry.external_attr >> 28 == 0o12
-                if (path := self._entry_path(name, entry.filename, environments)) and not is_link:
+                unix_mode = entry.external_attr >> 16
+                path = self._entry_path(name, entry.filename, environments)
+                if path and not stat.S_ISLNK(unix_mode):
                     self._add_file(path, entry.file_size, partial(archive.open, entry), depth)
 
     def _add_tar(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
@@ -152,7 +165,9 @@ class Reader:
                 entries.extend(archive)
             finally:  # the files before any damage are still read
                 environments = find_environments(entry.name for entry in entries)
-                for entry in (entry for entry in entries if entry.isfile()):
+                for entry in entries:
+                    if not entry.isfile():
+                        continue
                     if path := self._entry_path(name, entry.name, environments):
                         self._add_file(path, entry.size, partial(archive.extractfile, entry), depth)
 
@@ -164,7 +179,8 @@ class Reader:
             return None
         if any(parts[:length] in environments for length in range(1, MAX_FOLDER_DEPTH)):
             return None
-        self._count(path := archive.joinpath(*parts), MIN_FILE_BYTES)
+        path = archive.joinpath(*parts)
+        self._count(path, MIN_FILE_BYTES)
         return path
 
     def _count(self, name: PurePosixPath, size: int) -> None:
@@ -177,14 +193,18 @@ class Reader:
 
 
 class LimitedFile(RawIOBase):
-    """An archive, of which much may be skipped, but only so much is read into memory."""
+    """An archive file with two limits: how far it may seek, and how many bytes it may read."""
 
     def __init__(self, file: IO[bytes], max_position: int) -> None:
-        self.file, self.max_position, self.bytes_left = file, max_position, 2 * MAX_TOTAL_BYTES
+        self.file = file
+        self.max_position = max_position
+        self.bytes_left = 2 * MAX_TOTAL_BYTES
 
     def read(self, size: int = -1) -> bytes:
         """Read, within the limit."""
-        data = self.file.read(self.bytes_left + 1 if not 0 <= size <= self.bytes_left else size)
+        if size < 0 or size > self.bytes_left:
+            size = self.bytes_left + 1  # one more byte shows whether the limit is exceeded
+        data = self.file.read(size)
         self.bytes_left -= len(data)
         if self.bytes_left < 0:
             raise UserError(f"It is too large: the limit is {MAX_TOTAL_BYTES >> 20} MB unpacked.")
@@ -213,5 +233,14 @@ def split_entry(entry: str) -> tuple[str, ...]:
 
 def find_environments(entries: Iterable[str]) -> set[tuple[str, ...]]:
     """Return the folders of an archive that are Python environments, whatever their names."""
-    paths = map(split_entry, entries)
-    return {path[: path.index(m)] for path in paths for m in ENVIRONMENT_MARKERS if m in path}
+    environments = set()
+    for parts in map(split_entry, entries):
+        for marker in ENVIRONMENT_MARKERS:
+            if marker in parts:
+                environments.add(parts[: parts.index(marker)])
+    return environments
+
+
+def is_environment(folder: Path) -> bool:
+    """Whether a folder on disk is a Python environment."""
+    return any(os.path.exists(folder / marker) for marker in ENVIRONMENT_MARKERS)

@@ -35,12 +35,7 @@ BAR_WIDTH = 30
 def run_assign(args: argparse.Namespace) -> int:
     """Write a new assignment's file, or the students' folders and the autograder."""
     if args.new:
-        if args.file.exists():
-            raise UserError(f"{args.file} already exists. Choose another name.")
-        folder.write(args.file, template())
-        args.file.chmod(0o600)
-        print(f"Wrote {args.file}. Fill in your students and exercises, then run:\n")
-        print(f"  learnetcd lesson assign {args.file}")
+        write_template(args.file)
         return 0
     assignment = read_assignment(args.file)
     if not assignment.students:
@@ -67,14 +62,28 @@ def run_assign(args: argparse.Namespace) -> int:
     return 0
 
 
+def write_template(path: Path) -> None:
+    """Write a new assignment's file. It contains the seed, so only its owner may read it."""
+    if path.exists():
+        raise UserError(f"{path} already exists. Choose another name.")
+    folder.write(path, template())
+    path.chmod(0o600)
+    print(f"Wrote {path}. Fill in your students and exercises, then run:\n")
+    print(f"  learnetcd lesson assign {path}")
+
+
 def describe_students(assignment: Assignment, parent: Path) -> str:
     """Say who was found in the roster and what was skipped, for the teacher to compare."""
-    roster, students = assignment.roster, assignment.students
-    shown = ", ".join(students if len(students) < 4 else (*students[:2], "...", students[-1]))
-    lines = [f"Found {count(len(students), 'student')} in {roster.source}: {shown}"]
-    lines = [*lines, *(f"  {note}" for note in roster.notes)] if roster.source else []
-    if roster.source and (kept := {*students} - {*roster.students}):
-        lines.append(f"  Kept the earlier names of {count(len(kept), 'existing folder')}.")
+    roster = assignment.roster
+    students = assignment.students
+    lines = []
+    if roster.source:
+        sample = students if len(students) < 4 else (*students[:2], "...", students[-1])
+        names = ", ".join(sample)
+        lines.append(f"Found {count(len(students), 'student')} in {roster.source}: {names}")
+        lines += [f"  {note}" for note in roster.notes]
+        if kept := set(students) - set(roster.students):
+            lines.append(f"  Kept the earlier names of {count(len(kept), 'existing folder')}.")
     lines += [f"Warning: {doubt}" for _, doubt in roster.doubts]
     owners = (path.parent.name for path in sorted(parent.glob(f"*/{handout.FILE}")))
     if unlisted := [name for name in owners if name not in students]:
@@ -87,12 +96,7 @@ def run_results(args: argparse.Namespace) -> int:
     deadline = time.time() + services.GRADESCOPE_TIME_S
     assignment = read_assignment(args.assignment) if args.assignment else None
     submissions = group_submissions(args.folders) or [args.folders[:1]]
-    if len(submissions) > 1 and (args.gradescope or args.student):
-        raise UserError(f"--gradescope and --student take one folder, not {len(submissions)}.")
-    if args.jobs is not None and args.jobs < 1:
-        raise UserError(f"Expected 1 or more for --jobs, found {args.jobs}.")
-    if args.gradescope and not args.gradescope.resolve().parent.is_dir():
-        raise UserError(f"Cannot write {args.gradescope}: its folder does not exist.")
+    validate_options(args, len(submissions))
     sandbox = select_sandbox(args)
     if args.gradescope:
         sandbox = replace(sandbox, deadline=deadline, memory_bytes=services.GRADESCOPE_MEMORY_BYTES)
@@ -106,7 +110,10 @@ def run_results(args: argparse.Namespace) -> int:
         folder.write(args.gradescope, f"{text}\n")
     empty = scoring.ungraded(assignment, "no submission.")
     rows = [*reports, *(scoring.Report("", name, empty, ("no submission",)) for name in absent)]
-    (results.write_totals if args.totals else results.write_details)(rows, sys.stdout)
+    if args.totals:
+        results.write_totals(rows, sys.stdout)
+    else:
+        results.write_details(rows, sys.stdout)
     errors = [f"{report.folder}: {report.error}" for report in reports if report.error]
     for error in errors:
         print(f"Not graded: {printable(error)}", file=sys.stderr)
@@ -116,6 +123,16 @@ def run_results(args: argparse.Namespace) -> int:
             print(f"Warning about the roster: {printable(warning)}", file=sys.stderr)
         print(summarize_class(reports, assignment, absent), file=sys.stderr)
     return 2 if errors and not args.gradescope else 0
+
+
+def validate_options(args: argparse.Namespace, submission_count: int) -> None:
+    """Reject invalid options before any time is spent on grading."""
+    if submission_count > 1 and (args.gradescope or args.student):
+        raise UserError(f"--gradescope and --student take one folder, not {submission_count}.")
+    if args.jobs is not None and args.jobs < 1:
+        raise UserError(f"Expected 1 or more for --jobs, found {args.jobs}.")
+    if args.gradescope and not args.gradescope.resolve().parent.is_dir():
+        raise UserError(f"Cannot write {args.gradescope}: its folder does not exist.")
 
 
 def select_sandbox(args: argparse.Namespace) -> Sandbox:
@@ -178,21 +195,24 @@ def absent_students(
     args: argparse.Namespace, assignment: Assignment, reports: list[scoring.Report]
 ) -> list[str]:
     """Return the students who handed in nothing, as opposed to those who were not selected."""
-    given = {path.resolve() for path in args.folders}
-    others = {
-        path for home in {path.parent for path in given} for path in home.glob("[!.]*")
-    } - given
-    if args.student or args.gradescope or (len(given) == 1 and any(map(os.path.isdir, others))):
+    selected = {path.resolve() for path in args.folders}
+    unselected = set[Path]()
+    for parent in {path.parent for path in selected}:
+        unselected |= set(parent.glob("[!.]*")) - selected
+    is_one_of_many = len(selected) == 1 and any(map(os.path.isdir, unselected))
+    if args.student or args.gradescope or is_one_of_many:
         return []
     present = {report.student for report in reports}
-    for path in others:
-        present |= named_students(assignment, path.name)[0]
+    for path in unselected:
+        certain, _ = named_students(assignment, path.name)
+        present |= certain
     return [name for name in assignment.students if name not in present]
 
 
 def draw_bar(done: int, total: int) -> None:
     """Show how many submissions are graded."""
-    draw(f"Grading [{'#' * (BAR_WIDTH * done // total):<{BAR_WIDTH}}] {done} of {total}")
+    bar = "#" * (BAR_WIDTH * done // total)
+    draw(f"Grading [{bar:<{BAR_WIDTH}}] {done} of {total}")
 
 
 def summarize_class(
@@ -200,13 +220,16 @@ def summarize_class(
 ) -> str:
     """Return the mean, the number of flagged submissions and the students who sent nothing."""
     totals = [report.total for report in reports if report.total is not None]
-    flagged = sum(bool(report.all_flags) for report in reports)
+    mean = sum(totals) / len(totals) if totals else 0
+    flagged = [report for report in reports if report.all_flags]
     lines = [
-        f"Graded {count(len(totals), 'submission')}: a mean of "
-        f"{sum(totals) / (len(totals) or 1):.1f} out of "
-        f"{sum(assignment.points.values()):g} points, {flagged} flagged."
+        f"Graded {count(len(totals), 'submission')}: a mean of {mean:.1f} out of "
+        f"{sum(assignment.points.values()):g} points, {len(flagged)} flagged."
     ]
-    if incomplete := [r.student for r in reports if any(g.points is None for g in r.grades)]:
+    incomplete = [
+        report.student for report in reports if any(grade.points is None for grade in report.grades)
+    ]
+    if incomplete:
         lines.append(f"Not completely graded (see the flags): {printable(', '.join(incomplete))}.")
     if absent:
         lines.append(f"No submission from: {', '.join(absent)}.")
