@@ -19,6 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError
@@ -65,11 +66,9 @@ def form_clusters(texts: Sequence[str]) -> FormationResult:
     hosts = join_existing_hosts([read_host(text, number) for number, text in enumerate(texts, 1)])
     groups = find_clusters(hosts, hosts)
     largest = groups[0] if groups else []
-    names = [join_with_and(host.name for host in group) for group in groups]
-    sentences = [
-        f"{name} {'form' if len(group) > 1 else 'is'} a cluster{' of its own' if position else ''}."
-        for position, (name, group) in enumerate(zip(names, groups, strict=True))
-    ] or ["No cluster: no member reaches a majority."]
+    sentences = [describe_cluster(group, is_largest=group is largest) for group in groups]
+    if not groups:
+        sentences.append("No cluster: no member reaches a majority.")
     sentences += [
         f"But it fails if {host.name} stops, because the others cannot reach each other."
         for host in largest
@@ -78,6 +77,15 @@ def form_clusters(texts: Sequence[str]) -> FormationResult:
     inside = [host for group in groups for host in group]
     diagnosed = [host if host in inside else diagnose_host(host, largest, hosts) for host in hosts]
     return FormationResult(" ".join(sentences), tuple(diagnosed))
+
+
+def describe_cluster(group: Sequence[Host], is_largest: bool) -> str:
+    """Say that some hosts form a cluster."""
+    names = join_with_and(host.name for host in group)
+    verb = "form" if len(group) > 1 else "is"
+    if is_largest:
+        return f"{names} {verb} a cluster."
+    return f"{names} {verb} a cluster of its own."
 
 
 # --- one host -------------------------------------------------------------------------------------
@@ -169,17 +177,16 @@ def can_reach(host: Host, other: Host, hosts: Iterable[Host]) -> bool:
     on_one_machine = all(map(is_loopback, listening))
     routes = dict(host.settings.peer_routes)
     urls = [routes.get(url, url) for url in other.settings.initial_advertise_peer_urls]
-    return any(
-        url_reaches_listener(url, listen_url)
-        for url in urls
-        if on_one_machine or not is_loopback(url)
-        for listen_url in other.settings.listen_peer_urls
-    )
+    if not on_one_machine:
+        urls = [url for url in urls if not is_loopback(url)]
+    pairs = product(urls, other.settings.listen_peer_urls)
+    return any(url_reaches_listener(url, listen_url) for url, listen_url in pairs)
 
 
 def url_reaches_listener(url: str, listening: str) -> bool:
     """Whether `url` reaches a server that listens on `listening`."""
-    advertised, real = urlsplit(url), urlsplit(listening)
+    advertised = urlsplit(url)
+    real = urlsplit(listening)
     if (advertised.scheme, advertised.port) != (real.scheme, real.port):
         return False
     is_name = not is_ip_address(advertised.hostname or "") and not is_loopback(url)

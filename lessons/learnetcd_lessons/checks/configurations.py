@@ -90,7 +90,8 @@ class Configuration(NamedTuple):
 def configuration_of(text: str) -> Configuration:
     """Parse a `Configuration` from a file. Without a member list, the host is the only member."""
     variables = from_environment_file("the file", text)
-    name, peer_url = variables["ETCD_NAME"], variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
+    name = variables["ETCD_NAME"]
+    peer_url = variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
     members = variables.get("ETCD_INITIAL_CLUSTER", f"{name}={peer_url}").split(",")
     urls = [member.partition("=")[2] for member in members]
     return Configuration(name, urls, variables["ETCD_INITIAL_CLUSTER_TOKEN"])

@@ -119,7 +119,8 @@ class Connection:
     def _release_delayed_write(self) -> None:
         """Let the delayed write reach the leader and commit."""
         if self._delayed:
-            link, self._delayed = self._delayed, ""
+            link = self._delayed
+            self._delayed = ""
             self._execute(f"release {link} proposal; settle")
 
     def _send(self, command: str, name: str = "") -> int:

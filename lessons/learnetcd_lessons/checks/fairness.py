@@ -40,7 +40,8 @@ def _replay_commands(scene: Scene) -> InvariantChecker:
 
 def _replay_actions(run: Run) -> InvariantChecker:
     """Repeat a recording's actions with all rules on, each at the time when it was taken."""
-    original, checker = World(run.setup), InvariantChecker()
+    original = World(run.setup)
+    checker = InvariantChecker()
     correct = World(replace(run.setup, broken_rules=()), judge=checker)
     for decision in run.decisions:
         is_action = is_learner_action(original, decision)

@@ -91,7 +91,8 @@ class FaultyApiServer(ApiServer):
         """Return all objects of a kind."""
         objects = super().list(kind, page_size)
         if self._must_list:
-            self.unavailable_through, self._must_list = objects.resource_version, False
+            self.unavailable_through = objects.resource_version
+            self._must_list = False
         self.etcd.trigger_scheduled_commands("after list")
         return objects
 
@@ -103,7 +104,8 @@ class FaultyApiServer(ApiServer):
                 f"{self.unavailable_through}. The changes in between are already in the list, and "
                 "may have been compacted."
             )
-        events, executed = super().watch(kind, resource_version), len(self.etcd.executed)
+        events = super().watch(kind, resource_version)
+        executed = len(self.etcd.executed)
         self.etcd.trigger_scheduled_commands("during watch")
         try:
             yield from events
@@ -146,7 +148,8 @@ def run_scenario(
     check: Callable[[FaultyApiServer], str],
 ) -> tuple[str, Run | None]:
     """Run a program in a scenario. Return its mistake and the run, or ("", None)."""
-    api, mistake = FaultyApiServer(scenario), ""
+    api = FaultyApiServer(scenario)
+    mistake = ""
     try:
         program(api)
     except (StopProgram, UserError) as stop:
@@ -155,4 +158,6 @@ def run_scenario(
         mistake = f"your program did not handle {error}."
     api.etcd.execute("settle")
     mistake = mistake or check(api)
-    return (mistake, Run(SETUP, api.etcd.decisions)) if mistake else ("", None)
+    if mistake:
+        return mistake, Run(SETUP, api.etcd.decisions)
+    return "", None

@@ -41,18 +41,22 @@ def film_failure(
 
 def run_each_test(exercise: LabStage, path: Path) -> Iterator[bool]:
     """Yield whether each test of a stage passes, including those after the first failure."""
-    program, extra = load(exercise, path), personal_seeds()
+    program = load(exercise, path)
+    extra_seeds = personal_seeds()
     with program.watchdog():
         if exercise.has_own_file:
-            yield from (not retries.run_test(program, test, extra) for test in retries.TESTS)
-            return
-        for test in STAGES[exercise.name]:
-            yield not any(run_test(program, test, seed) for seed in (*range(test.seeds), *extra))
+            for retry_test in retries.TESTS:
+                yield not retries.run_test(program, retry_test, extra_seeds)
+        else:
+            for test in STAGES[exercise.name]:
+                seeds = [*range(test.seeds), *extra_seeds]
+                yield not any(run_test(program, test, seed) for seed in seeds)
 
 
 def load(exercise: LabStage, path: Path) -> Program:
     """Import the learner's file."""
-    return Program.load(path, names=retries.CLASSES if exercise.has_own_file else NAMES)
+    names = retries.CLASSES if exercise.has_own_file else NAMES
+    return Program.load(path, names=names)
 
 
 def check_stage(exercise: LabStage, path: Path, label: str) -> ExerciseResult:
@@ -60,16 +64,16 @@ def check_stage(exercise: LabStage, path: Path, label: str) -> ExerciseResult:
     page = path.with_name(FILM_PAGE)
     with suppress(OSError):  # a submission may be read-only
         page.unlink(missing_ok=True)
-    found = film_failure(exercise, path)
-    if found is None:
+    filmed = film_failure(exercise, path)
+    if filmed is None:
         return ExerciseResult(True, report.list_tests(exercise.name, None))
-    failure, recorded = found
+    failure, recorded = filmed
     text = f"{report.list_tests(exercise.name, failure)}\n\n"
     text += report.describe_failure(failure, recorded)
     if failure.events or failure.goal:
         text += f"\n\nWatch it: learnetcd lesson film {label}"
         with suppress(OSError):
             page.write_text(render_beats_page(recorded.title, recorded.beats), encoding="utf-8")
-            parts = page.parts[-2 if exercise.has_own_file else -3 :]
-            text += f"\nOr open {'/'.join(parts)} in a browser."
+            depth = 2 if exercise.has_own_file else 3  # below the lessons folder
+            text += f"\nOr open {'/'.join(page.parts[-depth:])} in a browser."
     return ExerciseResult(False, text)

@@ -1,8 +1,8 @@
 """Run whole clusters of a learner's members until something goes wrong.
 
-    run_smoke_test(own)    three members elect a leader, write, lose the leader and recover
-    run_fault_tests(own)   random faults, with all invariants checked after each step
-    check_known_bugs(own)       the scenes that detect known bugs, and then the model checker
+    run_smoke_test(own)           three members elect a leader, write, lose the leader and recover
+    run_fault_tests(own)          random faults, with all invariants checked after each step
+    check_known_bugs(own)         the scenes that detect known bugs, and then the model checker
     compare_with_reference(own)   the first result that differs from the reference implementation's
 
 Each function returns a `MemberFailure` with a run that can be opened, or None. All runs use fixed
@@ -16,7 +16,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import partial
 from itertools import islice
 
 from learnetcd.errors import UserError
@@ -128,12 +127,10 @@ def run_fault_tests(
         plan.student_code = code
         run = swarm.run(plan)
         if run.finding is not None:
-            finding, violations = run.finding, run.checker.violations
-            description = (
-                describe_violation(violations[0])
-                if violations
-                else f"{finding.check}: {finding.sentence}"
-            )
+            if run.checker.violations:
+                description = describe_violation(run.checker.violations[0])
+            else:
+                description = f"{run.finding.check}: {run.finding.sentence}"
             faults = ", ".join(plan.features)
             return MemberFailure(
                 f"After {run.steps:,} steps of random fault test {seed} ({faults}), {description}",
@@ -155,8 +152,10 @@ LEARNER_MUTANTS = {
 
 def check_known_bugs(code: StudentCode) -> MemberFailure | None:
     """Run the scenes that detect known bugs, and then search for others."""
-    failures = map(partial(check_scene, code), bug_detecting_scenes())
-    return next(filter(None, failures), None) or run_model_checker(code)
+    for scene in bug_detecting_scenes():
+        if failure := check_scene(code, scene):
+            return failure
+    return run_model_checker(code)
 
 
 def bug_detecting_scenes() -> Iterator[Scene]:
@@ -193,12 +192,13 @@ def run_model_checker(code: StudentCode) -> MemberFailure | None:
     search = Search(depth=60)
     for _ in islice(search.rounds(own_starts, Bounds(), seed=1), ROUNDS):
         pass
-    if (found := search.counterexample) is None:
+    example = search.counterexample
+    if example is None:
         return None
     return MemberFailure(
-        f"The model checker found a run of {len(found.decisions)} steps in which "
-        f"{describe_violation(found.violation)}",
-        make_recording(found.setup, found.decisions, found.violation.title),
+        f"The model checker found a run of {len(example.decisions)} steps in which "
+        f"{describe_violation(example.violation)}",
+        make_recording(example.setup, example.decisions, example.violation.title),
     )
 
 
@@ -208,6 +208,6 @@ def run_model_checker(code: StudentCode) -> MemberFailure | None:
 def compare_with_reference(code: StudentCode) -> MemberFailure | None:
     """Compare every result with the reference implementation's."""
     divergence = first_divergence(code)
-    return (
-        None if divergence is None else MemberFailure(divergence.sentence, divergence.recording())
-    )
+    if divergence is None:
+        return None
+    return MemberFailure(divergence.sentence, divergence.recording())

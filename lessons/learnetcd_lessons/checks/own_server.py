@@ -51,9 +51,10 @@ class ServerCheckError(Exception):
 def check_with_real_cluster(path: Path) -> ExerciseResult:
     """Start three servers, use them, kill the learner's, and check that it recovers."""
     is_real = etcd_has_v2()
+    program = ETCD if is_real else LEARNETCD_SERVE
     others = "two real etcd members" if is_real else "two learnetcd members (etcd is missing)"
     try:
-        with start_cluster(path, ETCD if is_real else LEARNETCD_SERVE) as cluster:
+        with start_cluster(path, program) as cluster:
             cluster.run_checks()
     except ServerCheckError as error:
         return ExerciseResult(False, f"Running with {others}: {error}")
@@ -68,7 +69,8 @@ def check_with_real_cluster(path: Path) -> ExerciseResult:
 def start_cluster(path: Path, program: tuple[str, ...]) -> Iterator[MixedCluster]:
     """Run three servers until the end of the `with` block."""
     with TemporaryDirectory(prefix="learnetcd-own-") as name:
-        folder, addresses = Path(name), free_addresses(3)
+        folder = Path(name)
+        addresses = free_addresses(3)
         learner_members = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
         members = [learner_members[0], *local_members(folder, addresses, program)[1:]]
         cluster = MixedCluster(folder, members)

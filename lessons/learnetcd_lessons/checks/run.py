@@ -2,7 +2,7 @@
 
     run = Run.read(Path("2_split_vote.txt"))        scene commands, or a recording
     run.command_count                               6: the number of the learner's actions
-    [one.event.term for one in run.events(BecameLeader)]
+    [timed.event.term for timed in run.events(BecameLeader)]
     run.recent_rejections()                         the rules that blocked progress
     run.checker.violations
 
@@ -12,7 +12,7 @@ to a goal counts.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -119,10 +119,8 @@ class Run:
 
     def _record_pending_events(self) -> None:
         """Record the trace events of the last decision, with its step and its time."""
-        step, now = self.world.step, self.world.now
-        self._events += [
-            TimedEvent(step, now, member, event) for member, event in self._pending_events
-        ]
+        for member, event in self._pending_events:
+            self._events.append(TimedEvent(self.world.step, self.world.now, member, event))
         self._pending_events.clear()
 
     def events(self, *kinds: type[Kind]) -> list[TimedEvent[Kind]]:
@@ -219,7 +217,10 @@ class Run:
         """
         if hidden_rule:
             scene = with_broken_rule(scene, hidden_rule)
-        runner, remarks, stops, failure = SceneRunner(scene.setup), list[str](), set[int](), ""
+        runner = SceneRunner(scene.setup)
+        remarks = []
+        stops = set[int]()
+        failure = ""
         numbered = [(0, command) for command in scene.start]
         numbered += [(line.number, line.command) for line in scene.body if line.command is not None]
         for number, command in numbered:
@@ -236,7 +237,8 @@ class Run:
                 break
             stops.add(len(runner.decisions))
         run = Run(scene.setup, runner.decisions)
-        run.remarks, run.scene = tuple(remarks), scene
+        run.remarks = tuple(remarks)
+        run.scene = scene
         run.stops |= stops
         if failure:
             raise CommandFailedError(failure, run)
@@ -251,9 +253,18 @@ def run_failed_command_partially(runner: SceneRunner, failed: SceneCommand) -> N
     with suppress(UserError):  # the member is down or paused
         if verb == "elect":
             runner.decide(Campaign(int(member)))
-        end = runner.world.now + ELECTION_MS
-        while (due := next(iter(runner.world.choices()), None)) and due.at <= end:
-            runner.decide(due.decision)
+        for decision in due_decisions(runner.world, ELECTION_MS):
+            runner.decide(decision)
+
+
+def due_decisions(world: World, duration_ms: int) -> Iterator[Decision]:
+    """Yield what happens by itself within some time. The caller must apply each decision."""
+    end = world.now + duration_ms
+    while True:
+        due = next(iter(world.choices()), None)
+        if due is None or due.at > end:
+            return
+        yield due.decision
 
 
 def timestamped_line(at_ms: int, sentence: str) -> str:
@@ -273,9 +284,8 @@ def explain_lost_election(runner: SceneRunner, member: str) -> str:
         trial = Run(runner.world.setup, [*runner.decisions, Campaign(number)])
     except UserError:
         return ""  # it is dead or paused, as the error has said
-    end = trial.world.now + ELECTION_MS
-    while (due := next(iter(trial.world.choices()), None)) and due.at <= end:
-        trial.extend([due.decision])
+    for decision in due_decisions(trial.world, ELECTION_MS):
+        trial.extend([decision])
     rejections = trial.recent_rejections()
     return "\n".join(["", REJECTIONS_HEADING, *rejections]) if rejections else ""
 
@@ -285,6 +295,8 @@ def is_learner_action(world: World, decision: Decision) -> bool:
 
     Typing a line doesn't count, but each request that the line sends does.
     """
-    is_free = isinstance(decision, PassTime | TypeLine)
-    is_free |= isinstance(decision, Note) and bool(decision.typed_command)
-    return not (is_free or world_queries.is_automatic(world, decision))
+    if isinstance(decision, PassTime | TypeLine):
+        return False
+    if isinstance(decision, Note) and decision.typed_command:
+        return False
+    return not world_queries.is_automatic(world, decision)

@@ -57,7 +57,8 @@ def parse_commands(ports: PortMapping, *texts: str) -> list[list[list[str]]]:
         ]
     finally:
         ports.close()
-    if (count := max(map(len, parsed))) > MAX_COMMANDS:
+    count = max(map(len, parsed))
+    if count > MAX_COMMANDS:
         raise UserError(f"Expected at most {MAX_COMMANDS} commands; found {count}.")
     return parsed
 
@@ -135,46 +136,62 @@ def validate_command(command: shell_text.ShellCommand) -> list[str]:
                 f"found {' '.join(args[:3])!r}."
             )
     for arg in args:
-        for host, pair in ADDRESS.findall(arg):
-            if not re.fullmatch(rf"{LOCALHOST}:\d+", host or pair):
-                raise UserError(f"Use a local address such as http://127.0.0.1:PORT; found {arg}.")
-        if OUTSIDE_PATH.search(arg):
-            raise UserError(f"Use a relative path such as m1.etcd; found {arg}.")
+        require_local(arg)
     return args
+
+
+def require_local(arg: str) -> None:
+    """Raise `UserError` if an argument names another machine, or a file outside the exercise."""
+    for url_host, bare_host in ADDRESS.findall(arg):
+        if not re.fullmatch(rf"{LOCALHOST}:\d+", url_host or bare_host):
+            raise UserError(f"Use a local address such as http://127.0.0.1:PORT; found {arg}.")
+    if OUTSIDE_PATH.search(arg):
+        raise UserError(f"Use a relative path such as m1.etcd; found {arg}.")
 
 
 def normalize_client_command(arguments: Sequence[str], variables: Mapping[str, str]) -> list[str]:
     """Put a client's command into its standard form."""
-    api, endpoints = variables["ETCDCTL_API"], variables.get("ETCDCTL_ENDPOINTS", "")
+    api = variables["ETCDCTL_API"]
     if api not in ("2", "3"):
         raise UserError(f"ETCDCTL_API must be 2 or 3; found {api!r}.")
-    args, flags, given = list[str](), list[str](), list[str]()
+    args: list[str] = []
+    flags = []
+    endpoints = []
     remaining = iter(arguments)
     for arg in remaining:
         name, equals, value = arg.partition("=")
         if name == "--endpoints":
-            given.append(value if equals else next(remaining, ""))
+            if not equals:
+                value = next(remaining, "")
+            endpoints.append(value)
         elif name in GLOBAL_FLAGS and api == "3" and not args:
-            flags += [arg] if equals else [arg, next(remaining, "")]
+            flags.append(arg)
+            if not equals:
+                flags.append(next(remaining, ""))
         elif arg.startswith(DISCOVERY_FLAGS) and api == "3":
             raise UserError(f"{name} is not allowed in this exercise. Use --endpoints.")
         else:
             args.append(arg)
-    if given or endpoints:
-        endpoints = ",".join(given or [endpoints])
-        if not all(ENDPOINT.fullmatch(endpoint) for endpoint in endpoints.split(",")):
-            raise UserError(
-                f"Use local endpoints such as http://127.0.0.1:2379; found {endpoints!r}."
-            )
-        flags.append(f"--endpoints={endpoints}")
-    return [*(["etcdctl"] if api == "3" else ["learnetcd", "ctl"]), *args, *flags]
+    if not endpoints and variables.get("ETCDCTL_ENDPOINTS"):
+        endpoints.append(variables["ETCDCTL_ENDPOINTS"])
+    if endpoints:
+        flags.append(endpoints_flag(",".join(endpoints)))
+    program = ["etcdctl"] if api == "3" else ["learnetcd", "ctl"]
+    return [*program, *args, *flags]
+
+
+def endpoints_flag(endpoints: str) -> str:
+    """Return the flag for comma-separated endpoints; raise `UserError` unless all are local."""
+    if not all(ENDPOINT.fullmatch(endpoint) for endpoint in endpoints.split(",")):
+        raise UserError(f"Use local endpoints such as http://127.0.0.1:2379; found {endpoints!r}.")
+    return f"--endpoints={endpoints}"
 
 
 def validate_curl(arguments: Sequence[str]) -> list[str]:
     """Return a `curl` command without its harmless flags, or raise `UserError`."""
     match [arg for arg in arguments if arg not in ("-s", "-E")]:
         case [url] | [url, "|", "grep", _] as words if not url.startswith("-"):
-            words[0] = url if "://" in url else f"http://{url}"
+            words[0] = with_scheme(url)
             try:
                 re.compile(words[-1])
             except re.error as error:
@@ -184,6 +201,11 @@ def validate_curl(arguments: Sequence[str]) -> list[str]:
         "In an exercise, curl takes one URL and an optional filter, as in "
         f"curl http://127.0.0.1:2379/metrics | grep fsync; found {' '.join(arguments)!r}."
     )
+
+
+def with_scheme(url: str) -> str:
+    """Add `http://` to a URL that has no scheme."""
+    return url if "://" in url else f"http://{url}"
 
 
 def with_default_addresses(args: Sequence[str]) -> list[str]:
@@ -200,7 +222,8 @@ def with_default_addresses(args: Sequence[str]) -> list[str]:
 def serve_command(number: int, flags: str = "") -> str:
     """Return the command that starts m1, m2 or m3 of the cluster that an exercise provides."""
     peers = ",".join(f"m{n}=http://127.0.0.1:{2378 + 2 * n}" for n in (1, 2, 3))
-    client, peer = (f"http://127.0.0.1:{port + 2 * number}" for port in (2377, 2378))
+    client = f"http://127.0.0.1:{2377 + 2 * number}"
+    peer = f"http://127.0.0.1:{2378 + 2 * number}"
     return (
         f"learnetcd serve --name m{number} --initial-cluster {peers} --strict-reconfig-check=false "
         f"--listen-client-urls {client} --advertise-client-urls {client} --listen-peer-urls {peer} "

@@ -87,7 +87,8 @@ class Servers:
         """
         self._ports = server_commands.PortMapping()
         self._before, self._commands = server_commands.parse_commands(self._ports, before, text)
-        self._corrupt_files, self._prepare = corrupt_files, prepare
+        self._corrupt_files = corrupt_files
+        self._prepare = prepare
         self._output = ""
         self._cleanup = ExitStack()
         self._client_ports: dict[str, Server] = {}
@@ -100,7 +101,7 @@ class Servers:
         self.transcript = ""
         """What the learner's commands printed."""
         self.notes: dict[str, Any] = {}
-        """What `prepare` leaves for the judge."""
+        """What `prepare` records for the exercise's check."""
 
     def __enter__(self) -> Servers:
         """Execute the commands, stopping at the first failure."""
@@ -129,7 +130,7 @@ class Servers:
         """Stop all servers, then remove the folder."""
         self._cleanup.close()
 
-    # -- questions of a judge -----------------------------------------------------------------
+    # -- queries for an exercise's check ------------------------------------------------------
 
     def request(self, number: int, path: str, value: str | None = None) -> dict[str, object]:
         """GET a path from a server, or set a key; raise `OSError` if there is no response."""
@@ -165,7 +166,8 @@ class Servers:
         with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as output_file:
             process = start_learnetcd(args, self.folder, Path(output_file.name), api)
             try:
-                code, self._output = process.wait(TIMEOUT_S), output_file.read()
+                code = process.wait(TIMEOUT_S)
+                self._output = output_file.read()
                 return code, self._output
             except subprocess.TimeoutExpired:
                 stop_process(process)
@@ -206,7 +208,8 @@ class Servers:
             case ["learnetcd", "certs", *_]:
                 return error_line(*self._run_learnetcd(args[1:]))
             case ["curl", url, *pipe]:
-                return self._curl(url, pipe[-1] if pipe else "")
+                pattern = pipe[-1] if pipe else ""
+                return self._curl(url, pattern)
             case ["stop", name]:
                 return self._stop(name)
             case _:
@@ -215,7 +218,8 @@ class Servers:
     def _run_client(self, command: list[str], api: int) -> str:
         given = ""
         if command[-1].startswith("--endpoints="):
-            command, given = command[:-1], command[-1].removeprefix("--endpoints=")
+            *command, flag = command
+            given = flag.removeprefix("--endpoints=")
         if any(command[: len(verbs)] == verbs for verbs in OFFLINE):
             return self._retry_ctl(self._substitute_member_ids(command), api)
         if not self.running:  # without a server, it would ask the usual port
@@ -227,7 +231,7 @@ class Servers:
                 urls = ", ".join(running.url for running in self.running)
                 return f"no server listens for clients at {endpoint}. Use one of {urls}."
             if server in self.running:  # another program may have taken a stopped server's port
-                endpoints.append(endpoint if "://" in endpoint else f"http://{endpoint}")
+                endpoints.append(server_commands.with_scheme(endpoint))
         if not endpoints:
             return f"no server is running at {given}."
         self._wait_for_health()
@@ -303,8 +307,13 @@ class Servers:
 
     def _wait_for_health(self) -> None:
         """Wait for a healthy majority. If none forms, the next command reports the error."""
-        path = "/health?exclude=NOSPACE"
-        self.wait(lambda: "".join(str(self.request(n, path)) for n in range(len(self.running))))
+
+        def request_health() -> str:
+            for number in range(len(self.running)):
+                self.request(number, "/health?exclude=NOSPACE")  # raises `OSError` if unhealthy
+            return ""
+
+        self.wait(request_health)
 
     def _substitute_member_ids(self, args: Sequence[str]) -> list[str]:
         """Replace `$m3` by the id of the member m3."""
@@ -371,8 +380,10 @@ def responds_at_url(server: Server) -> bool:
 
 def request_json(url: str, value: str | None) -> dict[str, object]:
     """GET a URL, or PUT a value to it, and return the parsed JSON."""
-    body = None if value is None else f"value={value}".encode()
-    request = urllib.request.Request(url, data=body, method="GET" if value is None else "PUT")
+    if value is None:
+        request = urllib.request.Request(url, method="GET")
+    else:
+        request = urllib.request.Request(url, data=f"value={value}".encode(), method="PUT")
     with DIRECT_OPENER.open(request, timeout=5) as response:
         parsed: dict[str, object] = json.load(response)
         return parsed

@@ -37,7 +37,9 @@ def read_run(path: Path, hidden_rule: str = "") -> Run:
     if hidden_rule:
         scene = with_broken_rule(scene, hidden_rule)
     session = Session(start_history(scene.setup, Origin.of(scene)))
-    prompt, stops, failure = Prompt(session), set[int](), ""
+    prompt = Prompt(session)
+    stops = set[int]()
+    failure = ""
     for number, line in enumerate(lines, 1):
         if number > first or any(item.number == number for item in scene.body):
             stops.add(session.history.timeline.step)

@@ -39,5 +39,6 @@ def mismatch(call: str, result: object, expected: object) -> str:
 def result_from_error(path: Path, error: UserError) -> ExerciseResult:
     """The result for a file that cannot be judged; it names the file once."""
     message = str(error).replace(str(path), path.name)
-    is_named = message.startswith(path.name)
-    return ExerciseResult(False, message if is_named else f"{path.name}: {message}")
+    if not message.startswith(path.name):
+        message = f"{path.name}: {message}"
+    return ExerciseResult(False, message)

@@ -129,7 +129,8 @@ def with_answer(text: str, number: int, letter: str) -> str:
         if int(line[1]) != number:
             return line[0]
         _, mark, comment = line[2].partition("#")
-        return f"answer {number}: {letter}" + (f"  #{comment}" if mark else "")
+        answer = f"answer {number}: {letter}"
+        return f"{answer}  #{comment}" if mark else answer
 
     return ANSWER.sub(fill_line, text)
 
@@ -153,14 +154,17 @@ def format_prediction(number: int, round_: Round) -> str:
 def describe_situation(round_: Round) -> list[str]:
     """Describe the cluster at the time of the question, and the commands that follow."""
     world = run_to_question(round_).world
-    names_latency = bool(world.setup.link_ms)  # the outlook does, if any link is slow
-    state = format_state(world, in_full=True) if names_latency else describe_cluster(world)
+    has_slow_link = bool(world.setup.link_ms)  # then the summary of the commands gives the latency
+    state = format_state(world, in_full=True) if has_slow_link else describe_cluster(world)
     return [*state, summarize_commands(question_to_scene(round_))]
 
 
 def describe_cluster(world: World) -> list[str]:
     """Describe the members, the messages in flight, and the network's latency."""
-    slow = [f"S{a} → S{b}: {low:,} ms" for a, b, low, _ in world.setup.link_ms]
+    slow = [
+        f"S{sender} → S{receiver}: {min_ms:,} ms"
+        for sender, receiver, min_ms, _ in world.setup.link_ms
+    ]
     exceptions = f" ({', '.join(slow)})" if slow else ""
     latency = f"A message takes {world.setup.network_ms[0]:,} ms{exceptions}."
     return [*format_state(world, in_full=True), latency]
@@ -190,7 +194,8 @@ def play_round(round_: Round) -> tuple[Run, int]:
 
 def run_to_end(round_: Round) -> tuple[SceneRunner, int]:
     """The cluster at the end of the run, and the step at which the question was asked."""
-    runner, scene = run_to_question(round_), question_to_scene(round_)
+    runner = run_to_question(round_)
+    scene = question_to_scene(round_)
     asked_at = runner.world.step
     for command in scene.commands:
         runner.execute(command, scene.grain)
@@ -200,7 +205,8 @@ def run_to_end(round_: Round) -> tuple[SceneRunner, int]:
 @cache
 def correct_index(round_: Round) -> int:
     """Return the correct option's index. The run is played only once, even for a whole class."""
-    return correct_option_index(round_, run_to_end(round_)[0].world)
+    runner, _ = run_to_end(round_)
+    return correct_option_index(round_, runner.world)
 
 
 def correct_option_index(round_: Round, world: World) -> int:
@@ -219,7 +225,9 @@ def holds(option: Option, world: World) -> bool:
 
 def deciding_step(option: Option, run: Run, asked_at: int) -> int:
     """Return the step at which an option last became true, or the final step if it always was."""
-    world, step, held = World(run.setup), 0, True
+    world = World(run.setup)
+    step = 0
+    held = True
     for decision in run.decisions:
         world.decide(decision)
         if world.step < asked_at:
@@ -260,8 +268,13 @@ def shuffled_options(quiz: Quiz) -> tuple[Right | Wrong, ...]:
 
 def shuffle_by_name(options: Sequence[OptionType], name: str) -> tuple[OptionType, ...]:
     """Shuffle options, using the question's name as the seed."""
-    remaining, seed = list(options), crc32(name.encode())
-    return tuple(remaining.pop(draw(seed, 1, len(remaining), len(remaining))) for _ in options)
+    seed = crc32(name.encode())
+    remaining = list(options)
+    shuffled = []
+    while remaining:
+        index = draw(seed, 1, len(remaining), len(remaining))
+        shuffled.append(remaining.pop(index))
+    return tuple(shuffled)
 
 
 # --- writing --------------------------------------------------------------------------------------
@@ -272,7 +285,9 @@ def question_text(
 ) -> str:
     """One question with its options, and a line for the answer."""
     lines = textwrap.wrap(f"question {number}: {question}", WIDTH)
-    lines += ["", *(f"    {line}" for line in picture)] if picture else []
+    if picture:
+        lines.append("")
+        lines += [f"    {line}" for line in picture]
     lines.append("")
     for letter, option in zip(ascii_uppercase, options, strict=False):
         lines += textwrap.wrap(

@@ -1,4 +1,4 @@
-"""The outlook of a prediction: what will be done to the cluster, in words.
+"""The commands that follow a prediction's question, summarized in words.
 
     crash S2; restart S2; run until S2 leads        Then: S2 crashes; S2 restarts.
 
@@ -31,7 +31,7 @@ PHRASES = {
     r"change \w+ \+(\w+)": r"\1 is added",
     r"change \w+ -(\w+)": r"\1 is removed",
 }
-"""How to say a scene command. The others are said as in `reader_text`."""
+"""The wording of each scene command. Any other command is worded by `reader_text`."""
 
 REQUEST = re.compile(r"(?P<v2>ETCDCTL_API=2 )?etcdctl --endpoints=(?P<member>S\d+) (?P<rest>.+)")
 
@@ -39,9 +39,16 @@ REQUEST = re.compile(r"(?P<v2>ETCDCTL_API=2 )?etcdctl --endpoints=(?P<member>S\d
 def summarize_commands(scene: Scene) -> str:
     """What the picture cannot show: the commands that follow, and any slow links."""
     setup = scene.setup
-    phrases = (describe_command(one.text, one.client, setup.api) for one in scene.commands)
-    sentence = f"Then: {'; '.join(filter(None, phrases)) or 'the cluster runs on its own'}."
-    if slow := [f"{low} ms from S{a} to S{b}" for a, b, low, _ in setup.link_ms]:
+    phrases = (
+        describe_command(command.text, command.client, setup.api) for command in scene.commands
+    )
+    summary = "; ".join(filter(None, phrases)) or "the cluster runs on its own"
+    sentence = f"Then: {summary}."
+    if setup.link_ms:
+        slow = [
+            f"{min_ms} ms from S{sender} to S{receiver}"
+            for sender, receiver, min_ms, _ in setup.link_ms
+        ]
         sentence += f" Messages take {setup.network_ms[0]} ms, but {' and '.join(slow)}."
     return sentence
 
@@ -51,11 +58,9 @@ def describe_command(command: str, client: str = "", api: str = "v3") -> str:
     for pattern, phrase in PHRASES.items():
         if match := re.fullmatch(pattern, command):
             clause = match.expand(phrase)
-            return (
-                expand_member_names(clause)
-                if command.startswith(("cut ", "partition "))
-                else clause
-            )
+            if command.startswith(("cut ", "partition ")):
+                return expand_member_names(clause)
+            return clause
     text = reader_text(command, api)
     if request := REQUEST.fullmatch(text):
         verb = f"{client} sends {request['member']}" if client else f"{request['member']} receives"

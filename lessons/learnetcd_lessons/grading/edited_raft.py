@@ -49,7 +49,8 @@ HARMLESS = (
 def handle_request(lessons_dir: Path | None, request: dict[str, Any]) -> dict[str, object]:
     """The reply to one request. Without a lessons folder, the text is kept in the current one."""
     chapter = chapter_by_number(walk.CHAPTER)
-    path = (folder.chapter_dir(lessons_dir, chapter) if lessons_dir else Path()) / FILE
+    directory = folder.chapter_dir(lessons_dir, chapter) if lessons_dir else Path()
+    path = directory / FILE
     if request["raft"] == "walk":
         return {"script": editable_walk()}
     if request["raft"] == "run":
@@ -96,7 +97,7 @@ def run(text: str, number: int) -> dict[str, Any]:
 
 
 def find_failure(program: Program, number: int) -> Failure | None:
-    """The walk's own run if the edit breaks it, or else one of the lab's with the walk's names."""
+    """Return a run that the edit breaks: the walk's if possible, or else one from this round."""
     setup = Setup(3, 0, True, MAX_ENTRIES, "S", checks_completeness=False)
     events = [walk_event(id_, *words.split()) for id_, words in enumerate(WALK.split(";"))]
     with program.watchdog():
@@ -104,10 +105,17 @@ def find_failure(program: Program, number: int) -> Failure | None:
     if error and error.is_violation:
         test = replace(TESTS[0], name="an election, a write and a crash")
         return Failure(test, setup, events, None, error)
-    if not (failure := first_failure(program, ROUNDS[number])):
-        return None
-    setup, events = failure.setup._replace(prefix="S"), [*map(renamed, failure.events)]
-    goal = failure.goal and replace(failure.goal, absent=failure.goal.absent.replace("m", "S"))
+    failure = first_failure(program, ROUNDS[number])
+    return with_walk_names(program, failure) if failure else None
+
+
+def with_walk_names(program: Program, failure: Failure) -> Failure:
+    """Rename the lab's m1 to S1, and so on, provided that the run still fails."""
+    setup = failure.setup._replace(prefix="S")
+    events = [renamed(event) for event in failure.events]
+    goal = failure.goal
+    if goal:
+        goal = replace(goal, absent=goal.absent.replace("m", "S"))
     with program.watchdog():
         error = replay(Cluster(program, setup), events, goal)
     return Failure(failure.test, setup, events, goal, error) if error else failure
@@ -122,8 +130,10 @@ def walk_event(id_: int, kind: Any, name: str, receiver: str = "") -> Event:  # 
 
 def renamed(event: Event) -> Event:
     """The same event, with the lab's m1 as S1."""
-    name, packet = f"S{event.member[1:]}", event.packet
-    packet = packet and packet._replace(sender=f"S{packet.sender[1:]}", receiver=name)
+    name = f"S{event.member[1:]}"
+    packet = event.packet
+    if packet:
+        packet = packet._replace(sender=f"S{packet.sender[1:]}", receiver=name)
     return event._replace(member=name, packet=packet)
 
 
@@ -131,7 +141,8 @@ def script_of(film: Film) -> dict[str, Any]:
     """Open on the first mistake, or else on the code that the verdict blames."""
     number = next(n for n, beat in enumerate(film.beats) if beat.code is film.beats[-1].code)
     beats = [replace(beat, why="") for beat in film.beats]
-    beats[-1] = replace(beats[-1], why=film.rule and f"The broken rule is in {film.rule}")
+    if film.rule:
+        beats[-1] = replace(beats[-1], why=f"The broken rule is in {film.rule}")
     beats[number] = replace(beats[number], why=film.advice.partition("\nReread")[0])
     layout = {"number": number, "is_guided": True, "layers": ["timers", "logs", "disks"]}
     return build_film_script("The edited code", beats) | layout

@@ -26,7 +26,10 @@ class ExerciseGoal:
         save: Callable[[ExerciseResult, Session], str],
     ) -> None:
         """`save` stores a solution, and returns a warning if it could not."""
-        self._chapter, self._exercise, self._session, self._save = chapter, exercise, session, save
+        self._chapter = chapter
+        self._exercise = exercise
+        self._session = session
+        self._save = save
         self._run = Run(session.history.timeline.setup, ())
         self._best: ExerciseResult | None = None
         self._status: GoalStatus | None = None
@@ -39,8 +42,9 @@ class ExerciseGoal:
         if decisions[: len(self._run.decisions)] != self._run.decisions:
             self._run = Run(self._run.setup, ())
         self._run.extend(decisions[len(self._run.decisions) :])
-        result, title = grade_run(self._chapter, self._exercise, self._run), self._exercise.title
-        if result.passed and (self._best is None or (result.acts or 0) < (self._best.acts or 0)):
+        result = grade_run(self._chapter, self._exercise, self._run)
+        title = self._exercise.title
+        if result.passed and self._is_shortest(result):
             self._best = result
             warning = self._save(result, self._session)
             self._status = GoalStatus(title, True, f"{result.sentence} {warning}".strip())
@@ -53,13 +57,19 @@ class ExerciseGoal:
         self._best = ExerciseResult(True, f"You solved this with {count(acts, 'command')}.", acts)
         self._status = GoalStatus(self._exercise.title, True, self._best.sentence)
 
+    def _is_shortest(self, result: ExerciseResult) -> bool:
+        if self._best is None:
+            return True
+        return (result.acts or 0) < (self._best.acts or 0)
+
     def _progress(self, result: ExerciseResult) -> str:
         """The grader's feedback, or plainer words while there is no violation to discuss."""
         if isinstance(self._exercise, BreakIt) and " still hold" in result.sentence:
-            used, limit = result.acts or 0, self._exercise.max_commands
+            used = result.acts or 0
+            limit = self._exercise.max_commands
             state = "Nothing is broken yet."
-            if found := frame_from_world(self._run.world).violation:
-                state = f"{found}. Can you use that to reach the goal?"
+            if violation := frame_from_world(self._run.world).violation:
+                state = f"{violation}. Can you use that to reach the goal?"
             advice = " Go back to find a shorter way." if used >= limit else ""
             return f"{state} You have used {used} of {limit} commands.{advice}"
         return result.sentence

@@ -22,7 +22,6 @@ import re
 import shutil
 from collections.abc import Iterable, Mapping
 from functools import cache
-from itertools import count
 from pathlib import Path
 from zlib import crc32
 
@@ -99,11 +98,12 @@ def validate(folder: Path) -> Path:
 
 def chapter_dir(folder: Path, chapter: Chapter) -> Path:
     """The folder of a chapter, under whichever of its two names exists."""
-    paths = [folder / chapter.slug, folder / chapter.old_slug]
-    existing = [path for path in paths if os.path.isdir(path)]
+    titled = folder / chapter.slug
+    old = folder / chapter.old_slug
+    existing = [path for path in (titled, old) if os.path.isdir(path)]
     if len(existing) == 1:
         return existing[0]
-    return paths[0] if uses_title_folder_names(folder) else paths[1]
+    return titled if uses_title_folder_names(folder) else old
 
 
 def uses_title_folder_names(folder: Path) -> bool:
@@ -138,7 +138,9 @@ def file_name(folder: Path | None, chapter: Chapter, exercise: Exercise) -> str:
     numbered = chapter.file_of(exercise)
     if not chapter.is_lettered or isinstance(exercise, OwnMember) or edits_raft(exercise):
         return numbered
-    lettered = f"{chapter.label_of(exercise).partition('.')[2]}_{numbered.partition('_')[2]}"
+    _, _, letter = chapter.label_of(exercise).partition(".")
+    _, _, name = numbered.partition("_")
+    lettered = f"{letter}_{name}"
     if folder is None:
         return lettered
     directory = chapter_dir(folder, chapter)
@@ -156,7 +158,8 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
     if not (folder / PROGRESS_FILE).exists():
         write(folder / PROGRESS_FILE, NO_PROGRESS)
     written = []
-    for chapter in chapters() if only is None else only:
+    selected = chapters() if only is None else only
+    for chapter in selected:
         retired = {chapter.file_of(each) for each in chapter.exercises if chapter.is_retired(each)}
         names = {
             chapter.file_of(exercise): file_name(folder, chapter, exercise)
@@ -214,9 +217,11 @@ def back_up(path: Path, extension: str = "") -> Path:
     """
     stem = path.name.removesuffix(extension)
     data = path.read_bytes()
-    suffixes = (".before" if number == 1 else f".before-{number}" for number in count(1))
-    copies = (path.with_name(stem + suffix + extension) for suffix in suffixes)
-    copy = next(copy for copy in copies if not copy.exists() or copy.read_bytes() == data)
+    copy = path.with_name(f"{stem}.before{extension}")
+    number = 1
+    while copy.exists() and copy.read_bytes() != data:
+        number += 1
+        copy = path.with_name(f"{stem}.before-{number}{extension}")
     write(copy, data)
     return copy
 
@@ -227,7 +232,7 @@ def write(path: Path, contents: str | bytes) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     partial = path.with_name(f".{path.name}.{os.getpid()}")
     try:
-        partial.write_bytes(contents.encode() if isinstance(contents, str) else contents)
+        partial.write_bytes(as_bytes(contents))
         if path.exists():
             shutil.copymode(path, partial)
         partial.replace(path)
@@ -237,7 +242,12 @@ def write(path: Path, contents: str | bytes) -> None:
 
 def checksum(contents: str | bytes) -> str:
     """Return a short checksum, which shows later whether the learner has edited a file."""
-    return f"{crc32(contents.encode() if isinstance(contents, str) else contents):08x}"
+    return f"{crc32(as_bytes(contents)):08x}"
+
+
+def as_bytes(contents: str | bytes) -> bytes:
+    """Return a file's contents as they are stored, with text in UTF-8."""
+    return contents.encode() if isinstance(contents, str) else contents
 
 
 def stub(chapter: Chapter, exercise: Exercise) -> str:

@@ -22,7 +22,13 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
         raise UserError(
             f"Nothing was imported, because {folder.PROGRESS_FILE} is corrupt."
         ) from None
-    lessons_dir = progress.folder
+    written, copies = merge_files(source, progress.folder)
+    merge_progress(imported, progress)
+    return written, copies
+
+
+def merge_files(source: Path, lessons_dir: Path) -> tuple[int, list[Path]]:
+    """Copy the imported files. Return their number, and the backups of those they replaced."""
     ids = {folder.path_of(lessons_dir, id_): id_ for id_ in all_ids()}
     subfolders = {
         folder.chapter_dir(source, chapter).name: folder.chapter_dir(lessons_dir, chapter).name
@@ -30,7 +36,8 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
     }
     # The same exercise may have a numbered file in one folder, and a lettered file in the other.
     stems = {folder.path_of(source, id_).with_suffix(""): path.stem for path, id_ in ids.items()}
-    written, copies = 0, list[Path]()
+    written = 0
+    copies = []
     for file in sorted(source.rglob("*")):
         first, *rest = file.relative_to(source).parts
         target = lessons_dir.joinpath(subfolders.get(first, first), *rest)
@@ -38,7 +45,8 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
             target = target.with_stem(stem)
         if not file.is_file() or file.name == folder.PROGRESS_FILE:
             continue
-        data, id_ = file.read_bytes(), ids.get(target)
+        data = file.read_bytes()
+        id_ = ids.get(target)
         if target.is_file():
             if target.read_bytes() == data or (id_ and folder.is_untouched(source, id_)):
                 continue
@@ -46,6 +54,11 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
                 copies.append(folder.back_up(target))
         folder.write(target, data)
         written += 1
+    return written, copies
+
+
+def merge_progress(imported: Progress, progress: Progress) -> None:
+    """Keep the further progress in each exercise, and prefer the imported settings."""
     with progress.updating():
         for id_, state in imported.by_id.items():
             progress.by_id[id_] = max(state, progress.for_exercise(id_), key=progress_sort_key)
@@ -56,7 +69,6 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
             progress.later.pop(folder.EDITION, None)
         imported.later.pop(folder.TITLED_FOLDERS, None)  # this folder keeps its names
         progress.later |= imported.later
-    return written, copies
 
 
 def progress_sort_key(state: ExerciseProgress) -> tuple[bool, int, int]:

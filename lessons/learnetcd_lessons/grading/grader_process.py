@@ -62,7 +62,8 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
             return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
         return grade_in_process(exercise, path)
     path = path.resolve()
-    seconds, timeout_s = time_factor(exercise) * CPU_LIMIT_S, time_factor(exercise) * TIMEOUT_S
+    seconds = time_factor(exercise) * CPU_LIMIT_S
+    timeout_s = time_factor(exercise) * TIMEOUT_S
     with tempfile.TemporaryDirectory(prefix="learnetcd-lesson-") as folder:
         out = Path(folder) / "verdict.json"
         args = [chapter.id_of(exercise), str(path), str(out), str(seconds)]

@@ -65,7 +65,8 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
         ids = [chapter.id_of(exercise) for chapter, exercise in exercises]
         piece, remark = find_part(lessons_dir, progress, part, ids)
         yield f"  {part:<15} {remark}"
-        pieces += [piece] if piece else []
+        if piece:
+            pieces.append(piece)
     if not pieces:
         raise UserError("You have not solved any part of a member yet. Start with exercise 3.3.")
     text = merge_parts(pieces)

@@ -42,7 +42,7 @@ class ExerciseProgress:
     tries: int = 0
     """How often it was checked before it was done."""
     hints: int = 0
-    """How many of the three the learner has seen."""
+    """How many of the three hints the learner has seen."""
     acts: int | None = None
     """The fewest commands with which it has been solved."""
     first_score: str = ""
@@ -126,7 +126,8 @@ class Progress:
     def add_result(self, id_: str, verdict: ExerciseResult) -> bool:
         """Add a result; returns whether it is the best so far."""
         state = self.for_exercise(id_)
-        state.tries += not state.done
+        if not state.done:
+            state.tries += 1
         if verdict.score and not state.first_score and not verdict.unanswered:
             state.first_score = verdict.score
         if not verdict.passed:
@@ -135,7 +136,8 @@ class Progress:
         if fewer:
             state.acts = verdict.acts
         is_best = fewer or not state.done
-        state.done, state.skipped = True, False
+        state.done = True
+        state.skipped = False
         return is_best
 
     def record(self, id_: str, verdict: ExerciseResult) -> bool:

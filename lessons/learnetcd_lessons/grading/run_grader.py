@@ -35,12 +35,12 @@ def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> 
     recording = path.with_suffix(RECORDING_SUFFIX)
     verdicts = [grade_run_file(chapter, exercise, path)]
     if recording.is_file():
-        verdicts.append(grade_run_file(chapter, exercise, recording))
-    # Prefer passing to failing, fewer commands to more, and a recording to an unchanged stub.
-    return min(
-        reversed(verdicts),
-        key=lambda result: (not result.passed, result.acts or 0 if result.passed else 0),
-    )
+        # The recording comes first, so that it wins a tie with an unchanged stub.
+        verdicts.insert(0, grade_run_file(chapter, exercise, recording))
+    passing = [verdict for verdict in verdicts if verdict.passed]
+    if not passing:
+        return verdicts[0]
+    return min(passing, key=lambda verdict: verdict.acts or 0)
 
 
 def grade_run_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
@@ -84,7 +84,8 @@ def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Exercis
     for stop in sorted(run.stops):
         if len(start_run.decisions) < stop < len(run.decisions):
             so_far.extend(run.decisions[len(so_far.decisions) : stop])
-            if (earlier := grade_final_state(exercise, so_far, start_run)).passed:
+            earlier = grade_final_state(exercise, so_far, start_run)
+            if earlier.passed:
                 return earlier
     return result
 
@@ -98,9 +99,9 @@ def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> E
     elif isinstance(exercise, MakeIt):
         missing = check_disabled_rules(run, "") or exercise.goal(run)
     else:
-        missing = check_disabled_rules(run, exercise.disabled_rule) or check_invariant_violated(
-            exercise, run, command_count
-        )
+        missing = check_disabled_rules(run, exercise.disabled_rule)
+        if not missing:
+            missing = check_invariant_violated(exercise, run, command_count)
     if missing:
         return ExerciseResult(False, missing, command_count)
     feedback = f"You reached the goal with {count(command_count, 'command')}."
@@ -167,15 +168,16 @@ def describe_setup_change(actual: Run, expected: Run) -> str:
 
 def check_disabled_rules(run: Run, allowed: str) -> str:
     """Return a message if a rule that must stay enabled was disabled."""
-    switched = {*run.setup.broken_rules}
-    switched |= {d.rule for d in run.decisions_of_type(SetRule) if not d.on}
-    wrong = sorted(switched - {allowed})
+    disabled = set(run.setup.broken_rules)
+    disabled |= {decision.rule for decision in run.decisions_of_type(SetRule) if not decision.on}
+    wrong = sorted(disabled - {allowed})
     return f"The rule {wrong[0]} must stay on." if wrong else ""
 
 
 def check_invariant_violated(exercise: BreakIt, run: Run, command_count: int) -> str:
     """Return a message if the invariant still holds, or took too many commands to violate."""
-    violated, name = run.violated_invariants(), name_of(exercise.invariant)
+    violated = run.violated_invariants()
+    name = name_of(exercise.invariant)
     if exercise.is_rule_hidden and not violated:
         return f"All {len(catalogue())} invariants still hold. Try another fault."
     if name not in violated and not exercise.is_rule_hidden:

@@ -19,56 +19,80 @@ from learnetcd_lessons.grading.folder import (
 
 def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> ExerciseResult:
     """Play the run of each answered question."""
-    text, count = read_text(path, "answer"), len(exercise.rounds)
+    text = read_text(path, "answer")
+    count = len(exercise.rounds)
     released = chapter.released.rounds.get(exercise.name, 0)
     new, omitted = new_questions(chapter.id_of(exercise), text, released, count)
     sizes = [len(round_.options) for round_ in exercise.rounds]
-    given = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
-    right, unanswered, wrong = 0, list[str](), list[str]()
-    for number, (answer, round_) in enumerate(zip(given, exercise.rounds, strict=True), 1):
+    answers = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
+    right = 0
+    wrong = []
+    for number, answer in enumerate(answers, 1):
         if answer is None:
-            unanswered += [] if number in omitted else [str(number)]
             continue
-        run, asked_at = answer_sheet.play_round(round_)
-        correct = answer_sheet.correct_option_index(round_, run.world)
-        if answer == correct:
+        if feedback := check_prediction(exercise, number, answer, path):
+            wrong.append(feedback)
+        else:
             right += 1
-            continue
-        decided_at = answer_sheet.deciding_step(round_.options[correct], run, asked_at)
-        narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
-        file = path.with_name(f"{path.stem}.question-{number}{RECORDING_SUFFIX}")
-        run.save(file, f"{exercise.title} ({number})")
-        explanation = explanations.explain_prediction(round_, answer, correct)
-        watch = f"{open_in_tui_command(file)} --step {asked_at}"
-        wrong.append(f"Question {number}: incorrect. {explanation}\n{narration}\n{watch}")
-    blocks = {n: answer_sheet.format_prediction(n, exercise.rounds[n - 1]) for n in new}
-    return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
+    result = sheet_result(right, unanswered_questions(answers, omitted), wrong)
+    blocks = {
+        number: answer_sheet.format_prediction(number, exercise.rounds[number - 1])
+        for number in new
+    }
+    return append_new_questions(result, blocks)
+
+
+def check_prediction(exercise: Predict, number: int, answer: int, sheet: Path) -> str:
+    """Return "" for a correct answer. Otherwise, save the run next to the sheet and explain it."""
+    round_ = exercise.rounds[number - 1]
+    run, asked_at = answer_sheet.play_round(round_)
+    correct = answer_sheet.correct_option_index(round_, run.world)
+    if answer == correct:
+        return ""
+    decided_at = answer_sheet.deciding_step(round_.options[correct], run, asked_at)
+    narration = "\n".join(run.narrate_decisive_events(asked_at, decided_at))
+    recording = sheet.with_name(f"{sheet.stem}.question-{number}{RECORDING_SUFFIX}")
+    run.save(recording, f"{exercise.title} ({number})")
+    explanation = explanations.explain_prediction(round_, answer, correct)
+    command = f"{open_in_tui_command(recording)} --step {asked_at}"
+    return f"Question {number}: incorrect. {explanation}\n{narration}\n{command}"
 
 
 def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
     """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
-    text, quizzes = read_text(path, "answer"), chapter.quizzes
+    text = read_text(path, "answer")
+    quizzes = chapter.quizzes
     released = len(chapter.released.quizzes)
     new, omitted = new_questions(f"{chapter.number}.{QUIZ}", text, released, len(quizzes))
     if not answer_sheet.is_first_edition(text):  # where every question counted
         omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
     sizes = [len(quiz.options) for quiz in quizzes]
-    given = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
-    right, unanswered, wrong = 0, list[str](), list[str]()
-    for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):
-        match None if answer is None else answer_sheet.shuffled_options(quiz)[answer]:
-            case None:
-                unanswered += [] if number in omitted else [str(number)]
-            case Right():
-                right += 1
-            case option:
-                explanation = explanations.explain_quiz(quiz, option)
-                command = open_scene_command(chapter, option.refuted_by, path.parent.parent)
-                wrong.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
+    answers = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
+    right = 0
+    wrong = []
+    for number, (answer, quiz) in enumerate(zip(answers, quizzes, strict=True), 1):
+        if answer is None:
+            continue
+        option = answer_sheet.shuffled_options(quiz)[answer]
+        if isinstance(option, Right):
+            right += 1
+        else:
+            explanation = explanations.explain_quiz(quiz, option)
+            command = open_scene_command(chapter, option.refuted_by, path.parent.parent)
+            wrong.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
+    result = sheet_result(right, unanswered_questions(answers, omitted), wrong)
     blocks = {
-        n: answer_sheet.quiz_text(n, quizzes[n - 1]) for n in new if not quizzes[n - 1].optional
+        number: answer_sheet.quiz_text(number, quiz)
+        for number, quiz in enumerate(quizzes, 1)
+        if number in new and not quiz.optional
     }
-    return append_new_questions(sheet_result(right, unanswered, wrong), blocks)
+    return append_new_questions(result, blocks)
+
+
+def unanswered_questions(answers: tuple[int | None, ...], omitted: set[int]) -> list[str]:
+    """Return the numbers of the required questions that have no answer."""
+    blank = [number for number, answer in enumerate(answers, 1) if answer is None]
+    return [str(number) for number in blank if number not in omitted]
 
 
 def new_questions(id_: str, text: str, first_count: int, count: int) -> tuple[list[int], set[int]]:
@@ -77,10 +101,12 @@ def new_questions(id_: str, text: str, first_count: int, count: int) -> tuple[li
     `first_count` is the number of questions in the first edition, or 0 if it had no such sheet.
     """
     if answer_sheet.is_first_edition(text):
-        return [], set(range((first_count or count) + 1, count + 1))
+        last_required = first_count or count
+        return [], set(range(last_required + 1, count + 1))
     released = answer_sheet.SECOND_EDITION.get(id_, 0)
     new = [number for number in answer_sheet.missing_questions(text, count) if number > released]
-    return new, set(new if released else ())
+    omitted = set(new) if released else set()
+    return new, omitted
 
 
 def append_new_questions(result: ExerciseResult, blocks: dict[int, str]) -> ExerciseResult:

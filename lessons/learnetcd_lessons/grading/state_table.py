@@ -34,13 +34,14 @@ def format_state(world: World, in_full: bool = False) -> list[str]:
 
     Unless `in_full`, heartbeats and the contents of messages are omitted.
     """
-    painter = ClusterViewBuilder(world)
-    rows = [row_of(member, 2 * WIDTH if in_full else WIDTH) for member in painter.members()]
+    builder = ClusterViewBuilder(world)
+    width = 2 * WIDTH if in_full else WIDTH
+    rows = [row_of(member, width) for member in builder.members()]
     lines = [HEADER, *rows]
     if any("*" in row for row in rows):
         lines.append(UNSYNCED)
     packets = [
-        packet for packet in painter.packets() if in_full or not packet.kind.startswith("heartbeat")
+        packet for packet in builder.packets() if in_full or not packet.kind.startswith("heartbeat")
     ]
     visible = packets if in_full else packets[:MAX_MESSAGES]
     for packet in visible:
@@ -70,7 +71,8 @@ def describe_partition(world: World) -> str:
     """Describe the partition's groups, `S1 | S2 S3`, or the links that are down, `S1 > S2`."""
     cut = describe_cut(world.cuts, world.member_ids)
     symbols = (member_name(int(char)) if char.isdigit() else char for char in cut if char != " ")
-    return f"{'Network partition' if '|' in cut else 'Links down'}: {' '.join(symbols)}"
+    label = "Network partition" if "|" in cut else "Links down"
+    return f"{label}: {' '.join(symbols)}"
 
 
 def describe_arrival(packet: PacketView) -> str:

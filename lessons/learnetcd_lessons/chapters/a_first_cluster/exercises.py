@@ -43,7 +43,8 @@ def leader_crashes(run: Run) -> list[tuple[int, int]]:
 
 def check_key_survived_failover(run: Run) -> str:
     """A write was acknowledged, then its leader crashed, and another leader has the key."""
-    acknowledged, crashes = writes(run), leader_crashes(run)
+    acknowledged = writes(run)
+    crashes = leader_crashes(run)
     if run.setup.api == "v3" and {write.api for write in acknowledged} == {"v2"}:
         return "etcdctl does not read the v2 store. Write a key with `etcdctl put`."
     if not acknowledged:
@@ -322,7 +323,8 @@ MEMBERS = (
 def check_member_id(module: ModuleType) -> str:
     """Compare the learner's IDs with etcd's."""
     for urls, token in MEMBERS:
-        result, expected = module.member_id(list(urls), token), f"{member_id(urls, token):x}"
+        result = module.member_id(list(urls), token)
+        expected = f"{member_id(urls, token):x}"
         if result != expected:
             return mismatch(f"member_id({list(urls)!r}, {token!r})", result, expected)
     return ""

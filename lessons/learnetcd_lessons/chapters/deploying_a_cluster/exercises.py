@@ -118,7 +118,8 @@ def check_works_function(module: ModuleType) -> str:
     for title, texts in (*PARTLY_STARTED, *((title, example_files(title)) for title in EXAMPLES)):
         hosts = [configuration_of(text) for text in texts]
         for host, formed_host in zip(hosts, form_clusters(texts).hosts, strict=True):
-            result, expected = module.works(host, hosts), not formed_host.error
+            result = module.works(host, hosts)
+            expected = not formed_host.error
             if result is not expected:
                 return (
                     f'In the case "{title}", your function returned {result!r} for {host.name}; '

@@ -65,12 +65,15 @@ class InformerHandler:
 
     def mistakes(self, api: FaultyApiServer) -> Iterator[str]:
         """Compare the notifications with etcd's history, and then with its final state."""
-        world, prefix = api.etcd.world, key_of("Pod")
+        world = api.etcd.world
+        prefix = key_of("Pod")
         for change in world.member(MEMBER).v3.store.keys.changes(api.unavailable_through + 1):
-            name, revision = change.kv.key.removeprefix(prefix).decode(), change.kv.mod_revision
-            was_reported = (
-                name in self.deleted if change.is_tombstone else (name, revision) in self.versions
-            )
+            name = change.kv.key.removeprefix(prefix).decode()
+            revision = change.kv.mod_revision
+            if change.is_tombstone:
+                was_reported = name in self.deleted
+            else:
+                was_reported = (name, revision) in self.versions
             if change.kv.key.startswith(prefix) and not was_reported:
                 yield (
                     f"the handler missed the change to Pod {name} at revision {revision}, although "
@@ -100,8 +103,9 @@ def run_informer(scenario: ClientScenario, inform: Callable[..., object]) -> tup
 
 def find_controller_mistakes(api: FaultyApiServer, initial_image: str) -> Iterator[str]:
     """Compare the ReplicaSet with what its user last asked for, and the Pods with both."""
-    world, commands = api.etcd.world, "\n".join(api.etcd.executed)
-    web, pods = stored_objects(world, "ReplicaSet").get("web"), stored_objects(world, "Pod")
+    commands = "\n".join(api.etcd.executed)
+    web = stored_objects(api.etcd.world, "ReplicaSet").get("web")
+    pods = stored_objects(api.etcd.world, "Pod")
     if web is None:
         yield "the ReplicaSet has been deleted."
         return

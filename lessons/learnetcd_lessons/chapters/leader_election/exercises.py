@@ -99,7 +99,8 @@ def check_split_vote(run: Run) -> str:
     """In some term, every member has voted and no candidate has a majority."""
     if has_crash_or_pause(run):
         return "All three members must keep running: don't crash or pause one."
-    ballots, members = votes(run), run.setup.members
+    ballots = votes(run)
+    members = run.setup.members
     if not ballots:
         return "No member has started an election yet."
     if any(len({*voted.values()}) == len(members) for voted in ballots.values()):

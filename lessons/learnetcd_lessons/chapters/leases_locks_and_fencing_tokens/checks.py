@@ -29,19 +29,21 @@ JOB_MS = 3000
 
 def v2_puts(run: Run, key: str, value: str) -> list[tuple[ClientRecord, KeyRequest]]:
     """The v2 requests to set a key to a value, whether or not they succeeded."""
-    return [
-        (record, request)
-        for record in run.world.clients.values()
-        if isinstance(request := record.request, KeyRequest)
-        and (request.method, request.key, request.value) == (Method.PUT, key, value)
-    ]
+    puts = []
+    for record in run.world.clients.values():
+        match record.request:
+            case KeyRequest(method=Method.PUT) as put if put.key == key and put.value == value:
+                puts.append((record, put))
+    return puts
 
 
 def v2_changes(run: Run) -> Iterator[Event]:
     """All changes to v2 keys, in the order that they were applied; none if all members are down."""
     stores = (run.world.member(member).store for member in run.world.alive_ids)
     newest = max(stores, key=lambda store: store.etcd_index, default=None)
-    for event in () if newest is None else newest.history:
+    if newest is None:
+        return
+    for event in newest.history:
         if is_client_key(event.node.key):
             yield to_client_event(event)
 
@@ -67,7 +69,8 @@ def check_late_write(run: Run) -> str:
 
 def check_delayed_write(run: Run) -> str:
     """The same as `check_late_write`, with v3 keys and a lease."""
-    sent, is_revoked = list[ClientRecord](), False
+    sent = []
+    is_revoked = False
     for record in run.world.clients.values():
         match record.request:
             case V3Request(PutRequest(key=b"prices", value=b"oak")):
@@ -100,10 +103,8 @@ def check_write_overtaken(run: Run, sent: list[ClientRecord], expired_at: int, a
             f"Oak sent its write at {late[0].asked_at:,} ms, but its lock expired at "
             f"{expired_at:,} ms. It must send the write while it holds the lock."
         )
-    locks, prices = (
-        [write.record for write in writes(run, key) if (write.value, write.api) == ("elm", api)]
-        for key in ("lock", "prices")
-    )
+    locks = writes_by_elm(run, "lock", api)
+    prices = writes_by_elm(run, "prices", api)
     if not locks:
         return "Elm has not acquired the lock yet."
     if not prices:
@@ -115,6 +116,11 @@ def check_write_overtaken(run: Run, sent: list[ClientRecord], expired_at: int, a
     return ""
 
 
+def writes_by_elm(run: Run, key: str, api: str) -> list[ClientRecord]:
+    """Elm's acknowledged writes of a key through one API."""
+    return [write.record for write in writes(run, key) if write.value == "elm" and write.api == api]
+
+
 def lock_acquisition_steps(run: Run, name: str) -> list[int]:
     """The steps at which a client sent a write of the lock that succeeded, or may have."""
     acknowledged = [write.record for write in writes(run, "lock") if write.value == name]
@@ -124,7 +130,8 @@ def lock_acquisition_steps(run: Run, name: str) -> list[int]:
 
 def check_writes_are_fenced(run: Run) -> str:
     """The program saved under the lock, and never over the prices of a later holder."""
-    newest, writer = 0, ""
+    newest = 0
+    writer = ""
     for save in writes(run, SAVED):
         token, _, name = save.value.partition(":")
         acquired = [
@@ -135,7 +142,8 @@ def check_writes_are_fenced(run: Run) -> str:
         if acquired[-1] < newest:
             how = f"with the token {token}" if token != "0" else "without a token"
             return f"{writer} had saved newer prices, and your program overwrote them, {how}."
-        newest, writer = acquired[-1], name
+        newest = acquired[-1]
+        writer = name
     return "" if writer in (ME, "elm") else "your program did not save its prices."
 
 
@@ -153,8 +161,11 @@ def check_v3_lock_fenced(run: Run, result: object) -> str:
     for before, after in pairwise(history):
         if before.lease == OTHER_LEASE and after.mod_revision not in expiries:
             return STOLEN if after.version else RELEASED
-    is_held = history and history[-1].value == ME.encode()
-    return check_writes_are_fenced(run) or (STILL_HELD if is_held else "")
+    if mistake := check_writes_are_fenced(run):
+        return mistake
+    if history and history[-1].value == ME.encode():
+        return STILL_HELD
+    return ""
 
 
 def check_v2_lock_fenced(run: Run, result: object) -> str:
@@ -169,21 +180,28 @@ def check_v2_lock_fenced(run: Run, result: object) -> str:
             if holder == "elm" and event.is_removal and event.action != "expire":
                 return RELEASED
             holder = "" if event.is_removal else event.node.value or ""
-    return check_writes_are_fenced(run) or (STILL_HELD if holder == ME else "")
+    if mistake := check_writes_are_fenced(run):
+        return mistake
+    return STILL_HELD if holder == ME else ""
 
 
 def time_spent_ms(run: Run, job_id: str) -> int:
     """The time from the program's first attempt to claim a job until it first marks it as done."""
-    claimed, marked = (
-        min((record.asked_at for record, _ in v2_puts(run, key, value)), default=0)
-        for key, value in ((f"/claims/{job_id}", ME), (f"/jobs/{job_id}", f"done:{ME}"))
-    )
-    return marked - claimed
+    claimed_at = first_put_ms(run, f"/claims/{job_id}", ME)
+    marked_at = first_put_ms(run, f"/jobs/{job_id}", f"done:{ME}")
+    return marked_at - claimed_at
+
+
+def first_put_ms(run: Run, key: str, value: str) -> int:
+    """The time of the first v2 request to set a key to a value, or 0 if there was none."""
+    return min((record.asked_at for record, _ in v2_puts(run, key, value)), default=0)
 
 
 def check_each_job_done_once(run: Run, result: object) -> str:
     """Each job is marked as done once, and the program knows which ones it completed."""
-    names, finished_by, claimed = dict[str, str](), dict[str, str](), set[str]()
+    names: dict[str, str] = {}
+    finished_by: dict[str, str] = {}
+    claimed = set[str]()
     for event in v2_changes(run):
         directory, _, job_id = event.node.key.rpartition("/")
         value = event.node.value or ""

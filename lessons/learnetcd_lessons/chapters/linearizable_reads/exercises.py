@@ -40,7 +40,8 @@ def check_stale_read(run: Run) -> str:
     for value in ("foo", "bar"):
         if value not in latest:
             return f"No write of x={value} has been acknowledged yet."
-    foo, bar = latest["foo"], latest["bar"]
+    foo = latest["foo"]
+    bar = latest["bar"]
     if foo.api != bar.api:
         return "v2 and v3 have separate stores. Use the same API for all three requests."
     if bar.record.asked_in < foo.record.answered_in:

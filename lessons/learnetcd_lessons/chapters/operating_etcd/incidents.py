@@ -18,10 +18,11 @@ from learnetcd_lessons.checks.servers import TIMEOUT_S, Servers
 
 def cluster_commands(*flags: str) -> str:
     """Return the commands that start m1, m2 and m3, each with its own flags. m1 will lead."""
-    return "\n".join(
-        serve_command(n, f"--election-timeout {1000 if n == 1 else 10_000} {member_flags}")
-        for n, member_flags in enumerate(flags, 1)
-    )
+    commands = []
+    for number, member_flags in enumerate(flags, 1):
+        timeout_ms = 1000 if number == 1 else 10_000
+        commands.append(serve_command(number, f"--election-timeout {timeout_ms} {member_flags}"))
+    return "\n".join(commands)
 
 
 def call_v3(servers: Servers, method: str, number: int = 0, **fields: object) -> dict[str, Any]:
@@ -165,7 +166,8 @@ def expire_certificates(servers: Servers) -> None:
     """Let the first year end. Billing's certificate was issued later, and is still valid."""
     from learnetcd.server.secure.renewal import renew  # its library is absent from a browser
 
-    pki, shop = servers.folder / "pki", servers.folder / "shop"
+    pki = servers.folder / "pki"
+    shop = servers.folder / "shop"
     servers.notes.update(running=[*servers.running], billing=client_context(pki, "billing"))
     for name in ("billing.pem", "billing-key.pem", "client.pem", "client-key.pem"):
         (pki / name).unlink()
@@ -246,7 +248,8 @@ def check_orders_restored(servers: Servers) -> str:
         return "No server is running at the end."
 
     def check() -> str:
-        watched_revision, lost = servers.notes["seen"], missing_orders(servers)
+        watched_revision = servers.notes["seen"]
+        lost = missing_orders(servers)
         if lost:
             count = len(servers.notes["orders"])
             return f"The server has {count - len(lost)} orders, but {count} can be recovered."

@@ -100,7 +100,8 @@ def check_cache_matches_store(run: Run, cache: object) -> str:
     responses = [
         type(result.response) for result in answers if isinstance(result, V3MemberResponse)
     ]
-    list_count, needed = responses.count(RangeResponse), 1 + responses.count(CompactionResponse)
+    list_count = responses.count(RangeResponse)
+    needed = 1 + responses.count(CompactionResponse)
     if list_count > needed:
         return (
             f"your program read the keys {list_count} times, but {needed} would do. After each "
