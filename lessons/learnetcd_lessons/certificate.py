@@ -133,14 +133,16 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
         raise UserError(f"{out} already exists and is not a certificate. Use another name.")
     if not out.resolve().parent.is_dir():
         raise UserError(f"Cannot write the certificate: the folder {out.parent} does not exist.")
-    progress, solutions = Progress.read(lessons_dir), dict[str, dict[str, str]]()
+    progress = Progress.read(lessons_dir)
+    solutions: dict[str, dict[str, str]] = {}
     for id_ in all_ids():
         if progress.for_exercise(id_).done and grade(lessons_dir, id_).passed:
             solutions[id_] = solution_files(lessons_dir, id_)
             on_line(f"{label_of(id_).removesuffix(f'.{QUIZ}')} {title_of(id_)}")
     if not solutions:
         raise UserError("No exercise is complete yet. Run `learnetcd lesson` to see what is next.")
-    answers, today = Answers.read(lessons_dir).by_form, date.today().isoformat()
+    answers = Answers.read(lessons_dir).by_form
+    today = date.today().isoformat()
     titles = current_titles(solutions)
     work = CertificateData(solutions, answers, printable(name), today, titles=titles)
     folder.write(out, render_page(work, {id_: titles[id_] for id_ in solutions}))
@@ -184,10 +186,10 @@ def solution_line(id_: str, verdict: ExerciseResult, work: CertificateData) -> s
         return work.titles[id_]
     if id_.endswith(QUIZ):
         return f"{id_.partition('.')[0]} Quiz"
-    commands = (
-        "" if verdict.acts is None else FORMATS[work.format].commands.format(count=verdict.acts)
-    )
-    return f"{id_} {work.titles[id_]}{commands}"
+    line = f"{id_} {work.titles[id_]}"
+    if verdict.acts is not None:
+        line += FORMATS[work.format].commands.format(count=verdict.acts)
+    return line
 
 
 def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
@@ -198,7 +200,12 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
     """
     marks = grade_answers([Answers(Path(), work.answers)])
     wording = FORMATS[work.format]
-    test = [f"<p>{wording.test.format(score=format_score(marks))}</p>"] if marks else []
+    summary = []
+    if work.name:
+        summary.append(f'<p class="name">{escape(work.name)}</p>')
+    summary.append(f"<p>{wording.solved.format(date=escape(work.date), count=len(lines))}</p>")
+    if marks:
+        summary.append(f"<p>{wording.test.format(score=format_score(marks))}</p>")
     chapters_done = []
     for chapter, ids in groupby(lines, chapter_by_id):
         title = escape(f"{chapter.number} {work.titles[str(chapter.number)]}")
@@ -213,9 +220,7 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
             '<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">',
             f"<title>How etcd works: a certificate</title>\n<style>\n{STYLE}\n</style>\n</head>",
             "<body>\n<h1>How etcd works</h1>",
-            *([f'<p class="name">{escape(work.name)}</p>'] if work.name else []),
-            f"<p>{wording.solved.format(date=escape(work.date), count=len(lines))}</p>",
-            *test,
+            *summary,
             '<div class="chapters">',
             *chapters_done,
             "</div>",
@@ -234,7 +239,9 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
     if runs_programs and sandbox is None:
         sandbox = find_sandbox()
     text = read_text(path, "certificate")
-    work, lines, not_run = read(path, text), dict[str, str](), 0
+    work = read(path, text)
+    lines: dict[str, str] = {}
+    not_run = 0
     with TemporaryDirectory(prefix="learnetcd-certificate-") as name:
         for id_ in work.solutions:
             if grading_executes_code(id_) and not runs_programs:
@@ -247,25 +254,36 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
                 error = f"{label_of(id_)} {title_of(id_)}: {why}{version_note(work)}"
                 return VerificationReport(0, 0, error)
             lines[id_] = solution_line(id_, verdict, work)
-    page = render_page(work, lines)
-    for actual, expected in zip_longest(text.split("\n"), page.split("\n"), fillvalue=""):
+    if difference := first_difference(text, render_page(work, lines)):
+        return VerificationReport(0, 0, f"{difference}{version_note(work)}")
+    return VerificationReport(len(lines) - not_run, not_run, renamed=title_notes(work))
+
+
+def first_difference(page: str, expected_page: str) -> str:
+    """Describe the first line in which two pages differ, or return ""."""
+    for actual, expected in zip_longest(page.split("\n"), expected_page.split("\n"), fillvalue=""):
         if actual != expected:
-            difference = f"{visible_text(actual)}\nExpected: {visible_text(expected)}"
-            return VerificationReport(0, 0, f"{difference}{version_note(work)}")
+            return f"{visible_text(actual)}\nExpected: {visible_text(expected)}"
+    return ""
+
+
+def title_notes(work: CertificateData) -> tuple[str, ...]:
+    """Return a note on each title that neither this edition nor the first one uses."""
     earlier = first_edition_titles()
-    renamed = (
+    return tuple(
         f"The page calls {id_} {printable(work.titles[id_])!r}, but the course calls it {title!r}."
-        for id_, title in current_titles(lines).items()
+        for id_, title in current_titles(work.solutions).items()
         if work.titles[id_] not in (title, earlier.get(id_))
     )
-    return VerificationReport(len(lines) - not_run, not_run, renamed=tuple(renamed))
 
 
 def read(path: Path, text: str) -> CertificateData:
     """Extract the work embedded in a certificate; raise `UserError` if there is none."""
     match = EMBEDDED_DATA.search(text)
     try:
-        payload = json.loads(match[1] if match else "")
+        if match is None:
+            raise ValueError("it has no embedded data")
+        payload = json.loads(match[1])
         solutions = {
             id_: {extension: str(contents) for extension, contents in files.items()}
             for id_, files in payload["solutions"].items()

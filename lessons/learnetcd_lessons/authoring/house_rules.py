@@ -64,8 +64,8 @@ def _check_transcripts(chapter: Chapter) -> Iterator[str]:
         if isinstance(part, TerminalPart) and "v2" not in part.apis:
             commands = (step.text for step in parse_steps(part.text) if step.kind == "command")
             for command in commands:
-                if found := scripting_in(command):
-                    yield f"lesson.md: `{command}` has {found}; write what a person would type"
+                if feature := scripting_in(command):
+                    yield f"lesson.md: `{command}` has {feature}; write what a person would type"
 
 
 def scripting_in(command: str) -> str:

@@ -180,7 +180,8 @@ def _check_quiz(quiz: Quiz) -> Iterator[str]:
 def _check_exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     """Check an exercise's stub, solutions and hints, and that nothing leaks the answer."""
     yield from (f"{exercise.name}: {problem}" for problem in _check_hints(exercise))
-    if exercise.number not in (0, position := chapter.exercises.index(exercise) + 1):
+    position = chapter.exercises.index(exercise) + 1
+    if exercise.number not in (0, position):
         yield f"{exercise.name}: its number must be {position}, to avoid a gap or a duplicate"
     if isinstance(exercise, OwnMember) and exercise.run_servers:
         return  # `make oracle` plays it with the real etcd
@@ -236,7 +237,8 @@ def _check_solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
         result = _grade_attempt(chapter, exercise, attempt.text)
         if "/wrong/" in attempt.path:
             wrong += 1
-            if not (expected := attempt.expected_feedback):
+            expected = attempt.expected_feedback
+            if not expected:
                 yield f"{attempt.path}: a line '# gets: ...' must quote the expected feedback"
             elif result.passed or expected not in _collapse_whitespace(result.sentence):
                 yield f"{attempt.path}: expected {expected!r}; got {result.sentence!r}"
@@ -304,9 +306,11 @@ def _find_solution_leaks(chapter: Chapter, exercise: Exercise, solution: str) ->
 def _texts_before_exercise(chapter: Chapter, exercise: Exercise) -> dict[str, str]:
     """Return the text before the exercise, and all source code that the chapter shows unfolded."""
     with suppress(UserError):
-        texts, is_before = dict[str, str](), True
+        texts: dict[str, str] = {}
+        is_before = True
         for part in lesson.parse(chapter.full_text()):
-            is_before = is_before and part != lesson.ExercisePart(exercise.name)
+            if part == lesson.ExercisePart(exercise.name):
+                is_before = False
             match part:
                 case lesson.Source(symbol) if chapter.exercise_solved_by(symbol) is not exercise:
                     with suppress(UserError):

@@ -67,7 +67,8 @@ class Answers:
 
     def get(self, form: str, number: int) -> BeliefOption | None:
         """Return the answer to a question, `DONT_KNOW`, or None if there is no valid answer."""
-        name, options = QUESTIONS[number - 1].name, BeliefTestForm(form).round(number).options
+        name = QUESTIONS[number - 1].name
+        options = BeliefTestForm(form).round(number).options
         saved = self.by_form.get(form, {}).get(name)
         candidates: list[tuple[object, BeliefOption]] = [("", DONT_KNOW), *enumerate(options, 1)]
         candidates += zip(option_texts(name, form), options, strict=False)
@@ -81,4 +82,6 @@ class Answers:
         """Return the form in progress, or else the first one, or "" if there is nothing to do."""
         incomplete = [form for form in FORMS if self.unanswered(form)]
         in_progress = [form for form in incomplete if self.by_form.get(form)]
-        return next(iter([*in_progress, *(form for form in incomplete if form == "before")]), "")
+        if in_progress:
+            return in_progress[0]
+        return "before" if "before" in incomplete else ""

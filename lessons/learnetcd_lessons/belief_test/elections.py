@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from learnetcd_lessons.belief_test.question import BeliefOption, BeliefRound, Question
 
-FOUR, FIVE = "members S1 S2 S3 S4", "members S1 S2 S3 S4 S5"
+FOUR = "members S1 S2 S3 S4"
+FIVE = "members S1 S2 S3 S4 S5"
 
 QUESTIONS = (
     Question(

@@ -9,6 +9,7 @@ graded on demand, from the runs of their questions.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from textwrap import wrap
@@ -57,14 +58,15 @@ class GradedAnswer:
 
 def grade_answers(people: Iterable[Answers]) -> list[GradedAnswer]:
     """Return the graded answers of every completed form."""
-    return [
-        GradedAnswer(person.folder.resolve().name, form, number, answer)
-        for person in people
-        for form in FORMS
-        if not person.unanswered(form)
-        for number in range(1, len(QUESTIONS) + 1)
-        if (answer := person.get(form, number))
-    ]
+    marks = []
+    for person in people:
+        for form in FORMS:
+            if person.unanswered(form):
+                continue
+            for number in range(1, len(QUESTIONS) + 1):
+                if answer := person.get(form, number):
+                    marks.append(GradedAnswer(person.folder.resolve().name, form, number, answer))
+    return marks
 
 
 # --- as text --------------------------------------------------------------------------------------
@@ -72,7 +74,8 @@ def grade_answers(people: Iterable[Answers]) -> list[GradedAnswer]:
 
 def format_report(people: Sequence[Answers]) -> str:
     """Return the report. Incomplete forms are mentioned, but not graded."""
-    marks, parts = grade_answers(people), list[str]()
+    marks = grade_answers(people)
+    parts = []
     if marks:
         parts.append(
             f"Misconceptions (times shown / times tested):\n\n{format_misconceptions(marks)}"
@@ -103,10 +106,8 @@ def format_misconceptions(marks: Sequence[GradedAnswer]) -> str:
         if revealing:
             lines += wrap(f"{belief:<5}{statement}", WIDTH, subsequent_indent=" " * 5)
             remaining = [mark for mark in latest_marks if mark.belief == belief]
-            lines.append(
-                f"     {format_fractions(revealing, relevant)}"
-                f"{refutation_text(remaining[0]) if remaining else ''}"
-            )
+            refutation = refutation_text(remaining[0]) if remaining else ""
+            lines.append(f"     {format_fractions(revealing, relevant)}{refutation}")
     return "\n".join(lines)
 
 
@@ -118,11 +119,9 @@ def latest_graded_answers(marks: Sequence[GradedAnswer]) -> list[GradedAnswer]:
 
 def format_fractions(subset: Sequence[GradedAnswer], all_: Sequence[GradedAnswer]) -> str:
     """Format a subset of the marks as a fraction per form: `before 2/2, after 0/2`."""
-    counts = [
-        (form, *(sum(mark.form == form for mark in marks) for marks in (subset, all_)))
-        for form in FORMS
-    ]
-    return ", ".join(f"{form} {part}/{total}" for form, part, total in counts if total)
+    counts = Counter(mark.form for mark in subset)
+    totals = Counter(mark.form for mark in all_)
+    return ", ".join(f"{form} {counts[form]}/{totals[form]}" for form in FORMS if totals[form])
 
 
 def refutation_text(mark: GradedAnswer) -> str:
@@ -168,17 +167,19 @@ COLUMNS = ("folder", "form", "number", "question", "answer", "right", "belief", 
 
 def write_answers_csv(marks: Iterable[GradedAnswer], out: TextIO) -> None:
     """A line for each answer, as CSV."""
-    rows = (
-        (
-            mark.folder,
-            mark.form,
-            mark.number,
-            mark.question.name,
-            answer_text(mark.answer),
-            "yes" if mark.is_correct else "no",
-            mark.belief,
-            BELIEFS.get(mark.belief, ""),
-        )
-        for mark in marks
+    write_csv(COLUMNS, map(answer_row, marks), out)
+
+
+def answer_row(mark: GradedAnswer) -> tuple[object, ...]:
+    """Return the cells for `COLUMNS`."""
+    right = "yes" if mark.is_correct else "no"
+    return (
+        mark.folder,
+        mark.form,
+        mark.number,
+        mark.question.name,
+        answer_text(mark.answer),
+        right,
+        mark.belief,
+        BELIEFS.get(mark.belief, ""),
     )
-    write_csv(COLUMNS, rows, out)

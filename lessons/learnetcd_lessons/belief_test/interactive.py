@@ -37,11 +37,13 @@ def take_test(answers: Answers, form: str, keys: TextIO, out: TextIO) -> bool:
         show_prompt(INTRODUCTION.format(count=len(QUESTIONS)), "Press Enter to begin: ", out)
         if keys.readline().strip() == "q":
             return False
-    number, error = next_unanswered(answers, form, 0), ""
+    number = next_unanswered(answers, form, after=0)
+    error = ""
     while number:
         options = dict(zip(ascii_uppercase, BeliefTestForm(form).options(number), strict=False))
         show_prompt(format_question(answers, form, number), f"{error}Your answer: ", out)
-        line, error = keys.readline(), ""
+        line = keys.readline()
+        error = ""
         match line.strip().upper():
             case "" if not line:
                 return False

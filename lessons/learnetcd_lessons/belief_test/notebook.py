@@ -27,7 +27,8 @@ def show_next_question(form: str = "") -> object:
     remaining = answers.unanswered(form) if form else []
     if not remaining:
         return CellOutput(format_report([answers]))
-    number, paper = remaining[0], BeliefTestForm(form)
+    number = remaining[0]
+    paper = BeliefTestForm(form)
     options = (*paper.options(number), DONT_KNOW)
 
     def record_answer(letter: str) -> CellOutput:

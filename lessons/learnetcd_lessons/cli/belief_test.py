@@ -48,7 +48,8 @@ def review_question(form: str, number: int) -> int:
     if not 1 <= number <= len(QUESTIONS):
         raise UserError(f"Expected a question from 1 to {len(QUESTIONS)}, but got {number}.")
     paper = BeliefTestForm(form)
-    round_, right = paper.round(number), paper.correct_answer(number)
+    round_ = paper.round(number)
+    right = paper.correct_answer(number)
     feedback = explanations.correct_answer_text(
         paper.options(number).index(right), right.text, round_.why
     )

@@ -34,10 +34,12 @@ from learnetcd_lessons.terminal.wrap import wrap_feedback
 
 def run_start(args: argparse.Namespace) -> int:
     """Make a folder, and say where to begin."""
-    written = folder.start(args.folder)
-    files = count(len(written), "file")
-    print(f"Created {files} in {args.folder}." if written else f"{args.folder} is up to date.")
-    number = int((Progress.read(args.folder).next_id() or "1").partition(".")[0])
+    if written := folder.start(args.folder):
+        print(f"Created {count(len(written), 'file')} in {args.folder}.")
+    else:
+        print(f"{args.folder} is up to date.")
+    next_id = Progress.read(args.folder).next_id()
+    number = chapter_by_id(next_id).number if next_id else 1
     print(f"\n  cd {args.folder}")
     print(f"  learnetcd lesson {number:<15} read chapter {number} next to a cluster")
     print("  learnetcd lesson check --watch   check its exercises whenever you save a file")
@@ -60,8 +62,9 @@ def run_check(args: argparse.Namespace) -> int:
     else:
         ids = [resolve_id(args.id, progress)]
     failed = [id_ for id_ in ids if not check(lessons_dir, progress, id_)]
-    required = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
-    return 1 if (required if len(ids) > 1 else failed) else 0
+    if len(ids) > 1:  # an optional exercise affects the exit code only when it is checked alone
+        failed = [id_ for id_ in failed if id_ in progress.required_ids(chapter_by_id(id_))]
+    return 1 if failed else 0
 
 
 def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
@@ -71,8 +74,8 @@ def check(lessons_dir: Path, progress: Progress, id_: str) -> bool:
     verdict = grade(lessons_dir, id_)
     is_best = progress.record(id_, verdict)
     print(f"\n{messages.format_result(id_, verdict)}")
-    if is_best and (more := messages.solution_tip(id_)):
-        print(more)
+    if is_best and (tip := messages.solution_tip(id_)):
+        print(tip)
     return verdict.passed
 
 
@@ -100,7 +103,8 @@ def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> in
 def next_exercise_id(progress: Progress, id_: str) -> str | None:
     """The next exercise or quiz, in the learner's order."""
     ids = progress.ids()
-    return next(iter(ids[ids.index(id_) + 1 :]), None)
+    later = ids[ids.index(id_) + 1 :]
+    return later[0] if later else None
 
 
 def run_hint(args: argparse.Namespace) -> int:
@@ -124,8 +128,8 @@ def run_skip(args: argparse.Namespace) -> int:
     id_ = resolve_id(args.id, progress)
     with progress.updating():
         progress.for_exercise(id_).skipped = True
-    then = progress.next_id(after=id_)
-    following = f"Next: {label_of(then)}." if then else "There are no more exercises."
+    next_id = progress.next_id(after=id_)
+    following = f"Next: {label_of(next_id)}." if next_id else "There are no more exercises."
     print(f"Skipped: {label_of(id_)}. {following}")
     return 0
 
@@ -176,8 +180,11 @@ def run_reset(args: argparse.Namespace) -> int:
     if args.all == (args.id is not None):
         raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
     progress = Progress.read(lessons_dir)
-    ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
-    for id_ in ids if args.all else [resolve_id(args.id, progress)]:
+    if args.all:
+        ids = [id_ for chapter in chapters() for id_ in progress.gradable_ids(chapter)]
+    else:
+        ids = [resolve_id(args.id, progress)]
+    for id_ in ids:
         print(reset_files(lessons_dir, id_))
         with progress.updating():
             progress.by_id.pop(id_, None)
@@ -190,13 +197,15 @@ def reset_files(lessons_dir: Path, id_: str) -> str:
     if path == lessons_dir / MEMBER_FILE:
         return f"Reset the progress of {label_of(id_)}. {MEMBER_FILE} is unchanged."
     copies = [folder.reset(lessons_dir, id_)]
-    if (recording := path.with_suffix(RECORDING_SUFFIX)).is_file():
+    recording = path.with_suffix(RECORDING_SUFFIX)
+    if recording.is_file():
         copies.append(folder.back_up(recording))
         recording.unlink()
     names = " and ".join(copy.name for copy in copies if copy)
-    return f"Reset {path.relative_to(lessons_dir)}." + (
-        f" Your version is now {names}." if names else ""
-    )
+    report = f"Reset {path.relative_to(lessons_dir)}."
+    if names:
+        report += f" Your version is now {names}."
+    return report
 
 
 def resolve_id(requested_id: str | None, progress: Progress) -> str:

@@ -32,7 +32,9 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
     if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
         progress = None if lessons_dir is None else Progress.read(lessons_dir)
         text = messages.chapter_text(chapter, progress)
-        print(sections.section_text(text, heading) if heading else text)
+        if heading:
+            text = sections.section_text(text, heading)
+        print(text)
         return 0
     from learnetcd_tui.main import run_on_screen
 

@@ -11,9 +11,11 @@ from learnetcd.errors import UserError
 from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.search.entries import course_index
-from learnetcd_lessons.search.index import Entry
+from learnetcd_lessons.search.index import Entry, Index
 
 SHOWN_RESULTS = 5
+EXCERPT_CHARS = 150
+DEFINITION_CHARS = 400
 WIDTH = 80
 
 
@@ -25,24 +27,34 @@ def with_literal_words(argv: Sequence[str]) -> list[str]:
 
 def run_search(args: argparse.Namespace) -> int:
     """Search the chapters, the scenes and the glossary."""
-    query, index = " ".join(args.words), course_index()
-    found = index.search(query)
-    unknown = index.unknown_words(query)
-    note = [f"Words that matched nothing: {', '.join(unknown)}."] if unknown else []
-    if not found:
+    query = " ".join(args.words)
+    index = course_index()
+    results = index.search(query)
+    notes = []
+    if unknown := index.unknown_words(query):
+        notes.append(f"Words that matched nothing: {', '.join(unknown)}.")
+    if not results:
         advice = "Try other words, in English, or paste an error message."
-        raise UserError(" ".join(["Nothing in the course matches this query.", *note, advice]))
-    if note:
-        print(fill(note[0], WIDTH), end="\n\n")
-    shown = found if args.all else found[:SHOWN_RESULTS]
+        raise UserError(" ".join(["Nothing in the course matches this query.", *notes, advice]))
+    for note in notes:
+        print(fill(note, WIDTH), end="\n\n")
+    shown = results if args.all else results[:SHOWN_RESULTS]
     for entry in shown:
-        excerpt = index.excerpt(entry, query, 400 if entry.kind == "glossary" else 150)
-        print(heading(entry))
-        print(fill(excerpt, WIDTH, initial_indent="  ", subsequent_indent="  "))
-        print(f"  $ {command}\n" if (command := open_command(entry)) else "")
-    if len(shown) < len(found):
-        print(f"Showing {len(shown)} of {len(found)} results. Add --all for the rest.")
+        print_result(index, entry, query)
+    if len(shown) < len(results):
+        print(f"Showing {len(shown)} of {len(results)} results. Add --all for the rest.")
     return 0
+
+
+def print_result(index: Index, entry: Entry, query: str) -> None:
+    """Print a result's heading, an excerpt, and the command that opens it."""
+    length = DEFINITION_CHARS if entry.kind == "glossary" else EXCERPT_CHARS
+    excerpt = index.excerpt(entry, query, length)
+    print(heading(entry))
+    print(fill(excerpt, WIDTH, initial_indent="  ", subsequent_indent="  "))
+    if command := open_command(entry):
+        print(f"  $ {command}")
+    print()
 
 
 def heading(entry: Entry) -> str:
@@ -52,9 +64,9 @@ def heading(entry: Entry) -> str:
     if v2_appendix.has_heading(chapter_by_number(entry.chapter), entry.name):
         return f"Appendix, {v2_appendix.TITLE}: {entry.title}"
     title = chapter_by_number(entry.chapter).title
-    return f"Chapter {entry.chapter}, {title}" + (
-        f": {entry.title}" if entry.title != title else ""
-    )
+    if entry.title == title:
+        return f"Chapter {entry.chapter}, {title}"
+    return f"Chapter {entry.chapter}, {title}: {entry.title}"
 
 
 def open_command(entry: Entry) -> str:

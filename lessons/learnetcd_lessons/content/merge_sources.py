@@ -50,7 +50,8 @@ def merge_parts(pieces: Sequence[PartSource]) -> str:
     defined = dict[str, tuple[str, str]]()
     sections = list[str]()
     for piece in pieces:
-        lines, tree = piece.text.splitlines(), parse_source(piece)
+        lines = piece.text.splitlines()
+        tree = parse_source(piece)
         head = leading_statements(tree)
         imports += [
             statement for statement in head if isinstance(statement, ast.Import | ast.ImportFrom)
@@ -62,7 +63,8 @@ def merge_parts(pieces: Sequence[PartSource]) -> str:
         kept = "\n".join(line for number, line in enumerate(lines, 1) if number not in dropped)
         body = re.sub(r"\n{4,}", "\n\n\n", kept.strip("\n"))  # close the gaps of dropped lines
         sections.append(f"{heading(piece)}\n\n{body}")
-    return "\n\n\n".join(["\n".join([MODULE_HEADER, *import_lines(imports)]), *sections]) + "\n"
+    header = "\n".join([MODULE_HEADER, *import_lines(imports)])
+    return "\n\n\n".join([header, *sections]) + "\n"
 
 
 def parse_source(piece: PartSource) -> ast.Module:
@@ -129,7 +131,8 @@ def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str
             module = "." * statement.level + (statement.module or "")
             modules.setdefault(module, set()).update(names)
     if future := modules.pop("__future__", None):
-        yield from ("from __future__ import " + ", ".join(sorted(future)), "")
+        yield f"from __future__ import {', '.join(sorted(future))}"
+        yield ""
     yield from (f"import {name}" for name in sorted(plain_imports))
     for module, names in sorted(modules.items()):
         line = f"from {module} import {', '.join(sorted(names))}"
@@ -137,4 +140,6 @@ def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str
             yield line
         else:
             rows = textwrap.wrap(f"{', '.join(sorted(names))},", WIDTH - 4)
-            yield from (f"from {module} import (", *(f"    {row}" for row in rows), ")")
+            yield f"from {module} import ("
+            yield from (f"    {row}" for row in rows)
+            yield ")"

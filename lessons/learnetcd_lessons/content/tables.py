@@ -11,7 +11,8 @@ import re
 from itertools import zip_longest
 from textwrap import wrap
 
-GAP, INDENT = "  ", "    "
+GAP = "  "
+INDENT = "    "
 
 
 def parse_rows(table: str) -> list[list[str]]:
@@ -32,7 +33,8 @@ def format_columns(table: str, width: int) -> str:
         shrinkable = [index for index, size in enumerate(widths) if size > min_widths[index]]
         if not shrinkable:
             return format_as_list(table)
-        widths[max(shrinkable, key=widths.__getitem__)] -= 1
+        widest = max(shrinkable, key=lambda index: widths[index])
+        widths[widest] -= 1
 
     def format_row(row: list[str]) -> str:
         cells = (
@@ -46,14 +48,17 @@ def format_columns(table: str, width: int) -> str:
 
     heading, *body = map(format_row, rows)
     rule = format_row(["-" * size for size in widths])
-    return "\n".join([heading, rule, ("\n\n" if is_wrapped else "\n").join(body)])
+    separator = "\n\n" if is_wrapped else "\n"
+    return "\n".join([heading, rule, separator.join(body)])
 
 
 def format_as_list(table: str) -> str:
     """Format a table as a list, for a pane that is too narrow for columns."""
     heading, *rows = parse_rows(table)
-    labeled = (
-        [f"{name}: {cell}" if name else cell for name, cell in zip(heading, row, strict=False)]
-        for row in rows
-    )
-    return "\n".join(f"- {'; '.join(row)}" for row in labeled)
+    items = ("; ".join(map(label_cell, heading, row)) for row in rows)
+    return "\n".join(f"- {item}" for item in items)
+
+
+def label_cell(column_name: str, cell: str) -> str:
+    """Prefix a cell with its column's name, if there is one."""
+    return f"{column_name}: {cell}" if column_name else cell

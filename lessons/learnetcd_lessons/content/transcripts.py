@@ -33,14 +33,12 @@ PROMISES_REAL = re.compile(r"\breal\b", re.I)
 @cache
 def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
     """The blocks that run in place, in reading order. Each is titled after its section."""
-    found: dict[TerminalPart, Transcript] = {}
+    runnable: dict[TerminalPart, Transcript] = {}
     earlier = {server: list[Step]() for server in MEMBERS}
     title = chapter.title
     for part in chapter.body():
         if isinstance(part, Prose):
-            title = [title, *HEADING.findall(strip_markup_roles(part.text))][-1].replace("`", "")
-            if PROMISES_REAL.search(title):
-                title = "These commands on a simulated cluster"
+            title = _title_after(part, title)
         if not isinstance(part, TerminalPart) or part.apis == ("v2",) or part.server not in earlier:
             continue
         before = earlier[part.server]
@@ -48,7 +46,7 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
         if REAL_THINGS.search(part.text) or not _can_run_all([*before, *steps]):
             del earlier[part.server]
             continue
-        found[part] = Transcript(
+        runnable[part] = Transcript(
             title,
             tuple(step.line for step in steps),
             tuple(step.line for step in before),
@@ -57,7 +55,15 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
             tuple(map(id_lines, [*before, *steps])),
         )
         earlier[part.server] += steps
-    return found
+    return runnable
+
+
+def _title_after(prose: Prose, previous_title: str) -> str:
+    """The title for the blocks that follow some prose: its last heading, if it has one."""
+    headings = HEADING.findall(strip_markup_roles(prose.text))
+    heading = headings[-1] if headings else previous_title
+    title = heading.replace("`", "")
+    return "These commands on a simulated cluster" if PROMISES_REAL.search(title) else title
 
 
 def _can_run_all(steps: list[Step]) -> bool:

@@ -43,7 +43,8 @@ def markdown(*, runs: bool = True) -> str:
     texts = []
     for number, step in enumerate(storyboard()["steps"]):
         code = listing(beats()[number]) if runs else step["line"]
-        texts += [f"### {step['part']}"] if "part" in step else []
+        if "part" in step:
+            texts.append(f"### {step['part']}")
         texts += [f"**{step['caption']}** {step['why']}", f"```python\n{code}\n```"]
     return "\n\n".join(texts)
 

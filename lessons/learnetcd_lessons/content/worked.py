@@ -57,12 +57,14 @@ def command(chapter: Chapter, stage: str) -> str:
 @cache
 def markdown(chapter: Chapter, stage: str) -> str:
     """Return a stage's text, with its listings and the results of its tests."""
-    texts = [
-        f"```text\n{run_test(step.program, step.test)}\n```" if step.test else step.markdown
-        for step in steps(chapter, stage)
-    ]
-    ending = f"To print the whole file so far:\n\n```text\n{command(chapter, stage)}-file\n```"
-    return "\n\n".join([*filter(None, texts), ending])
+    texts = []
+    for step in steps(chapter, stage):
+        if step.test:
+            texts.append(f"```text\n{run_test(step.program, step.test)}\n```")
+        elif step.markdown:
+            texts.append(step.markdown)
+    texts.append(f"To print the whole file so far:\n\n```text\n{command(chapter, stage)}-file\n```")
+    return "\n\n".join(texts)
 
 
 def program_after(chapter: Chapter, stage: str) -> str:
@@ -75,10 +77,12 @@ def steps(chapter: Chapter, stage: str) -> Iterator[Step]:
     names = stages(chapter)
     earlier = names[: names.index(stage)]
     program = program_after(chapter, earlier[-1]) if earlier else chapter.text("lab/stub.py")
-    text, position = chapter.text(f"lab/{stage}.md"), 0
+    text = chapter.text(f"lab/{stage}.md")
+    position = 0
     for block in BLOCK.finditer(text):
         yield Step(text[position : block.start()].strip(), program)
-        position, (kind, arguments, body) = block.end(), block.groups()
+        position = block.end()
+        kind, arguments, body = block.groups()
         if kind == "{test}":
             yield Step("", program, test=arguments)
         else:
@@ -91,8 +95,10 @@ def steps(chapter: Chapter, stage: str) -> Iterator[Step]:
 def final_methods(class_name: str, *names: str) -> str:
     """Return a listing of some methods of the tiny edition's `raft.py`."""
     source = tiny_edition_files()[LAB_FILE]
-    lines, spans = source.splitlines(keepends=True), method_spans(source)[class_name]
-    return f"class {class_name}:\n" + "\n".join("".join(lines[spans[name]]) for name in names)
+    lines = source.splitlines(keepends=True)
+    spans = method_spans(source)[class_name]
+    methods = ["".join(lines[spans[name]]) for name in names]
+    return f"class {class_name}:\n" + "\n".join(methods)
 
 
 def apply_listing(program: str, listing: str) -> str:
@@ -112,14 +118,16 @@ def apply_listing(program: str, listing: str) -> str:
 
 def method_spans(source: str) -> dict[str, dict[str, slice]]:
     """Return the lines of each method, with its decorators, by class and name."""
+    classes = [node for node in ast.parse(source).body if isinstance(node, ast.ClassDef)]
+    return {class_.name: spans_in_class(class_) for class_ in classes}
+
+
+def spans_in_class(class_: ast.ClassDef) -> dict[str, slice]:
+    """Return the lines of each method of one class, by name."""
     return {
-        node.name: {
-            method.name: slice(statement_line_numbers(method).start - 1, method.end_lineno)
-            for method in node.body
-            if isinstance(method, ast.FunctionDef)
-        }
-        for node in ast.parse(source).body
-        if isinstance(node, ast.ClassDef)
+        method.name: slice(statement_line_numbers(method).start - 1, method.end_lineno)
+        for method in class_.body
+        if isinstance(method, ast.FunctionDef)
     }
 
 
@@ -137,7 +145,8 @@ def run_test(source: str, name: str) -> str:
         path = Path(directory, "raft.py")
         path.write_text(source, encoding="utf-8")
         program = Program.load(path)
-        if (failure := first_failure(program, [tests[name]])) is None:
+        failure = first_failure(program, [tests[name]])
+        if failure is None:
             return f"ok      {name}"
         text = f"FAILED  {name}\n\n{describe_failure(failure, record(program, failure))}"
     return "\n".join(fill(line, WIDTH) for line in text.split("\n"))

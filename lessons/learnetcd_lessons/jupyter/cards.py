@@ -48,7 +48,8 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         self.buttons = Buttons(question={"text": text, "state": state, "options": options})
         super().__init__([self.buttons])
         self._options = dict(zip(ascii_uppercase, options, strict=False))
-        self._on_answer, self._right = on_answer, right
+        self._on_answer = on_answer
+        self._right = right
         self.buttons.on_msg(self._receive)
 
     def _receive(self, _widget: object, message: dict[str, Any], _buffers: object) -> None:
@@ -61,18 +62,24 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         """Choose an option, if there is one with this letter."""
         if letter not in self._options:
             return
-        reply, earlier = self._on_answer(letter), self.children[1:]
-        tone = self._right and ("right" if letter == self._right else "wrong")
-        self.buttons.reply = {"letter": letter, "text": repr(reply), "tone": tone}
+        reply = self._on_answer(letter)
+        earlier = self.children[1:]
+        self.buttons.reply = {"letter": letter, "text": repr(reply), "tone": self._tone(letter)}
         run = [Cluster(session=reply.run)] if isinstance(reply, FailureOutput) else []
         self.children = (self.buttons, *run)
         for cluster in earlier:
             cluster.close()
         self.update_still()
 
+    def _tone(self, letter: str) -> str:
+        if not self._right:
+            return ""
+        return "right" if letter == self._right else "wrong"
+
     def still(self) -> list[Markup]:
         """The question, its options, and the reader's answer."""
-        question, reply = self.buttons.question, self.buttons.reply
+        question = self.buttons.question
+        reply = self.buttons.reply
         state = element("pre", question["state"]) if question["state"] else Markup()
         options = [sentence(f"{letter}  {text}") for letter, text in self._options.items()]
         answer = f"You chose {reply['letter']}. {reply['text']}" if reply else ""

@@ -54,7 +54,8 @@ def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
         defined, needed = defined_and_used_names(text)
     except SyntaxError:  # the check reports it
         return cell, ""
-    definitions, missing = list[str](), list[str]()
+    definitions: list[str] = []
+    missing: list[str] = []
 
     def include(names: set[str]) -> None:
         for name in sorted(names & namespace.keys()):
@@ -62,23 +63,37 @@ def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
                 continue
             defined.add(name)
             if source := build_variable_definition(name, namespace):
-                include(defined_and_used_names(source)[1])
-                definitions.extend([] if source in definitions else [source])
+                _, dependencies = defined_and_used_names(source)
+                include(dependencies)
+                if source not in definitions:
+                    definitions.append(source)
             elif not hasattr(builtins, name):
                 missing.append(name)
 
     include(needed)
-    lines, start = text.splitlines(keepends=True), end_of_imports(text)
-    lines[start:start] = [f"\n{source}\n\n" for source in definitions]
+    program = insert_after_imports(text, definitions)
+    if not missing:
+        return program, ""
     remark = f"The check runs outside the notebook. Define {', '.join(missing)} in the same cell."
-    return "".join(lines), remark if missing else ""
+    return program, remark
+
+
+def insert_after_imports(text: str, definitions: list[str]) -> str:
+    """Insert definitions between a program's leading imports and the rest of it."""
+    lines = text.splitlines(keepends=True)
+    start = end_of_imports(text)
+    lines[start:start] = [f"\n{source}\n\n" for source in definitions]
+    return "".join(lines)
 
 
 def as_typed(cell: str) -> str:
     """Restore the blank lines that IPython removes from the top of a cell before it runs it."""
     ipython = sys.modules.get("IPython")
-    history = getattr(ipython and ipython.get_ipython(), "history_manager", None)
-    for typed in reversed(history.input_hist_raw if history else []):
+    shell = ipython.get_ipython() if ipython else None
+    history = getattr(shell, "history_manager", None)
+    if not history:
+        return cell
+    for typed in reversed(history.input_hist_raw):
         if typed.strip() == cell.strip():
             return str(typed)
     return cell
@@ -86,7 +101,8 @@ def as_typed(cell: str) -> str:
 
 def without_notebook_statements(cell: str) -> str:
     """Remove the statements that need a notebook, and those that use their results."""
-    lines, unavailable = cell.split("\n"), {*NOTEBOOK_ONLY}
+    lines = cell.split("\n")
+    unavailable = set(NOTEBOOK_ONLY)
     removed = set[int]()
     for statement in ast.parse(cell).body:
         defined, needed = defined_and_used_names(ast.unparse(statement))
@@ -111,28 +127,41 @@ def end_of_imports(text: str) -> int:
 def build_variable_definition(name: str, namespace: Namespace) -> str:
     """Return a statement that defines one of the notebook's variables, or "" if there is none."""
     value = namespace[name]
-    if isinstance(value, ModuleType) and not hasattr(builtins, name):
-        plain = f"import {value.__name__}" + (f" as {name}" if name != value.__name__ else "")
-    else:
-        plain = ""
-        with suppress(ValueError, SyntaxError, TypeError):
-            if type(ast.literal_eval(repr(value))) is type(value):
-                return f"{name} = {value!r}"
-    history = namespace.get("In")  # IPython's list of the cells that have run
-    cells = [*history] if isinstance(history, list) else []
-    cells += [find_defining_cell(value)] if namespace_of(value) is namespace else []
-    for cell in reversed(cells):
+    if is_literal(value):
+        return f"{name} = {value!r}"
+    for cell in reversed(candidate_cells(value, namespace)):
         for source in reversed([*split_statements(cell)]):
             defined, needed = defined_and_used_names(source)
             if name in defined:
                 return "" if needed & NOTEBOOK_ONLY else source
-    return plain
+    if not isinstance(value, ModuleType) or hasattr(builtins, name):
+        return ""
+    if name == value.__name__:
+        return f"import {name}"
+    return f"import {value.__name__} as {name}"
+
+
+def is_literal(value: object) -> bool:
+    """Whether a value's `repr` is a literal of the same type."""
+    try:
+        return type(ast.literal_eval(repr(value))) is type(value)
+    except (ValueError, SyntaxError, TypeError):
+        return False
+
+
+def candidate_cells(value: object, namespace: Namespace) -> list[str]:
+    """Return the cells that may define a value, with the most likely one last."""
+    history = namespace.get("In")  # IPython's list of the cells that have run
+    cells = list(history) if isinstance(history, list) else []
+    if namespace_of(value) is namespace:
+        cells.append(find_defining_cell(value))
+    return cells
 
 
 def split_statements(cell: str) -> Iterator[str]:
     """Yield the text of each top-level statement, with its decorators."""
     with suppress(SyntaxError):  # the history includes cells that failed
-        defined_and_used_names(cell)
+        defined_and_used_names(cell)  # raises for the errors that parsing alone does not find
         for statement in ast.parse(cell).body:
             if decorators := getattr(statement, "decorator_list", None):
                 yield "\n".join(cell.split("\n")[decorators[0].lineno - 1 : statement.end_lineno])
@@ -144,9 +173,15 @@ def defined_and_used_names(source: str) -> tuple[set[str], set[str]]:
     """Return the global names that some code defines, and those that it uses."""
     module = symtable.symtable(source, "<cell>", "exec")
     symbols = module.get_symbols()
-    defined = {s.get_name() for s in symbols if s.is_assigned() or s.is_imported()}
-    used, scopes = set[str](), [module]
-    for scope in scopes:
+    defined = {
+        symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()
+    }
+    used = set[str]()
+    scopes = [module]
+    while scopes:
+        scope = scopes.pop()
         scopes += scope.get_children()
-        used |= {s.get_name() for s in scope.get_symbols() if s.is_global() and s.is_referenced()}
+        for symbol in scope.get_symbols():
+            if symbol.is_global() and symbol.is_referenced():
+                used.add(symbol.get_name())
     return defined, used

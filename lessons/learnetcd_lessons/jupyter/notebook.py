@@ -85,7 +85,8 @@ def notebook_text(chapter: Chapter, in_folders: bool = False, next_folder: str =
     """
     all_cells = [*collapsed_cells(chapter)]
     if chapter.appendix_text():
-        all_cells.append(markdown_cell(v2_appendix.link("../" if in_folders else "")))
+        appendix_dir = "../" if in_folders else ""
+        all_cells.append(markdown_cell(v2_appendix.link(appendix_dir)))
     if after := chapter.next_chapter:
         prefix = f"../{next_folder or after.slug}/" if in_folders else ""
         all_cells.append(next_chapter_cell(after, prefix + file_name(after)))
@@ -202,7 +203,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")
         case lesson.ExercisePart(name):
             exercise = chapter.exercise(name)
-            label, title = chapter.label_of(exercise), messages.title_with_note(exercise)
+            label = chapter.label_of(exercise)
+            title = messages.title_with_note(exercise)
             hint = f'For a hint, run `lesson.hint("{name}")` in a new cell.'
             task = exercise.task.strip()
             yield markdown_cell(f"### Exercise {label}: {title}\n\n{task}\n\n*{hint}*")

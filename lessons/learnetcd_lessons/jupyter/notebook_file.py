@@ -38,7 +38,7 @@ class NotebookFile:
 
     @property
     def path(self) -> Path:
-        """Where it belongs."""
+        """The notebook's path in the learner's folder."""
         if self.chapter is None:
             return self.lessons_dir / notebook.APPENDIX_FILE
         return folder.chapter_dir(self.lessons_dir, self.chapter) / notebook.file_name(self.chapter)
@@ -64,7 +64,8 @@ class NotebookFile:
     def update(self) -> Path:
         """Replace the notebook, and return the copy of the earlier one."""
         contents = self._generate()
-        for chapter in [self.chapter] if self.chapter else chapters():
+        included_chapters = [self.chapter] if self.chapter else chapters()
+        for chapter in included_chapters:
             insert_solutions(contents["cells"], self.lessons_dir, chapter)
         text = serialize_and_sign(contents)
         copy = folder.back_up(self.path, extension=".ipynb")

@@ -50,7 +50,8 @@ def question_picture(exercise: Predict, number: int) -> str:
     """The cluster at the moment of a question, as SVG, above the commands that follow."""
     round_ = exercise.rounds[number - 1]
     scene = answer_sheet.question_to_scene(round_)
-    beat, commands = Stage(pages.open_scene_session(scene)).view().beat, summarize_commands(scene)
+    beat = Stage(pages.open_scene_session(scene)).view().beat
+    commands = summarize_commands(scene)
     if beat.board:
         return stage_still.board_strip([replace(beat, caption=commands)])
     world = answer_sheet.run_to_question(round_).world

@@ -18,7 +18,12 @@ from learnetcd.session.views import ClusterView, MemberView
 from learnetcd.simulator.language.scene_file import Scene
 from learnetcd_lessons.terminal.pages import open_scene_session
 
-PANEL, ROW, LEFT = 148, 30, 12
+PANEL = 148
+"""The width of a panel, in pixels."""
+ROW = 30
+"""The height of one member's row."""
+LEFT = 12
+"""The left margin."""
 LEGEND = "◆ leader · green frame: committed · b@1: entry b of term 1"
 RULE_COMMAND = "rule "
 """The prefix of the command that disables a rule."""
@@ -26,7 +31,7 @@ RULE_COMMAND = "rule "
 
 @dataclass(frozen=True, slots=True)
 class LogFrame:
-    """One small picture: each member with its log."""
+    """The contents of one panel: each member with its log."""
 
     rows: tuple[tuple[str, str, bool], ...]
     """For each member: its name and leader symbol, its log, and whether the log is committed."""
@@ -42,12 +47,24 @@ class LogFrame:
         return tuple(log for _, log, _ in self.rows)
 
 
+def describe_frame(frame: LogFrame) -> str:
+    """Describe a panel in one line, for the figure's text version."""
+    descriptions = []
+    for name, log, is_committed in frame.rows:
+        description = f"{name.strip()} {log or 'empty'}"
+        if is_committed:
+            description += " committed"
+        descriptions.append(description)
+    return ", ".join(descriptions)
+
+
 def row_of(member: MemberView) -> tuple[str, str, bool]:
-    """A member in a small picture."""
+    """Return a member's row in a panel."""
     entries = member.entries(member.first_index, member.last_index)
     log = " ".join(f"{entry.text}@{entry.term}" for entry in entries)
     symbol = "◆" if member.role == "leader" else " "
-    return f"{member.name} {symbol}", log, member.commit_index == member.last_index > 0
+    is_committed = member.last_index > 0 and member.commit_index == member.last_index
+    return f"{member.name} {symbol}", log, is_committed
 
 
 def log_frames(scene: Scene, with_rule: bool) -> list[LogFrame]:
@@ -74,38 +91,45 @@ def strip(scene: Scene) -> Figure:
         f"Without the rule {rule}": log_frames(scene, with_rule=False),
         f"With the rule {rule}": log_frames(scene, with_rule=True),
     }
-    parts, lines, top = list[str](), list[str](), 18
+    parts: list[str] = []
+    lines = []
+    top = 18
     for title, row in rows.items():
         parts.append(draw_text(LEFT, top, title, "strong"))
         lines.append(f"{title}:")
         for number, frame in enumerate(row, 1):
             parts += panel(frame, LEFT + (number - 1) * PANEL, top + 16, number)
-            description = ", ".join(
-                f"{name.strip()} {log or 'empty'}{' committed' if done else ''}"
-                for name, log, done in frame.rows
-            )
-            lines.append(f"  {number}. {description}")
+            lines.append(f"  {number}. {describe_frame(frame)}")
         top += 64 + ROW * len(row[0].rows)
     parts.append(draw_text(LEFT, top, LEGEND, "dim"))
-    top += 26
+    height = top + 16
     text = "\n".join([*lines, LEGEND])
     width = LEFT + PANEL * max(map(len, rows.values()))
-    return Figure(picture(width, top - 10, scene.claim, text, *parts), text)
+    return Figure(picture(width, height, scene.claim, text, *parts), text)
 
 
 def panel(frame: LogFrame, left: float, top: float, number: int) -> list[str]:
-    """One small picture; green entries are committed as far as their member knows."""
+    """Draw one panel. A log is green if its member knows that it is committed."""
     parts: list[str] = [draw_text(left, top + 10, f"{number}", "dim")]
     for index, (name, log, is_committed) in enumerate(frame.rows):
         middle = top + 34 + ROW * index
         style = "commit" if is_committed else "ink"
-        parts.append(draw_text(left, middle, name, "leader" if "◆" in name else "ink"))
-        parts.append(
-            element(
-                "rect", x=left + 46, y=middle - 11, width=74, height=22, rx=4, fill="none",
-                stroke="currentColor", stroke_width=2 if is_committed else 1,
-                class_=style if log else "rule",
-            )
-        )  # fmt: skip
+        name_style = "leader" if "◆" in name else "ink"
+        box_style = style if log else "rule"
+        stroke_width = 2 if is_committed else 1
+        box = element(
+            "rect",
+            x=left + 46,
+            y=middle - 11,
+            width=74,
+            height=22,
+            rx=4,
+            fill="none",
+            stroke="currentColor",
+            stroke_width=stroke_width,
+            class_=box_style,
+        )
+        parts.append(draw_text(left, middle, name, name_style))
+        parts.append(box)
         parts.append(draw_text(left + 83, middle, log, style, at="middle"))
     return parts

@@ -62,12 +62,12 @@ def saved_answers(lessons_dir: Path | None, id_: str) -> dict[int, str]:
         text = read_text(folder.path_of(lessons_dir, id_), "answer") if lessons_dir else ""
     except (OSError, UserError):
         return {}
-    return {
-        number: letter
-        for number in {int(label) for label, _ in answer_sheet.ANSWER.findall(text)}
-        for letter in ascii_uppercase
-        if answer_sheet.has_answer(text, number, letter)
-    }
+    answers = {}
+    for number in {int(label) for label, _ in answer_sheet.ANSWER.findall(text)}:
+        for letter in ascii_uppercase:
+            if answer_sheet.has_answer(text, number, letter):
+                answers[number] = letter
+    return answers
 
 
 def is_marimo() -> bool:
@@ -97,7 +97,8 @@ def save_and_grade(
     verdict = None
     note = ""
     if folder.is_untouched(lessons_dir, id_):
-        folder.write(path, folder.initial_text(id_) if is_blank else text)
+        contents = folder.initial_text(id_) if is_blank else text
+        folder.write(path, contents)
     elif has_code(path, text):
         pass
     elif is_blank or folder.checksum(text) == saved_checksum:

@@ -52,8 +52,9 @@ def section_entries(chapter: Chapter) -> Iterator[Entry]:
         if number == 0:
             body = f"{chapter.summary}\n\n{body}"
         if heading not in REPEATED_SECTIONS:
-            title = plain(heading) if number else chapter.title
-            name, messages = plain(heading), tuple(table_messages(body))
+            name = plain(heading)
+            title = name if number else chapter.title
+            messages = tuple(table_messages(body))
             yield Entry(
                 "section", name, title, plain(body), chapter.title, chapter.number, messages
             )

@@ -84,9 +84,22 @@ class Index:
 
     def search(self, query: str) -> list[Entry]:
         """Return the matching entries, best first."""
-        terms, typed = self.terms(query), self.typed_stems(query)
+        typed = self.typed_stems(query)
         if not typed:
             return []
+        scores = self._scores(query, typed)
+        best = max(scores, default=0)
+        cutoff = best * WEIGHTS["cutoff"]
+        for number, entry in enumerate(self.entries):
+            quote_length, _ = longest_quote(entry, typed)
+            if quote_length:
+                scores[number] = best + quote_length
+        ranked = sorted(range(len(scores)), key=lambda number: -round(scores[number] * 1e6))
+        return [self.entries[number] for number in ranked if scores[number] > cutoff]
+
+    def _scores(self, query: str, typed: list[str]) -> list[float]:
+        """Return each entry's score, which is 0 if it covers too little of the query."""
+        terms = self.terms(query)
         scores = [0.0] * len(self.entries)
         covered = [0.0] * len(self.entries)
         total = 0.0
@@ -109,13 +122,7 @@ class Index:
                 scores[number] *= KIND_WEIGHTS[entry.kind] * coverage
             else:
                 scores[number] = 0.0
-        best = max(scores, default=0)
-        cutoff = best * WEIGHTS["cutoff"]
-        for number, entry in enumerate(self.entries):
-            if length := longest_quote(entry, typed)[0]:
-                scores[number] = best + length
-        ranked = sorted(range(len(scores)), key=lambda number: -round(scores[number] * 1e6))
-        return [self.entries[number] for number in ranked if scores[number] > cutoff]
+        return scores
 
     def unknown_words(self, query: str) -> list[str]:
         """Return the words of a query that neither an entry nor a synonym accounts for."""
@@ -123,8 +130,8 @@ class Index:
         explained = stems(" ".join(synonym_phrases(typed)))
         unknown = (
             word
-            for word, found in zip(query_words(query), typed, strict=False)
-            if found not in self._vocabulary and found not in explained
+            for word, word_stem in zip(query_words(query), typed, strict=False)
+            if word_stem not in self._vocabulary and word_stem not in explained
         )
         return list(dict.fromkeys(unknown))
 
@@ -163,7 +170,9 @@ class Index:
 
         sentences = re.split(r"(?<=[.?!]) (?=[A-Z])|\n", entry.text)
         best = max(sentences, key=relevance) if entry.kind == "section" else entry.text
-        best = longest_quote(entry, self.typed_stems(query))[1] or best
+        _, explanation = longest_quote(entry, self.typed_stems(query))
+        if explanation:
+            best = explanation
         return best if len(best) <= width else best[: width - 1].rpartition(" ")[0] + "…"
 
 
@@ -176,7 +185,8 @@ def longest_quote(entry: Entry, typed: list[str]) -> tuple[int, str]:
     """Return the length and explanation of the longest message whose stems occur in order."""
     longest = 0, ""
     for message, explanation in entry.messages:
-        wanted, rest = stems(message), iter(typed)
+        wanted = stems(message)
+        rest = iter(typed)  # `in` consumes an iterator, so the stems must occur in order
         is_long = len(wanted) >= max(WEIGHTS["min_quote"], longest[0] + 1)
         if is_long and all(word in rest for word in wanted):
             longest = len(wanted), explanation

@@ -23,13 +23,15 @@ POLL_INTERVAL_S = 0.2
 
 def file_signature(path: Path) -> tuple[int, int]:
     """A value that changes whenever the file, or its recording, is saved."""
-    newest, size = 0, 0
+    newest = 0
+    size = 0
     for file in sorted(path.parent.glob(f"{path.stem}.*")):
         try:
             stat = file.stat()
-        except OSError:  # an editor puts a new file in the place of the old one
+        except OSError:  # an editor is replacing the file
             continue
-        newest, size = max(newest, stat.st_mtime_ns), size + stat.st_size
+        newest = max(newest, stat.st_mtime_ns)
+        size += stat.st_size
     return newest, size
 
 

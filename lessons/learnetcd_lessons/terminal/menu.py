@@ -17,6 +17,7 @@ from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
 from learnetcd_tui.guide import Guide, Lesson, SearchResult
 
+EXCERPT_CHARS = 90
 MAX_RESULTS = 20
 
 
@@ -37,14 +38,16 @@ def open_chapter(chapter: Chapter | None, heading: str = "") -> tuple[Session, G
 
 def search(query: str) -> list[SearchResult]:
     """The sections, scenes and terms that best match a query."""
-    index, results = course_index(), []
+    index = course_index()
+    results = []
     for entry in index.search(query)[:MAX_RESULTS]:
         if entry.kind == "scene":
             results.append(SearchResult(entry.name, entry.text))
         elif entry.kind == "glossary":
             results.append(SearchResult(f"glossary: {entry.name}", entry.text, term=entry.name))
         else:
-            chapter, text = chapter_by_number(entry.chapter), index.excerpt(entry, query, 90)
+            chapter = chapter_by_number(entry.chapter)
+            text = index.excerpt(entry, query, EXCERPT_CHARS)
             opener = partial(open_chapter, chapter, entry.name)
             section = Lesson(str(chapter.number), entry.title, text, opener)
             results.append(SearchResult(f"{chapter.number} {entry.title}", text, lesson=section))

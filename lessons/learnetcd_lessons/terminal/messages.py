@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import difflib
-from itertools import groupby, zip_longest
+from itertools import zip_longest
+from math import ceil
 from pathlib import Path
 from string import ascii_uppercase
 from textwrap import wrap
@@ -25,6 +26,7 @@ from learnetcd_lessons.checks.exercise import (
     MakeIt,
     OwnMember,
     Predict,
+    Quiz,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import claims, editor, lesson, v2_appendix, walk, worked
@@ -84,14 +86,15 @@ OUTPUT_UNAVAILABLE = (
 
 def format_overview(progress: Progress | None) -> str:
     """All chapters, with the learner's progress in each exercise."""
-    lines, here = [], progress.folder if progress else None
+    lines = []
+    lessons_dir = progress.folder if progress else None
     progress = progress or Progress(Path())
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
         for id_ in progress.visible_ids(chapter):
             state = progress.for_exercise(id_)
             columns = f"{progress_symbol(state)} {label_of(id_):<7} {exercise_kind(id_):<15}"
-            notes = optional_note(id_, here) + progress_note(state)
+            notes = optional_note(id_, lessons_dir) + progress_note(state)
             lines.append(f"    {columns} {title_of(id_)}{notes}")
     lines += [f"{v2_appendix.NAME}  {v2_appendix.TITLE}", f"    {v2_appendix.SUMMARY}"]
     return "\n".join(lines)
@@ -104,7 +107,7 @@ def format_compact_overview(progress: Progress | None) -> str:
         f"{progress_symbols(chapter, progress):<8}"
         for chapter in chapters()
     ]
-    rows = -(-len(cells) // 2)
+    rows = ceil(len(cells) / 2)
     lines = [
         " ".join(pair).rstrip() for pair in zip_longest(cells[:rows], cells[rows:], fillvalue="")
     ]
@@ -118,9 +121,20 @@ def format_compact_overview(progress: Progress | None) -> str:
 
 def format_ranges(numbers: list[int]) -> str:
     """Format ascending numbers compactly: `1 4 10-14`."""
-    runs = groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])
-    spans = ([str(number) for _, number in run] for _, run in runs)
-    return " ".join(f"{span[0]}-{span[-1]}" if len(span) > 2 else " ".join(span) for span in spans)
+    runs: list[list[int]] = []
+    for number in numbers:
+        if runs and number == runs[-1][-1] + 1:
+            runs[-1].append(number)
+        else:
+            runs.append([number])
+    return " ".join(map(format_consecutive, runs))
+
+
+def format_consecutive(numbers: list[int]) -> str:
+    """Format consecutive numbers, as a range if there are more than two."""
+    if len(numbers) > 2:
+        return f"{numbers[0]}-{numbers[-1]}"
+    return " ".join(map(str, numbers))
 
 
 def next_step_text(progress: Progress | None, first: int = 1) -> str:
@@ -133,7 +147,8 @@ def next_step_text(progress: Progress | None, first: int = 1) -> str:
     next_id = progress.next_id()
     if next_id is None:
         return "You have completed the course."
-    path, number = PATHS.get(progress.path), chapter_by_id(next_id).number
+    path = PATHS.get(progress.path)
+    number = chapter_by_id(next_id).number
     is_over = path is not None and next_id not in path.ids()
     done = f"You have completed the {progress.path} path. " if is_over else ""
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
@@ -180,7 +195,9 @@ def exercise_kind(id_: str) -> str:
 
 def progress_symbol(state: ExerciseProgress) -> str:
     """Return the symbol for an exercise that is done, skipped or open."""
-    return "x" if state.done else "-" if state.skipped else "."
+    if state.done:
+        return "x"
+    return "-" if state.skipped else "."
 
 
 def progress_note(state: ExerciseProgress) -> str:
@@ -195,8 +212,8 @@ def progress_note(state: ExerciseProgress) -> str:
 
 def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = None) -> str:
     """The result of a check."""
-    heading = f"{'Done' if verdict.passed else 'Not yet'}: {label_of(id_)} {title_of(id_)}"
-    heading += optional_note(id_, lessons_dir)
+    status = "Done" if verdict.passed else "Not yet"
+    heading = f"{status}: {label_of(id_)} {title_of(id_)}{optional_note(id_, lessons_dir)}"
     lines = [heading, wrap_feedback(verdict.sentence)]
     if verdict.printed.strip():
         lines += ["", "Output:", verdict.printed.rstrip()]
@@ -206,7 +223,7 @@ def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = 
 
 
 def solution_tip(id_: str) -> str:
-    """Where to go from here."""
+    """Suggest what to do after solving an exercise."""
     if id_.endswith("quiz") or isinstance(exercise_by_id(id_)[1], OwnMember):
         return ""
     chapter, exercise = exercise_by_id(id_)
@@ -233,13 +250,16 @@ def commands_text() -> str:
     for section, groups in sections.items():
         lines += ["", section]
         for title, forms in groups.items():
-            lines += ["", title, *(line for form in forms for line in format_definition(*form))]
+            lines += ["", title]
+            for example, meaning in forms:
+                lines += format_definition(example, meaning)
     return "\n".join(lines[1:])
 
 
 def format_definition(example: str, meaning: str) -> list[str]:
     """Format an example with its meaning in a second column."""
-    first, margin = f"  {example}  ".ljust(COLUMN), " " * COLUMN
+    first = f"  {example}  ".ljust(COLUMN)
+    margin = " " * COLUMN
     if len(first) > COLUMN:
         return [first.rstrip(), *format_definition("", meaning)]
     return wrap(meaning, WIDTH, initial_indent=first, subsequent_indent=margin)
@@ -297,7 +317,7 @@ def chapter_text(chapter: Chapter | None, progress: Progress | None) -> str:
 
 def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
     """Render one part, hiding code that solves an exercise until the exercise is done."""
-    here = progress.folder if progress else None
+    lessons_dir = progress.folder if progress else None
     match part:
         case lesson.Prose(text):
             return format_markdown(text)
@@ -307,8 +327,10 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return "    (The notebook draws these results here: learnetcd lab)"
         case lesson.Cell(code):
             return f"{indent(code)}\n\n{format_cell_output(outputs(chapter).get(part))}".rstrip()
+        case lesson.TerminalPart(_, text) if part.label:
+            return indent(f"[{part.label}]\n{text}")
         case lesson.TerminalPart(_, text):
-            return indent(f"[{part.label}]\n{text}" if part.label else text)
+            return indent(text)
         case lesson.EditorPart():
             return format_markdown(editor.edits_list())
         case lesson.FormPart(name):
@@ -319,34 +341,39 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
                 return f"    {hidden_code_placeholder(chapter, exercise, symbol)}"
             return f"{symbol}\n\n{indent(lesson.source_text(symbol))}"
         case lesson.ScenePart(scene):
-            return scene_text(
-                chapter.scene(scene).summary, open_scene_command(chapter, scene, here)
-            )
+            command = open_scene_command(chapter, scene, lessons_dir)
+            return scene_text(chapter.scene(scene).summary, command)
         case lesson.StatementPart(text, scene):
-            return f"{wrap_prose(f'- {text}')}\n    {open_scene_command(chapter, scene, here)}"
+            item = wrap_prose(f"- {text}")
+            return f"{item}\n    {open_scene_command(chapter, scene, lessons_dir)}"
         case lesson.QuizPart(name):
-            quiz = chapter.quiz(name)
-            lettered = zip(ascii_uppercase, shuffled_options(quiz), strict=False)
-            options = "\n".join(f"- {letter}: {option.text}" for letter, option in lettered)
-            number = chapter.quizzes.index(quiz) + 1
-            how = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
-            return format_aside(f"Quiz: {quiz.question}\n\n{options}\n\n{how}")
+            return quiz_text(chapter, chapter.quiz(name))
         case lesson.WalkPart():
             return f"    Watch it: {walk.COMMAND}\n\n{walk_text()}"
         case lesson.WorkedPart(name):
             warning = wrap_prose(f"{worked.warning(chapter, name)} To read it anyway, run:")
             return f"{warning}\n\n    {worked.command(chapter, name)}"
         case lesson.ExercisePart(name):
-            return exercise_text(chapter, chapter.exercise(name), here)
+            return exercise_text(chapter, chapter.exercise(name), lessons_dir)
+
+
+def quiz_text(chapter: Chapter, quiz: Quiz) -> str:
+    """Render a quiz's question and options, and how to answer it."""
+    lettered = zip(ascii_uppercase, shuffled_options(quiz), strict=False)
+    options = "\n".join(f"- {letter}: {option.text}" for letter, option in lettered)
+    number = chapter.quizzes.index(quiz) + 1
+    instructions = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
+    return format_aside(f"Quiz: {quiz.question}\n\n{options}\n\n{instructions}")
 
 
 def exercise_text(chapter: Chapter, exercise: Exercise, lessons_dir: Path | None) -> str:
     """Render an exercise's task, and how to check it."""
-    label, file = chapter.label_of(exercise), relative_path(lessons_dir, chapter, exercise)
+    label = chapter.label_of(exercise)
+    file = relative_path(lessons_dir, chapter, exercise)
     title = exercise.title + optional_note(chapter.id_of(exercise), lessons_dir)
     task = lesson.format_for_terminal(exercise.task.strip(), WIDTH - 4)
-    how = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
-    return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{how}")
+    instructions = f"Edit {file}, then run:\n    learnetcd lesson check {label}"
+    return format_aside(f"Exercise {label}: {title}\n\n{task}\n\n{instructions}")
 
 
 def relative_path(lessons_dir: Path | None, chapter: Chapter, exercise: Exercise) -> str:
@@ -386,12 +413,13 @@ def scene_text(claim: str, command: str) -> str:
 
 def appendix_text() -> str:
     """Render the appendix of common claims as plain text."""
-    texts = [
-        scene_text(load_scene(part.scene).claim, f"learnetcd tui --scene {part.scene}")
-        if isinstance(part, lesson.ScenePart)
-        else part_text(chapters()[0], part, None)
-        for part in claims.parts()
-    ]
+    texts = []
+    for part in claims.parts():
+        if isinstance(part, lesson.ScenePart):
+            command = f"learnetcd tui --scene {part.scene}"
+            texts.append(scene_text(load_scene(part.scene).claim, command))
+        else:
+            texts.append(part_text(chapters()[0], part, None))
     return "\n\n".join(texts)
 
 

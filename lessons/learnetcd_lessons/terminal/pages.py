@@ -58,8 +58,10 @@ def guide(chapter: Chapter, here: Path | None) -> Guide:
 
 def appendix_guide(here: Path | None) -> Guide:
     """The pages of the appendix on the v2 API."""
-    sections = (pages(each, WorkSaver(each, here), parts) for each, parts in v2_appendix.sections())
-    return Guide([page for section in sections for page in section])
+    all_pages: list[Page] = []
+    for chapter, parts in v2_appendix.sections():
+        all_pages += pages(chapter, WorkSaver(chapter, here), parts)
+    return Guide(all_pages)
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,8 +118,9 @@ def correct_letter(id_: str, number: int) -> str:
     """Return the correct answer to a question of a sheet."""
     if id_.endswith(QUIZ):
         quiz = chapter_by_id(id_).quizzes[number - 1]
-        return ascii_uppercase[answer_sheet.right_option(quiz)[0]]
-    exercise = exercise_by_id(id_)[1]
+        index, _ = answer_sheet.right_option(quiz)
+        return ascii_uppercase[index]
+    _, exercise = exercise_by_id(id_)
     assert isinstance(exercise, Predict), f"{id_} has no sheet"
     return ascii_uppercase[answer_sheet.correct_index(exercise.rounds[number - 1])]
 
@@ -141,23 +144,23 @@ def pages(
     chapter: Chapter, notebook: WorkSaver, parts: Iterable[lesson.Part] = ()
 ) -> Iterator[Page]:
     """Split the text into pages at each section and at each part that opens a cluster."""
-    title, texts = chapter.title, list[str]()
+    title = chapter.title
+    texts: list[str] = []
     progress = None if notebook.lessons_dir is None else Progress.read(notebook.lessons_dir)
     for part in parts or chapter.parts():
         match part:
             case lesson.Prose(text):
                 for paragraph in lesson.format_for_terminal(text).split("\n\n"):
-                    if not paragraph.startswith("#"):
+                    if paragraph.startswith("#"):
+                        yield from text_page(title, texts)
+                        title = paragraph.lstrip("# ")
+                        texts = []
+                    else:
                         texts.append(paragraph)
-                        continue
-                    if texts:
-                        yield Page(title, "\n\n".join(texts))
-                    title, texts = paragraph.lstrip("# "), []
             case lesson.ScenePart(name):
                 scene = chapter.scene(name)
-                texts.append(
-                    REPAIR_IT if scene.incident else f"{scene.claim} Press → to step through it."
-                )
+                instructions = REPAIR_IT if scene.incident else scene.claim + STEP_HINT
+                texts.append(instructions)
                 yield Page(title, "\n\n".join(texts), open_session=partial(played, scene))
                 texts = []
             case lesson.WalkPart():
@@ -165,11 +168,11 @@ def pages(
                 yield Page(title, "\n\n".join(texts), command=walk.COMMAND)
                 texts = []
             case lesson.QuizPart(name):
-                yield from [Page(title, "\n\n".join(texts))] if texts else []
+                yield from text_page(title, texts)
                 yield quiz_page(chapter, chapter.quiz(name), notebook)
                 texts = []
             case lesson.ExercisePart(name):
-                yield from [Page(title, "\n\n".join(texts))] if texts else []
+                yield from text_page(title, texts)
                 yield from exercise_pages(chapter, chapter.exercise(name), notebook)
                 texts = []
             case lesson.StatementPart(text, name):
@@ -179,6 +182,11 @@ def pages(
                 texts = []
             case _:
                 texts.append(part_text(chapter, part, progress))
+    yield from text_page(title, texts)
+
+
+def text_page(title: str, texts: list[str]) -> Iterator[Page]:
+    """Yield a page with these paragraphs, if there are any."""
     if texts:
         yield Page(title, "\n\n".join(texts))
 
@@ -201,7 +209,8 @@ def open_stub(chapter: Chapter, exercise: MakeIt | BreakIt) -> Session:
 def open_exercise_session(exercise: MakeIt | BreakIt, saver: WorkSaver) -> Session:
     """Open an exercise's cluster with its goal, which saves the run as soon as it is reached."""
     session = open_stub(saver.chapter, exercise)
-    history, heading = session.history, f"Exercise {saver.chapter.label_of(exercise)}"
+    history = session.history
+    heading = f"Exercise {saver.chapter.label_of(exercise)}"
     history.origin = replace(history.origin, heading=heading)  # the goal has the title
     add_goal(session, saver.chapter, exercise, saver)
     return session
@@ -274,7 +283,8 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: WorkSaver) -> Page:
 
 def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: WorkSaver) -> Iterator[Page]:
     """A page for each question of a `Predict`, one for any other exercise."""
-    id_, label = chapter.id_of(exercise), chapter.label_of(exercise)
+    id_ = chapter.id_of(exercise)
+    label = chapter.label_of(exercise)
     title = f"{label} {exercise.title}{optional_note(id_, notebook.lessons_dir)}"
     task = lesson.format_for_terminal(exercise.task.strip())
     match exercise:
@@ -305,7 +315,10 @@ def make_run_grader(
         if session.view().scene != exercise.name:  # the learner has opened another run
             return ""
         with session.lock:
-            goal = (session.history.check_goal or add_goal(session, chapter, exercise, notebook))()
+            check_goal = session.history.check_goal
+            if check_goal is None:
+                check_goal = add_goal(session, chapter, exercise, notebook)
+            goal = check_goal()
         return f"{goal.note} Press PgDn for the next page." if goal.is_reached else goal.note
 
     return grade_session
@@ -313,23 +326,25 @@ def make_run_grader(
 
 def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> Page:
     """Return a page with a question about a run, which can be stepped through once answered."""
-    options, scene = one.options, answer_sheet.question_to_scene(one)
-    given: list[int] = []
+    options = one.options
+    scene = answer_sheet.question_to_scene(one)
+    selected: int | None = None
 
     def on_answer(typed: str) -> AnswerResult:
+        nonlocal selected
         index = option_index(typed, len(options))
         if index is None:
             return invalid_option_reply(len(options))
-        given[:] = [index]
+        selected = index
         warning = notebook.save_answer(id_, number, ascii_uppercase[index])
         message = f"You chose: {options[index].text}. Press → to step through the run."
         return with_note(message, warning), played(scene)
 
     def explain_at_end(session: Session) -> str:
         view = session.view()
-        if not given or view.scene != "question" or view.step < view.length:
+        if selected is None or view.scene != "question" or view.step < view.length:
             return ""
-        return explanations.prediction_feedback(one, given[0], answer_sheet.correct_index(one))
+        return explanations.prediction_feedback(one, selected, answer_sheet.correct_index(one))
 
     texts = tuple(option.text for option in options)
     text = f"{one.question}\n\n{summarize_commands(scene)}\n\n{options_text(texts)}"

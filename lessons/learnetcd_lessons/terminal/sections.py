@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -13,7 +14,7 @@ from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.search.entries import plain, split_sections
 from learnetcd_lessons.terminal.pages import appendix_guide, guide, played
-from learnetcd_tui.guide import Guide
+from learnetcd_tui.guide import Guide, Page
 
 V2_SCENE = "ttl"
 """The scene on which the appendix opens."""
@@ -40,17 +41,20 @@ def find_section(chapter: Chapter | None, typed: str) -> tuple[Chapter | None, s
     """
     if not typed:
         return chapter, ""
-    own, moved = headings(chapter), headings_in(chapter.appendix_text()) if chapter else []
+    own = headings(chapter)
+    moved = headings_in(chapter.appendix_text()) if chapter else []
     matches = [heading for heading in (*own, *moved) if typed.casefold() in heading.casefold()]
     if not matches and re.search("(?i)optional|v2", typed):  # as they were called in the chapters
         matches = moved[:1]
     if not matches:
-        raise UserError(
-            f"{f'Chapter {chapter.number}' if chapter else 'The appendix'} has no section "
-            f"{typed!r}. Its sections are: {'; '.join(own[1:])}."
-        )
-    heading = min(matches, key=lambda heading: heading.casefold() != typed.casefold())
-    return chapter if heading in own else None, heading
+        place = f"Chapter {chapter.number}" if chapter else "The appendix"
+        sections = "; ".join(own[1:])
+        raise UserError(f"{place} has no section {typed!r}. Its sections are: {sections}.")
+    exact = [heading for heading in matches if heading.casefold() == typed.casefold()]
+    heading = exact[0] if exact else matches[0]
+    if heading in own:
+        return chapter, heading
+    return None, heading
 
 
 def section_text(chapter_text: str, heading: str) -> str:
@@ -63,12 +67,9 @@ def open_section(
     chapter: Chapter | None, heading: str, lessons_dir: Path | None
 ) -> tuple[Session, Guide]:
     """Return a chapter's pages, open at a heading, and the cluster that belongs next to them."""
-    pages = (guide(chapter, lessons_dir) if chapter else appendix_guide(lessons_dir)).pages
-    known = headings(chapter)
-    titles = [plain(page.title) for page in pages]
-    # A section that consists only of exercises has no page with its title.
-    earlier = known[: known.index(heading) + 1] if heading else []
-    position = next((titles.index(name) for name in reversed(earlier) if name in titles), 0)
+    whole_guide = guide(chapter, lessons_dir) if chapter else appendix_guide(lessons_dir)
+    pages = whole_guide.pages
+    position = find_page(pages, headings(chapter), heading)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
     if position and not (pages[position].open_session or pages[position].command):
         page = replace(pages[position], text=f"{OTHER_SCENE}\n\n{pages[position].text}")
@@ -77,3 +78,17 @@ def open_section(
         return openers[-1](), Guide(pages, position)
     scene = chapter.scene(chapter.referenced_scenes()[0]) if chapter else load_scene(V2_SCENE)
     return played(scene), Guide(pages, position)
+
+
+def find_page(pages: Sequence[Page], all_headings: list[str], heading: str) -> int:
+    """Return the position of a section's first page, or 0 without a heading.
+
+    A section that consists only of exercises has no page with its title, so an earlier one is used.
+    """
+    if not heading:
+        return 0
+    titles = [plain(page.title) for page in pages]
+    for candidate in reversed(all_headings[: all_headings.index(heading) + 1]):
+        if candidate in titles:
+            return titles.index(candidate)
+    return 0

@@ -40,7 +40,7 @@ def _wrap_paragraph(row: str, width: int) -> str:
     if VERBATIM.match(row):
         return row
     item = ITEM.match(row)
-    margin = " " * (item.end() if item else 0)
+    margin = " " * item.end() if item else ""
     return textwrap.fill(
         row, width, subsequent_indent=margin, break_long_words=False, break_on_hyphens=False
     )
