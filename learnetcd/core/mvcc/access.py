@@ -15,7 +15,7 @@ only by the member that serves them. A server makes further checks before it pro
 
 Source: etcd 3.4 etcdserver/apply_auth.go; auth/store.go, isOpPermitted and IsAdminPermitted.
 
-Differs: these checks remain in force while an alarm is active. In that case, etcd 3.4.23 members
+Differs: permissions remain in force while an alarm is active. In that case, etcd 3.4.23 members
 let any client do anything until they are restarted.
 """
 

@@ -15,9 +15,9 @@ transaction that writes, and with them any errors they would cause:
     txn: put x, read y at revision 1,000,000     fails at the member that a client asked
                                                  and writes x at all the others
 
-Differs: here a read at an unavailable revision never prevents the writes, which matches the
-majority of etcd members. The error affects only the response. To make this rare, a member checks
-the reads before it proposes the transaction (`Mvcc.check_txn`).
+Differs: in a transaction, a read at an unavailable revision never prevents the writes. In etcd, it
+does on the one member that the client asked. Here, the error affects only the response. To make it
+rare, a member checks the reads before it proposes the transaction (`Mvcc.check_txn`).
 
 Source: etcd 3.4 etcdserver/apply.go, Txn, compareToPath, checkRequests, removeNeedlessRangeReqs.
 """

@@ -117,8 +117,8 @@ class Config:
     """A compaction keeps the deletes at its own revision, for watchers that start there. Otherwise
     they miss those deletes, as in etcd before 3.4.34.
 
-    Differs: a server keeps them. A simulated cluster does so only with `knob keep_tombstones on`,
-    so that existing recordings replay unchanged.
+    Differs: a server's compaction keeps the deletes at its revision, unlike etcd before 3.4.34. A
+    simulated cluster needs `knob keep_tombstones on`, so that old recordings replay unchanged.
     """
     count_nested_puts: bool = False
     """The quota also covers puts in nested transactions, as it has since etcd 3.5.33."""

@@ -37,8 +37,8 @@ applied both, so {3} is a quorum, while {1 2} is one for members that have appli
 Left out: preventing that last case. This module sees one configuration and one change; the leader
 admits only one change at a time into the log.
 
-Differs: in Raft §6 and Thesis §4.1, a configuration takes effect as soon as it is in the log. As in
-etcd, ours takes effect when its entry is applied, so truncating the log never has to undo one.
+As in etcd, a configuration takes effect when its entry is applied, so truncating the log never has
+to undo one. `membership` describes how that differs from Raft §6 and Thesis §4.1.
 """
 
 from collections.abc import Callable, Iterable

@@ -22,7 +22,7 @@ encoded even if it is 0.
 skipped, fields may come in any order, the last occurrence of a field wins, and an unknown enum
 value is kept as a number. Only input that cannot be parsed at all raises `MalformedMessageError`.
 
-Differs: if a field that holds a message occurs twice, the last occurrence wins here too. etcd would
+Differs: if a protobuf field that holds a message occurs twice, the last occurrence wins. etcd would
 merge the two, but clients never send both.
 
 Source: the Protocol Buffers encoding guide; etcd 3.4 etcdserverpb/rpc.pb.go.

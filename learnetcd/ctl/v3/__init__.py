@@ -11,8 +11,7 @@ handling and endpoint failover. One call that the gateway lacks uses gRPC direct
 
 Source: etcd 3.4 etcdctl/ctlv3.
 
-Differs: after an invalid flag, `ctl` points to the help, whereas etcdctl prints all of it. A flag
-takes precedence over its environment variable; etcdctl rejects the combination.
+Differs: after an invalid flag, `ctl` points to the help, whereas etcdctl prints all of it.
 
 | topic | modules, in reading order |
 |---|---|

@@ -2,7 +2,7 @@
 
 As in etcd 3.7, a client may ask before it has logged in.
 
-Differs: the response comes from a linearizable read. etcd puts the request in the log, but a 3.4
+Differs: AuthStatus is served by a linearizable read. etcd puts the request in the log, but a 3.4
 member of the same cluster could not apply that entry.
 
 Source: etcd 3.7 server/etcdserver/v3_server.go.

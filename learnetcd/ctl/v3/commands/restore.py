@@ -90,8 +90,10 @@ def _target_folder(call: Call) -> str:
 def plan_restore(call: Call, *, is_lenient: bool = True) -> RestorePlan:
     """Check the flags and the snapshot.
 
-    Differs: if `is_lenient`, the default list has this member's name, and its URL is the default
-    for `--initial-advertise-peer-urls`. etcd's defaults do not depend on the other flags.
+    Without `is_lenient`, the defaults are etcd's.
+
+    Differs: in `snapshot restore`, the default `--initial-cluster` has this member's name, and its
+    URL is the default for `--initial-advertise-peer-urls`. etcd's defaults ignore the other flags.
     """
     name = call.text("name") or v2_restore.NAME
     token = call.text("initial-cluster-token") or v2_restore.TOKEN
