@@ -39,12 +39,12 @@ def _plan_submit(match: re.Match[str], request: Request) -> Plan:
 
 
 def _make_write_parser(method: Method) -> Reader:
-    return lambda match: _plan_submit(
-        match,
-        KeyRequest(
-            method, _path(match), parse_value(match["value"] or ""), **_parse_options(match)
-        ),
-    )
+    def parse_write(match: re.Match[str]) -> Plan:
+        value = parse_value(match["value"] or "")
+        request = KeyRequest(method, _path(match), value, **_parse_options(match))
+        return _plan_submit(match, request)
+
+    return parse_write
 
 
 def _parse_delete(match: re.Match[str]) -> Plan:
@@ -71,8 +71,10 @@ def split_options(options: str) -> list[str]:
         if name in seen:
             raise UserError(f"The option {name} is given twice. Remove one of them.")
         seen.add(name)
-        if name in ("ttl", "prev_index", "since"):
-            (limits.TTL if name == "ttl" else limits.NUMBER).parse(value)
+        if name == "ttl":
+            limits.TTL.parse(value)
+        elif name in ("prev_index", "since"):
+            limits.NUMBER.parse(value)
     return options.split()
 
 
@@ -126,8 +128,13 @@ def parse_change(text: str) -> ConfigChange:
     transition = Transition.JOINT_EXPLICIT if text.endswith(" joint") else Transition.AUTO
     changes = []
     for symbol, member, learner in re.findall(r"([+-])S(\d)( learner)?", text):
-        kind = ChangeKind.ADD_LEARNER if learner else ChangeKind.ADD_VOTER
-        changes.append(Change(kind if symbol == "+" else ChangeKind.REMOVE, int(member)))
+        if symbol == "-":
+            kind = ChangeKind.REMOVE
+        elif learner:
+            kind = ChangeKind.ADD_LEARNER
+        else:
+            kind = ChangeKind.ADD_VOTER
+        changes.append(Change(kind, int(member)))
     return ConfigChange(tuple(changes), transition)
 
 

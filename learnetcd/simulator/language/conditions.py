@@ -77,7 +77,8 @@ class _Healthy:
 
 
 def _parse_role_condition(match: re.Match[str]) -> Predicate:
-    member, role = _matched_member(match), match["role"].lower()
+    member = _matched_member(match)
+    role = match["role"].lower()
     return lambda world: queries.role_name(world, member) == role
 
 
@@ -90,12 +91,13 @@ def _parse_threshold_condition(
         member = _matched_member(match)
         return lambda world: measure(world, member) >= threshold
     if match["all"]:
-        return lambda world: all(measure(world, m) >= threshold for m in world.member_ids)
-    return lambda world: any(measure(world, m) >= threshold for m in world.member_ids)
+        return lambda world: all(measure(world, member) >= threshold for member in world.member_ids)
+    return lambda world: any(measure(world, member) >= threshold for member in world.member_ids)
 
 
 def _parse_applied_condition(match: re.Match[str]) -> Predicate:
-    member, key, value = _matched_member(match), match["key"], match["value"]
+    member = _matched_member(match)
+    key, value = match.group("key", "value")
     api = (match["api"] or "").lower()
     return lambda world: queries.value_at(world, member, key, api) == value
 
@@ -111,10 +113,13 @@ def _parse_response_condition(match: re.Match[str]) -> Predicate:
 
 
 def _parse_outcome_condition(match: re.Match[str]) -> Predicate:
-    client, line = limits.NUMBER.parse(match["number"]), f"c{match['number']} {match['state']}"
+    client = limits.NUMBER.parse(match["number"])
+    line = f"c{match['number']} {match['state']}"
 
     def holds(world: World) -> bool:
-        spellings = result_spellings(world.clients[client]) if client in world.clients else ()
+        if client not in world.clients:
+            return False
+        spellings = result_spellings(world.clients[client])
         return any(f"{text} ".startswith(f"{line} ") for text in spellings)
 
     return holds
@@ -122,32 +127,37 @@ def _parse_outcome_condition(match: re.Match[str]) -> Predicate:
 
 def _parse_request_condition(match: re.Match[str]) -> Predicate:
     """Count the requests whose text and result contain some words, in the same order."""
-    times, patterns = limits.NUMBER.parse(match["times"] or 1), match["words"].split()
+    times = limits.NUMBER.parse(match["times"] or 1)
+    patterns = match["words"].split()
 
     def has_words(text: str) -> bool:
+        # The patterns share one iterator, so each resumes where the previous one matched.
         words = (word.strip("(),:") for word in text.split())
         return all(any(fnmatchcase(word, pattern) for word in words) for pattern in patterns)
 
     def holds(world: World) -> bool:
         records = world.clients.latest(len(world.clients))
-        return sum(any(map(has_words, request_spellings(record))) for record in records) >= times
+        matches = sum(any(map(has_words, request_spellings(record))) for record in records)
+        return matches >= times
 
     return holds
 
 
 def _parse_notified_condition(match: re.Match[str]) -> Predicate:
-    client, times = limits.NUMBER.parse(match["number"]), limits.NUMBER.parse(match["times"] or 1)
+    client = limits.NUMBER.parse(match["number"])
+    times = limits.NUMBER.parse(match["times"] or 1)
     return lambda world: queries.notification_count(world, client) >= times
 
 
 def _parse_latency_condition(match: re.Match[str]) -> Predicate:
     limit_ms = limits.milliseconds(match["amount"], match["unit"], limits.CLOCK)
     span_ms = max(limit_ms, health.RECENT_MS)
-    return _Healthy(
-        lambda world: health.check_latency(
-            world, limit_ms, 0 if match["every"] else world.now - span_ms
-        )
-    )
+
+    def check(world: World) -> Problem | None:
+        since_ms = 0 if match["every"] else world.now - span_ms
+        return health.check_latency(world, limit_ms, since_ms)
+
+    return _Healthy(check)
 
 
 def _fixed_form(words: str, meaning: str, test: Predicate, pattern: str = "") -> ConditionForm:
@@ -304,7 +314,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
 
 
 def why_not(text: str, world: World) -> Problem | None:
-    """What is wrong according to the health conditions among those that `and` joins, if any."""
+    """Return the first problem reported by a health condition in `A and B and ...`, if any."""
     for part in text.split(" and "):
         for form in HEALTH_FORMS:
             match = re.fullmatch(form.pattern, part, re.IGNORECASE)
@@ -369,13 +379,17 @@ class _ConditionParser:
         tests = [self.parse_and(depth)]
         while self.accept("or"):
             tests.append(self.parse_and(depth))
-        return tests[0] if len(tests) == 1 else lambda world: any(test(world) for test in tests)
+        if len(tests) == 1:
+            return tests[0]
+        return lambda world: any(test(world) for test in tests)
 
     def parse_and(self, depth: int) -> Predicate:
         tests = [self.parse_unary(depth)]
         while self.accept("and"):
             tests.append(self.parse_unary(depth))
-        return tests[0] if len(tests) == 1 else lambda world: all(test(world) for test in tests)
+        if len(tests) == 1:
+            return tests[0]
+        return lambda world: all(test(world) for test in tests)
 
     def parse_unary(self, depth: int) -> Predicate:
         if depth > MAX_NESTING:
@@ -412,8 +426,12 @@ class _ConditionParser:
         """The text up to the next operator that is outside all brackets and strings."""
         depth = 0
         for match in BOUNDARY.finditer(self.rest):
-            depth += (match[0] in ("(", "[")) - (match[0] in (")", "]"))
-            if depth < 0 or (depth == 0 and match[0].isalpha()):
+            token = match[0]
+            if token in ("(", "["):
+                depth += 1
+            elif token in (")", "]"):
+                depth -= 1
+            if depth < 0 or (depth == 0 and token.isalpha()):
                 return self.rest[: match.start()]
         return self.rest
 
@@ -432,12 +450,12 @@ class _ConditionParser:
             if not expression.is_trivial:
                 self.rest = self.rest[len(operand) :]
                 return _as_predicate(expression)
+        message = f"{phrase!r} is not a valid condition"
         if corrected := find_correction(phrase, GRAMMAR):
-            raise UserError(f"{phrase!r} is not a valid condition. Did you mean {corrected!r}?")
-        fault = describe_wrong_word(phrase, GRAMMAR)
-        raise UserError(
-            f"{phrase!r} is not a valid condition{': ' if fault else ''}{fault}. {examples()}"
-        )
+            raise UserError(f"{message}. Did you mean {corrected!r}?")
+        if fault := describe_wrong_word(phrase, GRAMMAR):
+            message += f": {fault}"
+        raise UserError(f"{message}. {examples()}")
 
     def check_member(self, match: re.Match[str]) -> None:
         """Reject a condition on a nonexistent member, which could never become true."""
@@ -457,7 +475,10 @@ def is_group(operand: str) -> bool:
     """Whether the first parenthesis encloses all of it, unlike in `(S1.term + 1) * 2 > 3`."""
     depth = 0
     for match in BOUNDARY.finditer(operand):
-        depth += (match[0] == "(") - (match[0] == ")")
+        if match[0] == "(":
+            depth += 1
+        elif match[0] == ")":
+            depth -= 1
         if depth == 0:
             return not operand[match.end() :].strip()
     return True

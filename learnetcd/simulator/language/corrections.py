@@ -14,6 +14,7 @@ import re
 import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from difflib import get_close_matches
+from itertools import islice
 from typing import NamedTuple
 
 from learnetcd.errors import suggest_examples
@@ -87,48 +88,68 @@ def explain(line: str, grammar: Grammar) -> str:
     """What follows "LINE is not valid": the wrong word, and a correction or examples."""
     if corrected := find_correction(line, grammar):
         return f": {describe_difference(line, corrected)}. Did you mean {corrected!r}?"
-    fault = describe_wrong_word(line, grammar) or describe_wrong_word(
-        re.sub(r"\bs(?=\d)", "S", line), grammar
-    )
+    fault = _describe_fault(line, grammar)
+    examples = suggest_examples(line, grammar.examples)
+    return f": {fault}. {examples}" if fault else f". {examples}"
+
+
+def _describe_fault(line: str, grammar: Grammar) -> str:
+    with_capital_members = re.sub(r"\bs(?=\d)", "S", line)
+    for spelling in (line, with_capital_members):
+        if fault := describe_wrong_word(spelling, grammar):
+            return fault
     first = line.partition(" ")[0]
     if first != line and not any(example.split()[0] == first for example in grammar.examples):
-        fault = fault or f"unknown word {first!r}"
-    return f"{': ' if fault else ''}{fault}. {suggest_examples(line, grammar.examples)}"
+        return f"unknown word {first!r}"
+    return ""
 
 
 def find_correction(line: str, grammar: Grammar) -> str:
     """The accepted line that is the fewest edits away; empty if there is none."""
-    seen, level = {line}, [line] if len(line.split()) <= MAX_WORDS else []
-    for _ in range(MAX_EDITS):
-        previous, level = level, []
-        for candidate in (
-            edited for text in previous for edited in generate_single_edits(text, grammar.keywords)
-        ):
-            if len(seen) > MAX_CANDIDATES:
-                return ""
-            if candidate not in seen:
-                if grammar.accepts(candidate):
-                    return candidate
-                seen.add(candidate)
-                level.append(candidate)
+    if len(line.split()) > MAX_WORDS:
+        return ""
+    for candidate in islice(_generate_edits(line, grammar.keywords), MAX_CANDIDATES):
+        if grammar.accepts(candidate):
+            return candidate
     return ""
+
+
+def _generate_edits(line: str, keywords: Sequence[str]) -> Iterator[str]:
+    """The distinct lines within `MAX_EDITS` of this one, in breadth-first order."""
+    seen = {line}
+    level = [line]
+    for _ in range(MAX_EDITS):
+        next_level = []
+        for text in level:
+            for candidate in generate_single_edits(text, keywords):
+                if candidate not in seen:
+                    seen.add(candidate)
+                    next_level.append(candidate)
+                    yield candidate
+        level = next_level
 
 
 def generate_single_edits(line: str, keywords: Sequence[str]) -> Iterator[str]:
     """The lines that differ from this one by one slip."""
     yield unicodedata.normalize("NFKC", line)
     for match in re.finditer(r"[^\W\d][\w-]+|(?<=\d )S$", line):
-        word = match[0].lower()
-        if match[0] not in keywords or word in SYNONYMS:
-            near = get_close_matches(
-                word, [keyword for keyword in keywords if len(keyword) > 2], 2, 0.65
-            )
-            for spelling in [SYNONYMS[word]] if word in SYNONYMS else [word, *near]:
-                yield line[: match.start()] + spelling + line[match.end() :]
+        for spelling in _respell(match[0], keywords):
+            yield line[: match.start()] + spelling + line[match.end() :]
     for pattern, replacement in EDITS:
         for match in re.finditer(pattern, line):
             new = replacement(match) if callable(replacement) else match.expand(replacement)
             yield line[: match.start()] + new + line[match.end() :]
+
+
+def _respell(word: str, keywords: Sequence[str]) -> list[str]:
+    """The words that the user may have meant instead of this one."""
+    lowercase = word.lower()
+    if lowercase in SYNONYMS:
+        return [SYNONYMS[lowercase]]
+    if word in keywords:
+        return []
+    long_keywords = [keyword for keyword in keywords if len(keyword) > 2]
+    return [lowercase, *get_close_matches(lowercase, long_keywords, n=2, cutoff=0.65)]
 
 
 def describe_difference(line: str, corrected: str) -> str:
@@ -157,15 +178,19 @@ def describe_wrong_word(line: str, grammar: Grammar) -> str:
         return " or ".join(kinds[:1] + [repr(word) for word in grammar.keywords if fits(word)])
 
     positions = range(min(len(words), MAX_WORDS), 0, -1)
-    for position in (position for position in positions if position < len(words)):
-        before = " ".join([*words[:position], ""])
-        name, colon, value = words[position].rpartition(":")
-        if colon and (expected := describe_expected(before + name + colon, words[position + 1 :])):
-            return f"found {quote(value)} after {name + colon!r}, expected {expected}"
-        if expected := describe_expected(before, words[position + 1 :]):
-            return f"found {quote(words[position])}, expected {expected}"
     for position in positions:
-        if expected := describe_expected(" ".join([*words[:position], ""]), words[position:]):
+        if position == len(words):
+            continue
+        before = " ".join(words[:position]) + " "
+        word, *after = words[position:]
+        name, colon, value = word.rpartition(":")
+        if colon and (expected := describe_expected(before + name + colon, after)):
+            return f"found {quote(value)} after {name + colon!r}, expected {expected}"
+        if expected := describe_expected(before, after):
+            return f"found {quote(word)}, expected {expected}"
+    for position in positions:
+        before = " ".join(words[:position]) + " "
+        if expected := describe_expected(before, words[position:]):
             return f"expected {expected} after {words[position - 1]!r}"
     for position in positions:
         if grammar.accepts(" ".join(words[:position])):
@@ -174,7 +199,9 @@ def describe_wrong_word(line: str, grammar: Grammar) -> str:
 
 
 def quote(text: str) -> str:
-    """The text in quotes. A character outside ASCII is named, since it may look like one inside."""
-    foreign = next((character for character in text if not character.isascii()), "")
-    name = foreign and unicodedata.name(foreign, "").lower()
-    return f"{text!r} (with a {name})" if name else repr(text)
+    """Quote the text, naming its first non-ASCII character, which may look like an ASCII one."""
+    for character in text:
+        if not character.isascii():
+            name = unicodedata.name(character, "").lower()
+            return f"{text!r} (with a {name})" if name else repr(text)
+    return repr(text)

@@ -41,7 +41,7 @@ from __future__ import annotations
 import ast
 import operator
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Container, Mapping
 from itertools import pairwise
 from typing import Any
 
@@ -109,7 +109,14 @@ def _proxy_or_none(world: World, member: int) -> MemberProxy | None:
 def _number_at(path: str) -> Callable[[MemberProxy], int]:
     """A field that is a number in the member's memory; 0 for a member that is down."""
     get = operator.attrgetter(path)
-    return lambda proxy: get(proxy.world.member(proxy.id)) if proxy.world.alive(proxy.id) else 0
+
+    def number(proxy: MemberProxy) -> int:
+        if not proxy.world.alive(proxy.id):
+            return 0
+        value: int = get(proxy.world.member(proxy.id))
+        return value
+
+    return number
 
 
 def _member_at(path: str) -> Callable[[MemberProxy], MemberProxy | None]:
@@ -131,18 +138,31 @@ def _database_bytes(proxy: MemberProxy) -> int:
 
 
 def _used_bytes(proxy: MemberProxy) -> int:
-    return estimate_bytes_in_use(proxy.world.member(proxy.id)) if proxy.world.alive(proxy.id) else 0
+    if not proxy.world.alive(proxy.id):
+        return 0
+    return estimate_bytes_in_use(proxy.world.member(proxy.id))
+
+
+def _alarm_count(proxy: MemberProxy) -> int:
+    if not proxy.world.alive(proxy.id):
+        return 0
+    return len(proxy.world.member(proxy.id).v3.store.alarms)
 
 
 def _is_listed(proxy: MemberProxy) -> bool:
     running = world_queries.running_members(proxy.world)
-    return not running or any(proxy.id in one.raft.configuration.members for one in running)
+    return not running or any(proxy.id in member.raft.configuration.members for member in running)
+
+
+def _member_list(world: World, selected: Container[int]) -> MemberListProxy:
+    proxies = (MemberProxy(world, member) for member in world.member_ids if member in selected)
+    return MemberListProxy(tuple(proxies))
 
 
 def _voters(world: World) -> MemberListProxy:
     leader = world_queries.leader_of_latest_term(world)
     voters = world.member(leader).raft.configuration.voters if leader else ()
-    return MemberListProxy(tuple(MemberProxy(world, m) for m in world.member_ids if m in voters))
+    return _member_list(world, voters)
 
 
 def _known_voters(world: World) -> MemberListProxy:
@@ -150,7 +170,7 @@ def _known_voters(world: World) -> MemberListProxy:
         return _voters(world)
     running = world_queries.running_members(world)
     voters = {voter for member in running for voter in member.raft.configuration.voters}
-    return MemberListProxy(tuple(MemberProxy(world, m) for m in world.member_ids if m in voters))
+    return _member_list(world, voters)
 
 
 FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
@@ -169,9 +189,7 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
     "compact_revision": _number_at("v3.store.keys.compact_revision"),
     "database_bytes": _database_bytes,
     "used_bytes": _used_bytes,
-    "alarms": lambda proxy: (
-        len(proxy.world.member(proxy.id).v3.store.alarms) if proxy.world.alive(proxy.id) else 0
-    ),
+    "alarms": _alarm_count,
     "quota_bytes": lambda proxy: proxy.world.config(proxy.id).quota_bytes,
     "election_timeout_ms": _election_timeout_ms,
     "fsync_ms": lambda proxy: proxy.world.machine(proxy.id).disk_ms[1],
@@ -183,9 +201,7 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
 
 NAMES: Mapping[str, Callable[[World], Any]] = {
     "leader": lambda world: _proxy_or_none(world, world_queries.leader_of_latest_term(world)),
-    "members": lambda world: MemberListProxy(
-        tuple(MemberProxy(world, m) for m in world.member_ids)
-    ),
+    "members": lambda world: _member_list(world, world.member_ids),
     "voters": _voters,
     "known_voters": _known_voters,
     "can_commit": world_queries.can_commit,
@@ -306,10 +322,7 @@ def _validate_node(node: ast.AST, text: str, members: tuple[int, ...]) -> None:
             pass
         case ast.Name(id=name):
             known = [*map(member_name, members), *NAMES, *FUNCTIONS]
-            is_member = (
-                name in _members_by_name(members) if members else re.fullmatch(r"S\d+", name)
-            )
-            if name not in known and not is_member:
+            if name not in known and not _is_member_name(name, members):
                 raise unknown_name_error("name", name, known)
         case ast.Attribute(attr=name):
             if name not in FIELDS:
@@ -321,6 +334,12 @@ def _validate_node(node: ast.AST, text: str, members: tuple[int, ...]) -> None:
         case _:
             found = ast.get_source_segment(text, node) or type(node).__name__
             raise UserError(f"An expression can't contain {found!r}. {EXAMPLE}")
+
+
+def _is_member_name(name: str, members: tuple[int, ...]) -> bool:
+    if members:
+        return name in _members_by_name(members)
+    return re.fullmatch(r"S\d+", name) is not None
 
 
 def _members_by_name(members: tuple[int, ...]) -> dict[str, int]:

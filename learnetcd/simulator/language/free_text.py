@@ -35,6 +35,8 @@ SPELLINGS = {name.replace("_", ""): name for name in OPTION_VALUES} | {
 }  # fmt: skip
 """Names of options without punctuation, also those of etcdctl and of the v3 commands."""
 
+_COMMAND = re.compile(r"(settle|heal|step|next|run \d.*|run until .*|[a-z3 ]+ S\d\b.*)$")
+
 
 def without_comment(line: str) -> str:
     """The line up to a `#` that has white space on both sides."""
@@ -65,9 +67,12 @@ def parse_value(text: str) -> str:
     for position, word in enumerate(words[1:], 1):
         literal = word.removeprefix("\\")
         warning = describe_ambiguity(words[:position], literal, words[position + 1 :])
-        if warning and literal == word:
+        if not warning:
+            value.append(word)
+        elif word.startswith("\\"):
+            value.append(literal)
+        else:
             raise UserError(f"{warning} If it is part of the value, write \\{word}.")
-        value.append(literal if warning else word)
     return " ".join(value)
 
 
@@ -77,9 +82,7 @@ def describe_ambiguity(before: Sequence[str], word: str, after: Sequence[str]) -
         return f"{word!r} looks like a comment, which starts with '#' and a space."
     if warning := describe_misspelled_option(before, word, after):
         return warning
-    if before[-1].endswith((";", ",")) and re.match(
-        r"(settle|heal|step|next|run \d.*|run until .*|[a-z3 ]+ S\d\b.*)$", " ".join([word, *after])
-    ):
+    if before[-1].endswith((";", ",")) and _COMMAND.match(" ".join([word, *after])):
         return f"{word!r} looks like another command, which needs a line of its own."
     if len(before) == 1 and "=" not in before[0] and re.fullmatch(r"[\w/.-]+=[^=]+", word):
         return f"{word!r} looks like a second key, but a request writes only one."
@@ -89,7 +92,8 @@ def describe_ambiguity(before: Sequence[str], word: str, after: Sequence[str]) -
 def describe_misspelled_option(before: Sequence[str], word: str, after: Sequence[str]) -> str:
     """The message for `ttl=5`, `--ttl 5`, `tll:5`, `prevValue:1` and the like; otherwise empty."""
     if word in ("prev", "is") and after and re.match("(value|index|exist|dir):", after[0]):
-        word, after = f"{word}-{after[0]}", after[1:]
+        word = f"{word}-{after[0]}"
+        after = after[1:]
     match = re.fullmatch(r"(-*)([A-Za-z_-]+?)(?:([:=])(.*)|(\d+))?", word)
     if match is None:
         return ""
@@ -99,9 +103,7 @@ def describe_misspelled_option(before: Sequence[str], word: str, after: Sequence
     is_marked = bool(dashes or separator or "".join(after).startswith((":", "=")))
     name = SPELLINGS.get(spelling, "")
     if not name and is_marked:
-        similar = [known for known in SPELLINGS if abs(len(known) - len(spelling)) <= 1]
-        near = get_close_matches(spelling, similar, 1, 0.65 if value.isdecimal() else 0.8)
-        name = SPELLINGS[near[0]] if near else ""
+        name = _find_similar_option(spelling, value)
     # Unmarked, `please refresh` and `as good` are prose, while `1 refresh` and `ttl 5` are not.
     is_prose = spelling in ("refresh", "recursive", "dir", "prev", "expire", "lease", "as")
     follows_number = len(before) == 1 and before[0].isdecimal() and len(after) <= 1
@@ -111,10 +113,29 @@ def describe_misspelled_option(before: Sequence[str], word: str, after: Sequence
         return f"{word!r} looks like the option {name}:, which only a v3 put takes."
     if re.fullmatch(OPTION, word):
         return f"The option {word!r} must come after the value, followed only by other options."
+    return _suggest_option(word, name, value)
+
+
+def _find_similar_option(spelling: str, value: str) -> str:
+    """The option with the closest spelling, or "". A numeric value makes a typo more likely."""
+    candidates = [known for known in SPELLINGS if abs(len(known) - len(spelling)) <= 1]
+    cutoff = 0.65 if value.isdecimal() else 0.8
+    matches = get_close_matches(spelling, candidates, n=1, cutoff=cutoff)
+    return SPELLINGS[matches[0]] if matches else ""
+
+
+def _suggest_option(word: str, name: str, value: str) -> str:
+    """Show how to write an option or, if its value is invalid, say what it takes."""
     if name in SWITCHES:
         value = {"": "on", "true": "on", "false": "off"}.get(value.lower(), value.lower())
-    value = value.removesuffix("s") if name == "ttl" else value
+    if name == "ttl":
+        value = value.removesuffix("s")
     if re.fullmatch(OPTION_VALUES[name], value):
         return f"{word!r} looks like an option. Did you mean '{name}:{value}'?"
-    expected = "on or off" if name in SWITCHES else "a word" if name == "prev_value" else "digits"
+    if name in SWITCHES:
+        expected = "on or off"
+    elif name == "prev_value":
+        expected = "a word"
+    else:
+        expected = "digits"
     return f"{word!r} looks like the option {name}:, which takes {expected} after the colon."

@@ -57,7 +57,9 @@ def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
     """Run an operation on a fork of the world, and compare its outcome with `fails:`."""
 
     def parse_command(match: RegexMatch) -> Plan:
-        operation, member, expected = read(match), matched_member(match), match["fails"]
+        operation = read(match)
+        member = matched_member(match)
+        expected = match["fails"]
 
         def plan(world: World) -> list[Decision]:
             world.member(member)  # it must be running
@@ -65,8 +67,10 @@ def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
             try:
                 operation(api)
             except (ApiError, controllers.LeaseLost) as error:
-                if expected not in (name := type(error).__name__, "maybe"):
-                    raise UserError(f"{error}. If you expect this, add fails:{name}.") from None
+                error_name = type(error).__name__
+                if expected not in (error_name, "maybe"):
+                    advice = f"If you expect this, add fails:{error_name}."
+                    raise UserError(f"{error}. {advice}") from None
                 api.etcd.decide(failure_note(api.etcd.client, error))
             else:
                 if expected not in (None, "maybe"):
@@ -79,12 +83,17 @@ def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
 
 
 def _parse_fields(match: RegexMatch) -> dict[str, Any]:
-    pairs = (word.split("=") for word in (match["fields"] or "").lower().split())
-    return {name: REPLICAS.parse(value) if name == "replicas" else value for name, value in pairs}
+    fields: dict[str, Any] = {}
+    for word in (match["fields"] or "").lower().split():
+        name, value = word.split("=")
+        fields[name] = REPLICAS.parse(value) if name == "replicas" else value
+    return fields
 
 
-def _write(match: RegexMatch) -> Operation:
-    kind, name, fields = KINDS[match["kind"]], match["name"], _parse_fields(match)
+def _parse_write(match: RegexMatch) -> Operation:
+    kind = KINDS[match["kind"]]
+    name = match["name"]
+    fields = _parse_fields(match)
     verb = match["verb"]
     if match["version"] and verb != "replace":
         raise UserError(f"Only `replace` takes a resourceVersion; found it after {verb}.")
@@ -106,19 +115,24 @@ def _write(match: RegexMatch) -> Operation:
 
 
 def _parse_get(match: RegexMatch) -> Operation:
-    kind, name = KINDS[match["kind"]], match["name"]
+    kind = KINDS[match["kind"]]
+    name = match["name"]
 
     def get(api: ApiServer) -> None:
-        sentence = f"kubectl asks for {kind} {name}." if name else f"kubectl lists the {kind}s."
-        note_call(api, sentence, "get" if name else "list", kind)
-        result = describe(api.get(kind, name)) if name else format_names(api.list(kind).items)
+        if name:
+            note_call(api, f"kubectl asks for {kind} {name}.", "get", kind)
+            result = describe(api.get(kind, name))
+        else:
+            note_call(api, f"kubectl lists the {kind}s.", "list", kind)
+            result = format_names(api.list(kind).items)
         note_result(api, f"kubectl gets {result}.")
 
     return get
 
 
 def _parse_delete(match: RegexMatch) -> Operation:
-    kind, name = KINDS[match["kind"]], match["name"]
+    kind = KINDS[match["kind"]]
+    name = match["name"]
 
     def delete(api: ApiServer) -> None:
         note_call(api, f"kubectl asks to delete {kind} {name}.", "delete", kind)
@@ -129,7 +143,8 @@ def _parse_delete(match: RegexMatch) -> Operation:
 
 
 def _parse_controller(match: RegexMatch) -> Operation:
-    kind, name = KINDS[match["kind"]], match["name"]
+    kind = KINDS[match["kind"]]
+    name = match["name"]
 
     def run(api: ApiServer) -> None:
         if kind == "Lease":
@@ -152,7 +167,8 @@ def _parse_watch(match: RegexMatch) -> Operation:
     kind = KINDS[match["kind"]]
 
     def watch(api: ApiServer) -> None:
-        clients, cache = api.etcd.world.clients, watch_cache(api.etcd.world, kind)
+        clients = api.etcd.world.clients
+        cache = watch_cache(api.etcd.world, kind)
         if cache is not None and clients[cache.watch_id].watches:
             api.etcd.decide(Cancel(clients[cache.watch_id].member, cache.watch_id))
         if match["verb"] == "watch":
@@ -179,8 +195,11 @@ def _parse_compact(match: RegexMatch) -> Operation:
         sentence = "The apiserver starts a round of compaction, as it does every five minutes."
         note_call(api, sentence, "compact", "history")
         # A real apiserver remembers these two numbers from its last round.
-        kv = api.etcd.world.member(matched_member(match)).v3.store.keys.get(COMPACT_KEY)
-        api.compact(kv.version if kv else 0, kv.mod_revision if kv else 0)
+        store = api.etcd.world.member(matched_member(match)).v3.store
+        if last_round := store.keys.get(COMPACT_KEY):
+            api.compact(last_round.version, last_round.mod_revision)
+        else:
+            api.compact(0, 0)
 
     return compact
 
@@ -199,7 +218,7 @@ FORMS: tuple[CommandForm, ...] = (
           "write an object through an apiserver on S1 (also: patch, and replace ... "
           "resourceVersion:2)",
           rf"(?P<verb>create|replace|patch) {OBJECT}{FIELDS}(?: resourceVersion:(?P<version>\d+))?",
-          _write),
+          _parse_write),
     _form("kubectl S1 get pods", "list the objects of a kind, or read one (get pod web-1)",
           rf"get {KIND}(?: (?P<name>{WORD}))?", _parse_get),
     _form("kubectl S1 delete pod web-1", "delete an object", f"delete {OBJECT}", _parse_delete),
@@ -226,10 +245,15 @@ HAS = (
 
 def parse_has_condition(match: RegexMatch) -> Callable[[World], bool]:
     """Build the test of a `HAS` condition."""
-    kind, fields = KINDS[match["kind"].lower()], _parse_fields(match)
-    fields |= {"name": match["name"]} if match["name"] else {}
+    kind = KINDS[match["kind"].lower()]
+    fields = _parse_fields(match)
+    if match["name"]:
+        fields["name"] = match["name"]
     count = limits.NUMBER.parse(match["count"]) if match["count"] else None
-    member = int((match["member"] or "S0")[1:])
+    member = int(match["member"][1:]) if match["member"] else None
+
+    def has_fields(item: ApiObject) -> bool:
+        return all(getattr(item, name) == value for name, value in fields.items())
 
     def test(world: World) -> bool:
         if not member:
@@ -239,9 +263,7 @@ def parse_has_condition(match: RegexMatch) -> Callable[[World], bool]:
             items = stored_objects(world, member, kind)
         else:
             return False
-        matches = sum(
-            all(getattr(item, n) == value for n, value in fields.items()) for item in items
-        )
+        matches = sum(has_fields(item) for item in items)
         return matches > 0 if count is None else matches == count
 
     return test

@@ -81,13 +81,20 @@ def load_scene(name: str, seed: int = 1) -> Scene:
         return parse(path.stem, read_text(path, "scene"), seed)
     if name.startswith("on-call"):
         raise unknown_name_error("incident", name, INCIDENTS)
+    raise _unknown_scene_error(name)
+
+
+def _unknown_scene_error(name: str) -> UserError:
     matches = [scene.name for scene in search(name, scenes(), lambda scene: scene.claim)]
-    hint = f"Related scenes: {', '.join(matches[:8])}." if len(matches) > 1 else ""
-    matches = matches or get_close_matches(name, scene_names(), n=1, cutoff=TYPO_SIMILARITY)
-    hint = hint or (f"Did you mean {matches[0]!r}?" if matches else "")
-    sentences = [f"There is no scene {name!r}.", hint]
+    if not matches:
+        matches = get_close_matches(name, scene_names(), n=1, cutoff=TYPO_SIMILARITY)
+    sentences = [f"There is no scene {name!r}."]
+    if len(matches) > 1:
+        sentences.append(f"Related scenes: {', '.join(matches[:8])}.")
+    elif matches:
+        sentences.append(f"Did you mean {matches[0]!r}?")
     sentences.append("To search all scenes and lessons, run `learnetcd lesson search WORD`.")
-    raise UserError(" ".join(sentence for sentence in sentences if sentence))
+    return UserError(" ".join(sentences))
 
 
 def find_incident(decisions: Sequence[Decision], seed: int) -> tuple[Scene, int] | None:

@@ -29,7 +29,8 @@ from learnetcd.simulator.language.time_commands import run_until
 from learnetcd.simulator.step_sizes import Lookahead
 from learnetcd.simulator.world import World
 
-FILL_VERSIONS, MAX_FILL_BYTES = 12, 10_000_000
+FILL_VERSIONS = 12
+MAX_FILL_BYTES = 10_000_000
 
 
 def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]:
@@ -45,8 +46,9 @@ def plan_size_updates(world: World, decisions: list[Decision]) -> list[Decision]
     for decision in measured:
         ahead.decide(decision)
     report = _describe_largest_database(ahead)
-    is_news = report and report != _describe_largest_database(world)
-    return [*measured, Note(report)] if is_news else measured
+    if report and report != _describe_largest_database(world):
+        return [*measured, Note(report)]
+    return measured
 
 
 def _describe_largest_database(world: World) -> str:
@@ -90,22 +92,22 @@ def _parse_disarm(match: re.Match[str]) -> Plan:
         alarms = world.member(member).v3.store.alarms
         if not alarms:
             raise UserError(f"{member_name(member)} knows of no alarm to disarm.")
-        requests = (
-            AlarmRequest(AlarmAction.DEACTIVATE, alarm.memberID, alarm.alarm) for alarm in alarms
-        )
-        first = world.clients.last_id + 1
-        return [
-            Submit(member, id_, V3Request(request)) for id_, request in enumerate(requests, first)
-        ]
+        decisions: list[Decision] = []
+        for request_id, alarm in enumerate(alarms, world.clients.last_id + 1):
+            request = AlarmRequest(AlarmAction.DEACTIVATE, alarm.memberID, alarm.alarm)
+            decisions.append(Submit(member, request_id, V3Request(request)))
+        return decisions
 
     return plan
 
 
 def _parse_fill(match: re.Match[str]) -> Plan:
-    member, key = matched_member(match), match["key"].encode()
+    member = matched_member(match)
+    key = match["key"].encode()
 
     def plan(world: World) -> list[Decision]:
-        ahead, quota = Lookahead(world), world.config(member).quota_bytes
+        ahead = Lookahead(world)
+        quota = world.config(member).quota_bytes
         if quota > MAX_FILL_BYTES:
             raise UserError(f"`fill` needs a `knob quota_bytes` of at most {MAX_FILL_BYTES:,}.")
         for versions_left in range(FILL_VERSIONS, 0, -1):

@@ -50,10 +50,12 @@ PEER = rf"S(?P<peer>{ID})"
 
 def _member_form(example: str, meaning: str, make: Callable[[int], Decision]) -> CommandForm:
     """A command that ends with a member, and has no other argument."""
-    pattern = f"{example.rpartition(' ')[0]} {MEMBER}"
-    return CommandForm(
-        example, meaning, pattern, lambda match: lambda world: [make(matched_member(match))]
-    )
+    verb, _, _ = example.rpartition(" ")
+
+    def read(match: re.Match[str]) -> Plan:
+        return lambda world: [make(matched_member(match))]
+
+    return CommandForm(example, meaning, f"{verb} {MEMBER}", read)
 
 
 def _member_pair_parser(make: Callable[[int, int], Decision]) -> Reader:
@@ -65,7 +67,8 @@ def _member_number_parser(make: Callable[[int, int], Decision], limit: limits.Ra
     """A decision that names a member and a number."""
 
     def read(match: re.Match[str]) -> Plan:
-        member, number = matched_member(match), limit.parse(match["number"] or 0)
+        member = matched_member(match)
+        number = limit.parse(match["number"] or 0)
         return lambda world: [make(member, number)]
 
     return read

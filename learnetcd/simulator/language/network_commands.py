@@ -43,31 +43,39 @@ def _packet_command_parser(
 
 def _oldest_packet(world: World, link: tuple[int, int], kind: str, held: bool) -> Packet:
     """The oldest message on a link, of the given kind if there is one."""
-    on_link = [p for p in world.packets() if p.link == link]
-    matching = [p for p in on_link if kind in ("", message_kind(p.message)) and p.held == held]
+    on_link = [packet for packet in world.packets() if packet.link == link]
+    matching = [
+        packet
+        for packet in on_link
+        if kind in ("", message_kind(packet.message)) and packet.held == held
+    ]
     if not matching:
-        names = ", ".join(message_name(p.message) for p in on_link)
+        names = ", ".join(message_name(packet.message) for packet in on_link)
         others = f" In flight there: {names}." if names else ""
-        description = f"{'held ' if held else ''}{NAMES.get(kind, 'message')}"
-        raise UserError(f"No {description} is in flight on S{link[0]}>S{link[1]}.{others}")
-    return min(matching, key=lambda p: (p.number, p.copy))
+        description = NAMES.get(kind, "message")
+        if held:
+            description = f"held {description}"
+        sender, receiver = link
+        raise UserError(f"No {description} is in flight on S{sender}>S{receiver}.{others}")
+    return min(matching, key=lambda packet: (packet.number, packet.copy))
 
 
 def _parse_drop_all(match: re.Match[str]) -> Plan:
     """Lose all messages on a link."""
     link = int(match["sender"]), int(match["receiver"])
-    return lambda world: [Drop(*p.key) for p in world.packets() if p.link == link]
+    return lambda world: [Drop(*packet.key) for packet in world.packets() if packet.link == link]
 
 
 def _parse_lose_next(match: re.Match[str]) -> Plan:
     """Lose the next messages of a kind."""
-    sender, receiver = int(match["sender"] or 0), int(match["receiver"] or 0)
+    sender = int(match["sender"] or 0)
+    receiver = int(match["receiver"] or 0)
     kind = kind_from_name(match["kind"] or "message").replace(" ", "-")
     count = limits.MESSAGES.parse(match["number"])
     return lambda world: [LoseNext(sender, receiver, count, kind)]
 
 
-def _cut(match: re.Match[str]) -> Plan:
+def _parse_partition(match: re.Match[str]) -> Plan:
     return lambda world: [Cut(parse_cut(match["links"], world.member_ids))]
 
 
@@ -84,9 +92,9 @@ def _parse_network_faults(match: re.Match[str]) -> Plan:
 
 FORMS: tuple[CommandForm, ...] = (
     CommandForm("partition 1|23", "split the network into groups: here, S1 apart from S2 and S3",
-         r"partition (?P<links>[1-7|> ]+)", _cut),
+         r"partition (?P<links>[1-7|> ]+)", _parse_partition),
     CommandForm("cut 1>3 3>1", "cut one-way links (also accepts groups: cut 1|23)",
-         r"cut (?P<links>[1-7|> ]+)", _cut),
+         r"cut (?P<links>[1-7|> ]+)", _parse_partition),
     CommandForm("heal", "restore all links", "heal", lambda match: lambda world: [Heal()]),
     CommandForm("deliver S1>S2 AppendEntries",
          "deliver a link's oldest message (the type is optional)",

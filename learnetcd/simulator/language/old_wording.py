@@ -71,7 +71,8 @@ def result_spellings(record: ClientRecord) -> tuple[str, ...]:
 
 def request_spellings(record: ClientRecord) -> tuple[str, ...]:
     """A request with its state, followed by its earlier spelling."""
-    (line, old, _), request = result_spellings(record), record.request
+    line, old, _ = result_spellings(record)
+    request = record.request
     marked = f"v3 {request}" if isinstance(request, V3Request) else request_text(request)
     return f"{request_text(request)} {line}", f"{marked} {old}"
 

@@ -57,7 +57,8 @@ V3_SYNTAX = {
 
 def _translate(match: re.Match[str]) -> Plan:
     """Plan the v3 equivalent of a command in the syntax that both APIs share."""
-    verb, key = match[0].split()[0], match["key"].encode()
+    verb = match[0].split()[0]
+    key = match["key"].encode()
     for word in (verb, *split_options(match["options"])):
         if equivalent := V3_EQUIVALENTS.get(word.partition(":")[0]):
             raise UserError(
@@ -69,15 +70,22 @@ def _translate(match: re.Match[str]) -> Plan:
         message = PutRequest(key, parse_value(match["value"] or "").encode())
     elif verb == "get":
         message = RangeRequest(key, serializable=match["read"] in (None, "local"))
+    elif verb == "delete":
+        message = DeleteRangeRequest(key)
     else:
-        message = DeleteRangeRequest(key) if verb == "delete" else WatchCreateRequest(key)
+        message = WatchCreateRequest(key)
     return plan_v3_request(matched_member(match), message)
 
 
 def _make_shared_form(v2_form: CommandForm) -> CommandForm:
     def read(match: re.Match[str]) -> Plan:
         v2_plan = v2_form.plan(match)
-        return lambda world: (_translate(match) if world.setup.api == V3 else v2_plan)(world)
+
+        def plan(world: World) -> list[Decision]:
+            selected = _translate(match) if world.setup.api == V3 else v2_plan
+            return selected(world)
+
+        return plan
 
     example, meaning = SUMMARIES[v2_form.example.split()[1]]
     return CommandForm(example, meaning, v2_form.pattern.removeprefix("v2 "), read)
@@ -88,9 +96,12 @@ FORMS = tuple(map(_make_shared_form, V2_FORMS))
 
 def parse_v3_only(text: str) -> Plan | None:
     """Parse a request with an option that only v3 has, such as `get S1 a prefix`."""
-    pattern, read = V3_SYNTAX.get(text.partition(" ")[0], ("", None))
+    verb, _, _ = text.partition(" ")
+    if verb not in V3_SYNTAX:
+        return None
+    pattern, read = V3_SYNTAX[verb]
     match = re.fullmatch(pattern, text)
-    if read is None or match is None:
+    if match is None:
         return None
     message = read(match)
     if isinstance(message, RangeRequest):

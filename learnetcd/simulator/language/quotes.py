@@ -43,25 +43,34 @@ class StaleQuote:
 def closest_sentence(quoted: str, sentences: Sequence[str]) -> str:
     """The sentence that most probably describes the same event as `quoted`."""
     start = quoted.rstrip("…. ")
-    continued = (sentence for sentence in sentences if sentence.startswith(start))
-    return next(continued, "") or max(sentences, key=lambda sentence: _similarity(quoted, sentence))
+    for sentence in sentences:
+        if sentence.startswith(start):
+            return sentence
+    return max(sentences, key=lambda sentence: _similarity(quoted, sentence))
 
 
 def _similarity(quoted: str, sentence: str) -> float:
     """Score a sentence. Rewording keeps the subject, and the members and numbers mentioned."""
     old = _word_stems(re.sub(r"\w+", lambda word: TRACE_WORDS.get(word[0], word[0]), quoted))
     new = _word_stems(sentence)
-    old_facts, new_facts = (
-        [word for word in stems if re.search(r"\d", word)] for stems in (old, new)
-    )
-    shared = {*old} & {*new}
-    overlap = len(shared) / len({*old, ""}) + len(shared) / len({*new, ""})
-    return (old[:1] == new[:1]) + SequenceMatcher(None, old_facts, new_facts).ratio() / 2 + overlap
+    subject_score = 1 if old[:1] == new[:1] else 0
+    number_score = SequenceMatcher(None, _with_digits(old), _with_digits(new)).ratio() / 2
+    shared = len(set(old) & set(new))
+    word_score = shared / (len(set(old)) + 1) + shared / (len(set(new)) + 1)
+    return subject_score + number_score + word_score
+
+
+def _with_digits(words: list[str]) -> list[str]:
+    return [word for word in words if re.search(r"\d", word)]
 
 
 def _word_stems(sentence: str) -> list[str]:
     """The words of a sentence, shortened so that `commits` equals `committed`."""
-    return [word if word.isdigit() else word[:4] for word in re.findall(r"\w+", sentence.lower())]
+    return [_stem(word) for word in re.findall(r"\w+", sentence.lower())]
+
+
+def _stem(word: str) -> str:
+    return word if word.isdigit() else word[:4]
 
 
 def format_warning(stale: Sequence[StaleQuote], command: str) -> str:
@@ -69,7 +78,8 @@ def format_warning(stale: Sequence[StaleQuote], command: str) -> str:
     verb = "does" if len(stale) == 1 else "do"
     lines = [f"Warning: {count(len(stale), 'quoted sentence')} {verb} not appear in the trace."]
     lines += map(str, stale[:MAX_LISTED])
-    lines += [f"... and {len(stale) - MAX_LISTED:,} more."] if len(stale) > MAX_LISTED else []
+    if len(stale) > MAX_LISTED:
+        lines.append(f"... and {len(stale) - MAX_LISTED:,} more.")
     advice = f"If only the wording changed, update the file with `{command} --refresh`."
     return "\n".join([*lines, printable(advice)])
 

@@ -37,6 +37,7 @@ V2_FLAGS = {
     "ttl": "--ttl", "prev_value": "--swap-with-value", "prev_index": "--swap-with-index",
     "since": "--after-index", "stream": "--forever", "recursive": "--recursive", "is_dir": "--dir",
 }  # fmt: skip
+V3_VERBS = {"delete": "del", "compact": "compaction"}
 V3_FLAGS = {
     r" (?:serializable|local)\b": " --consistency=s",
     r" (?:linearizable|index|quorum)\b": "",
@@ -61,7 +62,7 @@ def reader_text(line: str, api: str = "v3") -> str:
     request = REQUEST.fullmatch(command)
     if request and request["verb"] == "txn":
         return f"{client or 'a client'} sends {request['member']} {_transaction(request)}"
-    text = _request_line(request, api) if request else _apply(RULES, command) or command
+    text = _request_line(request, api) if request else _apply(RULES, command)
     return f"{client}$ {text}" if client else text
 
 
@@ -82,11 +83,11 @@ def reader_lines(text: str, api: str = "v3") -> str:
 
 
 def _apply(rules: dict[str, Rule], text: str) -> str:
-    """Apply the first rule that matches."""
+    """Apply the first rule that matches, if any."""
     for pattern, rule in rules.items():
         if match := re.fullmatch(pattern, text):
             return match.expand(rule) if isinstance(rule, str) else rule(match)
-    return ""
+    return text
 
 
 def _request_line(request: re.Match[str], api: str) -> str:
@@ -103,27 +104,24 @@ def _request_line(request: re.Match[str], api: str) -> str:
 def _v3_arguments(verb: str, arguments: str) -> str:
     if verb == "put":
         pair, _, lease = arguments.partition(" lease:")
-        return f"put {_key_and_value(pair)}" + (f" --lease={int(lease):x}" if lease else "")
+        lease_flag = f" --lease={int(lease):x}" if lease else ""
+        return f"put {_key_and_value(pair)}{lease_flag}"
     if verb == "lease":  # etcdctl writes IDs in hexadecimal
         arguments = re.sub(r"(?<=[a-z] )(?<!grant )\d+", lambda id_: f"{int(id_[0]):x}", arguments)
     for pattern, flag in V3_FLAGS.items():
         arguments = re.sub(pattern, flag, arguments)
-    return f"{ {'delete': 'del', 'compact': 'compaction'}.get(verb, verb) } {arguments}"
+    return f"{V3_VERBS.get(verb, verb)} {arguments}"
 
 
 def _v2_arguments(verb: str, arguments: str) -> str:
-    options = dict(word.strip().partition(":")[::2] for word in V2_ONLY.findall(arguments))
+    options: dict[str, str] = {}
+    for word in V2_ONLY.findall(arguments):
+        name, _, value = word.strip().partition(":")
+        options[name] = value
     operands = V2_ONLY.sub("", arguments)
-    flags = [
-        V2_FLAGS[name] + (f"={value}" if value not in ("", "on") else "")
-        for name, value in options.items()
-        if name in V2_FLAGS and value != "off"
-    ]
+    flags = _v2_flags(options)
     if verb in ("put", "post"):
-        exists = options.get("prev_exist") or options.get("refresh")
-        command = {"on": "update", "off": "mk"}.get(exists or "", "set")
-        if verb == "post":
-            command = "mk --in-order"
+        command = _v2_write_command(verb, options)
         if "--dir" in flags:
             flags.remove("--dir")
             return " ".join([f"{command}dir", *flags, operands.partition("=")[0]])
@@ -134,6 +132,29 @@ def _v2_arguments(verb: str, arguments: str) -> str:
     if read in ("", "local", "serializable"):
         return " ".join([verb, *flags, key])
     return " ".join([verb, *flags, "--quorum", key])
+
+
+def _v2_flags(options: dict[str, str]) -> list[str]:
+    flags = []
+    for name, value in options.items():
+        if name not in V2_FLAGS or value == "off":
+            continue
+        if value in ("", "on"):
+            flags.append(V2_FLAGS[name])
+        else:
+            flags.append(f"{V2_FLAGS[name]}={value}")
+    return flags
+
+
+def _v2_write_command(verb: str, options: dict[str, str]) -> str:
+    if verb == "post":
+        return "mk --in-order"
+    must_exist = options.get("prev_exist") or options.get("refresh")
+    if must_exist == "on":
+        return "update"
+    if must_exist == "off":
+        return "mk"
+    return "set"
 
 
 def _key_and_value(pair: str) -> str:
@@ -154,45 +175,58 @@ def _transaction(request: re.Match[str]) -> str:
     if parts["compare"]:
         compares = re.sub(v3_commands.COMPARE, r'\1("\2") \3 "\4"', parts["compare"])
         text = f"if {compares}, then {text}"
-    return f"a transaction: {text}" + (
-        f", else {operations('failure')}" if parts["failure"] else ""
-    )
+    if parts["failure"]:
+        text += f", else {operations('failure')}"
+    return f"a transaction: {text}"
 
 
 def _kubectl(match: re.Match[str]) -> str:
-    verb, kind, name = match["verb"], match["kind"], match["name"]
+    verb, kind, name = match.group("verb", "kind", "name")
     fields = dict(re.findall(r"(\w+)[=:](\S+)", match["fields"]))
     fields.pop("fails", None)
     if verb == "create" and kind in ("deployment", "pod") and "owner" not in fields:
         flags = "".join(f" --{field}={value}" for field, value in fields.items())
-        return f"kubectl {'run' if kind == 'pod' else 'create deployment'} {name}{flags}"
+        command = "run" if kind == "pod" else "create deployment"
+        return f"kubectl {command} {name}{flags}"
     if verb == "patch" and set(fields) == {"replicas"}:
         return f"kubectl scale {kind} {name} --replicas={fields['replicas']}"
     if verb == "patch" and set(fields) == {"image"}:
         return f"kubectl set image {kind} {name} {name}={fields['image']}"
     contents = ", ".join([kind, *(f"{field}: {value}" for field, value in fields.items())])
-    return f"kubectl {'apply' if verb == 'patch' else verb} -f {name}.yaml  # {contents}"
+    command = "apply" if verb == "patch" else verb
+    return f"kubectl {command} -f {name}.yaml  # {contents}"
 
 
 def _membership_change(match: re.Match[str]) -> str:
-    changes = [
-        f"add {member} as a learner"
-        if learner
-        else f"{'add' if sign == '+' else 'remove'} {member}"
-        for sign, member, learner in re.findall(r"([+-])(S\d)( learner)?", match[2])
-    ]
-    return f"{match[1]} is asked to {' and '.join(changes) or 'leave the joint configuration'}"
+    proposer, arguments = match.groups()
+    changes = []
+    for sign, member, learner in re.findall(r"([+-])(S\d)( learner)?", arguments):
+        if learner:
+            changes.append(f"add {member} as a learner")
+        elif sign == "+":
+            changes.append(f"add {member}")
+        else:
+            changes.append(f"remove {member}")
+    if not changes:
+        return f"{proposer} is asked to leave the joint configuration"
+    return f"{proposer} is asked to {' and '.join(changes)}"
 
 
 def _message(outcome: str) -> Rule:
-    return lambda match: f"the {match[3] or 'message'} from {match[1]} to {match[2]} {outcome}"
+    def describe(match: re.Match[str]) -> str:
+        sender, receiver, kind = match.groups()
+        return f"the {kind or 'message'} from {sender} to {receiver} {outcome}"
+
+    return describe
 
 
 def _lose_next(match: re.Match[str]) -> str:
-    kind, link = match[2] or "message", f" from {match[3]} to {match[4]}" if match[3] else ""
-    if match[1] == "1":
+    count, kind, sender, receiver = match.groups()
+    kind = kind or "message"
+    link = f" from {sender} to {receiver}" if sender else ""
+    if count == "1":
         return f"the next {kind}{link} is lost"
-    return f"the next {match[1]} {kind.removesuffix('s')}s{link} are lost"
+    return f"the next {count} {kind.removesuffix('s')}s{link} are lost"
 
 
 MEMBER = r"(S\d+)"

@@ -98,7 +98,8 @@ class SceneCommand:
         decisions = self.planner(world)
         if self.advances_time:
             return decisions
-        ahead, following = world.fork(tracer=discard), list[Decision]()
+        ahead = world.fork(tracer=discard)
+        following = list[Decision]()
         for decision in decisions:
             ahead.decide(decision)
             member = world_queries.member_of(decision)
@@ -119,7 +120,8 @@ def parse(text: str) -> SceneCommand:
     line = without_markup(without_comment(" ".join(text.split())))
     client = ""
     if named := NAMED_CLIENT.match(line):
-        client, line = named[1], line[named.end() :]
+        client = named[1]
+        line = line[named.end() :]
     # `#first` is a comment unless it can be a key.
     for candidate in (line, line.partition(" #")[0]):
         if command := _parse_command(candidate, client):

@@ -70,7 +70,9 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
 
-CAPTION, LABEL, SUBJECTS = '"', "@", "*"
+CAPTION = '"'
+LABEL = "@"
+SUBJECTS = "*"
 
 LINE_SYMBOLS = {
     "#": "a note",
@@ -186,9 +188,12 @@ def _omit_repeated_choices(errors: Iterable[tuple[int, str]]) -> Iterator[tuple[
     """Omit a list of valid commands, topics or rules if an earlier error already showed it."""
     listed = set[str]()
     for number, message in errors:
-        error, _, known = message.partition(" Choose from: ")
-        yield number, error if known in listed else message
-        listed.add(known)
+        error, _, choices = message.partition(" Choose from: ")
+        if choices in listed:
+            yield number, error
+        else:
+            yield number, message
+        listed.add(choices)
 
 
 def parse(name: str, text: str, seed: int = 1) -> Scene:
@@ -196,18 +201,18 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
     source = _split_clean_lines(text)
     lines = _choose_variant(name, source, seed)
     begin, end = _header_range(lines)
-    errors, header, body = _ErrorCollector(), Header(), list[SceneLine]()
+    errors = _ErrorCollector()
+    header = Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
         with errors.at(number):
             header.read(number, line)
     _expand_table(header, errors)
-    setup, start = _parse_setup(header, errors), _parse_start(header, errors)
+    setup = _parse_setup(header, errors)
+    start = _parse_start(header, errors)
     with errors.at(max(1, end)):
         header.check()
     incident = header.incident(lines[end:])
-    for number, line in enumerate([] if incident else lines[end:], end + 1):
-        with errors.at(number):
-            body += parse_body_line(number, line.strip())
+    body = [] if incident else _parse_body(lines[end:], end + 1, errors)
     if not errors.errors:
         errors.errors += _find_misplaced_captions(body)
         errors.errors += _find_labels_of_unknown_members(setup, start, body)
@@ -299,7 +304,7 @@ def _expand_table(header: Header, errors: _ErrorCollector) -> None:
     """Turn the `logs` lines into the first `setup` line and the first `start` command."""
     if not header.logs:
         return
-    number = header.logs[0][0]
+    number, _ = header.logs[0]
     with errors.at(number):
         table = parse_table("\n".join(row for _, row in header.logs))
         header.setup.insert(0, (number, f"members {len(table.rows)}"))
@@ -330,15 +335,23 @@ def _parse_start(header: Header, errors: _ErrorCollector) -> tuple[SceneCommand,
 # --- the body -------------------------------------------------------------------------------------
 
 
+def _parse_body(lines: list[str], first_number: int, errors: _ErrorCollector) -> list[SceneLine]:
+    body: list[SceneLine] = []
+    for number, line in enumerate(lines, first_number):
+        with errors.at(number):
+            body += parse_body_line(number, line.strip())
+    return body
+
+
 def parse_body_line(number: int, line: str) -> Iterator[SceneLine]:
     """Yield the parsed line, or nothing if it is blank."""
     if is_blank(line):
         return
-    symbol = line[0] if line[0] in LINE_SYMBOLS else ""
-    text = line[1:].strip() if symbol else line
-    if not symbol:
-        yield SceneLine(number, "", text, scene_commands.parse(text))
+    symbol = line[0]
+    if symbol not in LINE_SYMBOLS:
+        yield SceneLine(number, "", line, scene_commands.parse(line))
         return
+    text = line[1:].strip()
     if symbol == CAPTION and text.count(CAPTION) % 2:  # a closing quotation mark is optional
         text = text.removesuffix(CAPTION)
     if symbol not in ("#", "|", CAPTION):
@@ -378,10 +391,19 @@ def _find_labels_of_unknown_members(
             members.update(re.findall(r"(?:^start |\+)(S\d+)", command.text))
     known = ", ".join(sorted(members))
     for line in body:
-        names = parse_subjects(line.text) if line.symbol == SUBJECTS else ()
-        for name in parse_label(line.text)[:1] if line.symbol == LABEL else names:
+        for name in _names_in(line):
             if re.fullmatch(r"[Ss]\d+", name) and name not in members:
                 yield line.number, f"There is no member {name}. The members are {known}."
+
+
+def _names_in(line: SceneLine) -> Sequence[str]:
+    """The names that a label or a list of subjects refers to."""
+    if line.symbol == SUBJECTS:
+        return parse_subjects(line.text)
+    if line.symbol == LABEL:
+        name, _ = parse_label(line.text)
+        return [name]
+    return []
 
 
 def _check_state(text: str) -> None:

@@ -118,28 +118,17 @@ class Header:
         if self._continues_table(number, line):
             self.logs.append((number, without_comment(line.strip())))
             return
-        key, colon, value = (part.strip() for part in line.partition(":"))
-        key = HEADER_KEYS.get(key, key)
-        if not colon or key not in KEYS:
-            hint = did_you_mean(key, KEYS)
-            hint = hint and f"{hint} "
-            raise UserError(
-                f"{line!r} is not a valid header line. {hint}Expected 'key: value' with one of "
-                f"these keys: {', '.join(KEYS)}. A blank line ends the header."
-            )
-        if key in ("topic", "step-size", "fails-under", "picture"):
-            value = without_comment(value)
-        if not value and key != "logs":
-            raise UserError(f"{key!r} has no value.")
+        key, value = _parse_header_line(line)
         if key == "setup":
             self.setup += [(number, item) for item in _split(without_comment(value), ";")]
         elif key == "start":
             self.start += [(number, item) for item in _split(without_comment(value), ";")]
         elif key == "logs":
             self.logs.append((number, without_comment(value)))
+        elif key == "afterward" and SEPARATOR not in value:
+            self.conditions[key].append(Goal(value, "time 0 s"))  # this condition always holds
         elif key in self.conditions:
-            is_bare = key == "afterward" and SEPARATOR not in value
-            self.conditions[key].append(Goal(value, "time 0 s") if is_bare else parse_goal(value))
+            self.conditions[key].append(parse_goal(value))
         elif key in ("why", "cause", "never"):
             self._add_reason(key, parse_goal(value))
         elif key == "hint":
@@ -152,7 +141,10 @@ class Header:
 
     def _continues_table(self, number: int, line: str) -> bool:
         """Whether a line is a row of the table that a `logs:` line has begun."""
-        return bool(self.logs) and self.logs[-1][0] == number - 1 and not is_header_line(line)
+        if not self.logs or is_header_line(line):
+            return False
+        last_number, _ = self.logs[-1]
+        return last_number == number - 1
 
     def _add_reason(self, key: str, reason: Goal) -> None:
         if not (goals := self.conditions["goal"]):
@@ -208,13 +200,14 @@ class Header:
         title, _, text = (part.strip() for part in self.values["alert"].partition("|"))
         typed = (line.strip().removeprefix("$ ") for line in body if not is_blank(line))
         goals = self.conditions["goal"]
+        forbidden = [reason for goal in goals for reason in goal.never]
         return Incident(
             alert_title=title,
             alert_text=text,
             hints=tuple(self.hints),
             prevention=self.values.get("prevention", ""),
             helps=tuple(self.conditions["helps"] or goals),
-            harms=(*(one for goal in goals for one in goal.never), *self.conditions["harms"]),
+            harms=(*forbidden, *self.conditions["harms"]),
             prices=tuple(self.conditions["price"]),
             afterward=tuple(self.conditions["afterward"]),
             repair=tuple(line for line in typed if not line.startswith("#")),
@@ -224,6 +217,25 @@ class Header:
 def is_header_line(line: str) -> bool:
     """Whether a line starts with one of the header's keys."""
     return line.partition(":")[0].strip() in (*KEYS, *HEADER_KEYS)
+
+
+def _parse_header_line(line: str) -> tuple[str, str]:
+    """Return a line's key, in its current spelling, and its value."""
+    key, colon, value = (part.strip() for part in line.partition(":"))
+    key = HEADER_KEYS.get(key, key)
+    if not colon or key not in KEYS:
+        message = f"{line!r} is not a valid header line."
+        if hint := did_you_mean(key, KEYS):
+            message += f" {hint}"
+        raise UserError(
+            f"{message} Expected 'key: value' with one of these keys: {', '.join(KEYS)}. "
+            "A blank line ends the header."
+        )
+    if key in ("topic", "step-size", "fails-under", "picture"):
+        value = without_comment(value)
+    if not value and key != "logs":
+        raise UserError(f"{key!r} has no value.")
+    return key, value
 
 
 def _split(text: str, separator: str = ",") -> tuple[str, ...]:
@@ -264,9 +276,9 @@ def validate_setup_line(line: str) -> str:
     words = line.split()
     line = " ".join(words)
     if words[0] == "knob" and len(words) > 1:
-        limit = Range(
-            f"The setting {words[1]}", *SETTING_RANGES.get(words[1], (0, limits.NUMBER.high))
-        )
+        setting = words[1]
+        low, high = SETTING_RANGES.get(setting, (0, limits.NUMBER.high))
+        limit = Range(f"The setting {setting}", low, high)
     else:
         limit = RANGES.get(words[0], limits.NUMBER)
     if not is_setup_line(line):

@@ -128,11 +128,17 @@ class SceneRunner:
 
     def decide(self, decision: Decision) -> None:
         """Execute one decision and record its sentences."""
-        intervention, self._traced = intervention_sentence(self.world, decision), []
+        intervention = intervention_sentence(self.world, decision)
+        self._traced = []
         fallback = arrival_sentence(self.world, decision)
         self.world.decide(decision)
         self.decisions.append(decision)
-        sentences = [intervention, *self._traced] if intervention else self._traced or [fallback]
+        if intervention:
+            sentences = [intervention, *self._traced]
+        elif self._traced:
+            sentences = self._traced
+        else:
+            sentences = [fallback]
         self.moments.append(NarratedStep(self.world.step, self.world.now, tuple(sentences)))
 
 
@@ -148,7 +154,8 @@ def no_observer(runner: SceneRunner, line: SceneLine | None, trouble: str) -> No
 
 def play(scene: Scene, watch: SceneObserver = no_observer) -> SceneResult:
     """Play a scene from its start to its last line, and compare."""
-    (runner, error_text), result = start_scene(scene, watch), SceneResult(scene)
+    runner, error_text = start_scene(scene, watch)
+    result = SceneResult(scene)
     if error_text:
         result.mismatches.append(Mismatch(SceneLine(0, "", "start:"), (error_text,)))
         result.updated = list(scene.source)
@@ -156,8 +163,8 @@ def play(scene: Scene, watch: SceneObserver = no_observer) -> SceneResult:
     lines = {line.number: line for line in scene.body}
     for number, source in enumerate(scene.source, 1):
         line = lines.get(number)
-        found = [] if line is None else _play_line(runner, line, result, watch)
-        result.updated += found or [source]
+        corrected = [] if line is None else _play_line(runner, line, result, watch)
+        result.updated += corrected or [source]
         if result.stopped:
             result.updated += scene.source[number:]
             break
@@ -252,20 +259,27 @@ def find_mismatch(expected: str, found: Sequence[str]) -> Sequence[str] | None:
     """Return None if any text in `found` matches `expected`, otherwise `found`."""
     parts = re.split(r"…|\.\.\.", expected)
     pattern = ".*".join(re.escape(part) for part in parts)
-    return None if expected and any(re.fullmatch(pattern, text) for text in found) else found
+    if expected and any(re.fullmatch(pattern, text) for text in found):
+        return None
+    return found
 
 
 def find_state_mismatch(world: World, expected: str) -> Sequence[str] | None:
     """Like `find_mismatch`, for the state line of one member, or of all if `expected` is empty."""
     name = expected.split(" ")[0]
     members = [member for member in world.member_ids if name in ("", member_name(member))]
-    return _match_any_spelling(expected, [state_line_spellings(world, m) for m in members])
+    return _match_any_spelling(
+        expected, [state_line_spellings(world, member) for member in members]
+    )
 
 
 def find_result_mismatch(world: World, expected: str) -> Sequence[str] | None:
     """Like `find_mismatch`, for the state of a request."""
-    record = world.clients.get(int(expected.split(" ")[0][1:]))
-    return _match_any_spelling(expected, [result_spellings(record)] if record else [])
+    name, _, _ = expected.partition(" ")
+    record = world.clients.get(int(name[1:]))
+    if record is None:
+        return []
+    return _match_any_spelling(expected, [result_spellings(record)])
 
 
 def _match_any_spelling(expected: str, lines: Sequence[Sequence[str]]) -> Sequence[str] | None:

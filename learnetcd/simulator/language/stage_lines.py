@@ -37,9 +37,11 @@ class CaptionLine(NamedTuple):
 
 def parse_caption(line: str) -> CaptionLine:
     """Parse what follows the quotation mark. An invalid condition raises `UserError`."""
-    text, until = line.removeprefix("!").strip(), None
+    text = line.removeprefix("!").strip()
+    until = None
     if match := UNTIL.match(text):
-        text, until = text[match.end() :], conditions.parse(match[1])
+        text = text[match.end() :]
+        until = conditions.parse(match[1])
     return CaptionLine(text, line.startswith("!"), until)
 
 
@@ -76,7 +78,7 @@ class Goal(NamedTuple):
 
     def source(self) -> str:
         """The text from which `parse_goal` makes this goal, without `never` and `causes`."""
-        return WHY.join(f"{one.text}{SEPARATOR}{one.condition}" for one in (self, *self.why))
+        return WHY.join(f"{goal.text}{SEPARATOR}{goal.condition}" for goal in (self, *self.why))
 
 
 def parse_goal(lines: str) -> Goal:

@@ -112,17 +112,17 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
         *(SceneLine(0, "", command.text, command) for command in scene.start),
         SceneLine(0, CAPTION, ""),
     ]
-    writer = _StoryboardBuilder(setup)
+    builder = _StoryboardBuilder(setup)
     run = play_unchecked(
-        replace(scene, setup=setup, start=(), body=(*opening, *scene.body)), writer.add
+        replace(scene, setup=setup, start=(), body=(*opening, *scene.body)), builder.add
     )
     return Storyboard(
         scene.picture,
         scene.question,
-        tuple(writer.captions),
-        writer.client_names,
+        tuple(builder.captions),
+        builder.client_names,
         tuple(run.decisions),
-        tuple(writer.warnings),
+        tuple(builder.warnings),
         scene.goals,
     )
 
@@ -172,7 +172,8 @@ class _StoryboardBuilder:
         elif text:
             why = " ".join(self._notes)
             self.captions.append(Caption(self._beat_start + 1, last, text, why, is_decisive))
-        self._beat_start, self._notes = last, []
+        self._beat_start = last
+        self._notes = []
 
     def _first_step_where(self, condition: Condition, decisions: Sequence[Decision]) -> int | None:
         """The first step of this beat at which a condition holds, plus any syncs that follow."""

@@ -17,9 +17,9 @@ from learnetcd.simulator.step_sizes import Lookahead, StepSize, plan
 from learnetcd.simulator.world import World
 
 MAX_RUN_MS = 120_000
-"""`run until` gives up after two minutes of the cluster's clock ..."""
+"""`run until` gives up after two minutes of the cluster's clock."""
 MAX_RUN_STEPS = 5_000
-"""... or after this many decisions."""
+"""`run until` also gives up after this many decisions."""
 MAX_ELECTION_STEPS = 300
 """`elect` gives up sooner: a member that can win needs few steps."""
 MAX_DECISIONS = 100_000
@@ -50,15 +50,17 @@ def _step_command_parser(step_size: StepSize) -> Reader:
     return read
 
 
-def _run(match: re.Match[str]) -> Plan:
+def _parse_run(match: re.Match[str]) -> Plan:
     """Execute everything that is due within the given duration."""
     ms = limits.milliseconds(match["amount"], match["unit"], limits.RUN)
 
     def plan(world: World) -> list[Decision]:
-        lookahead, end = Lookahead(world), world.now + ms
-        while (
-            first := next(iter(lookahead.world.choices()), None)
-        ) is not None and first.at <= end:
+        lookahead = Lookahead(world)
+        end = world.now + ms
+        while choices := lookahead.world.choices():
+            first = choices[0]
+            if first.at > end:
+                break
             _decide_within_limit(lookahead, first.decision)
         if lookahead.world.now < end:
             lookahead.decide(PassTime(end))
@@ -138,15 +140,18 @@ def _why_not_elected(world: World, member: int, end: World) -> str:
         return "it is not a voter."
     size = len(raft.configuration.voters)
     needs = f"it needs {majority(size)} of {size} votes"
-    reachable = [world.member(id_).raft for id_ in world_queries.reachable_voters(world, member)]
+    reachable = [
+        world.member(voter).raft for voter in world_queries.reachable_voters(world, member)
+    ]
     if len(reachable) < majority(size):
         return f"{needs}, but can reach only {len(reachable)}, counting its own."
     own_log = (raft.log.last_term, raft.log.last_index)
-    ahead = [one.id for one in reachable if (one.log.last_term, one.log.last_index) > own_log]
+    ahead = [peer.id for peer in reachable if (peer.log.last_term, peer.log.last_index) > own_log]
     if len(reachable) - len(ahead) < majority(size):
         return f"{needs}, but its log is behind that of {_names(ahead)} (Raft §5.4.1)."
     leader = world_queries.leader_of_latest_term(end)
-    if leader == world_queries.leader_of_latest_term(world) != 0 and raft.config.check_quorum:
+    is_same_leader = leader == world_queries.leader_of_latest_term(world)
+    if leader and is_same_leader and raft.config.check_quorum:
         return (
             f"with CheckQuorum, members that hear from S{leader} ignore candidates. "
             f"Crash S{leader} and wait, or transfer the leadership."
@@ -155,7 +160,7 @@ def _why_not_elected(world: World, member: int, end: World) -> str:
 
 
 def settle_remark(line: str, world: World) -> str:
-    """If a line is `settle`, what it leaves unfinished. `world` is that before or after it."""
+    """Say what a `settle` line leaves unfinished, given the world before or after it."""
     if line.strip() != "settle":
         return ""
     lookahead = Lookahead(world)
@@ -171,7 +176,9 @@ def settle_remark(line: str, world: World) -> str:
 
 def _unfinished(world: World) -> list[str]:
     remaining = []
-    leaders = [id_ for id_ in world.alive_ids if world_queries.role_name(world, id_) == "leader"]
+    leaders = [
+        member for member in world.alive_ids if world_queries.role_name(world, member) == "leader"
+    ]
     if not leaders:
         remaining.append("there is no leader")
     elif len(leaders) > 1:
@@ -195,7 +202,7 @@ FORMS: tuple[CommandForm, ...] = (
     CommandForm("settle", "run until only heartbeats are left", "settle", _parse_settle,
          advances_time=True),
     CommandForm("run 500 ms", "run for 500 ms of simulated time (or: run 5 s)",
-         r"run (?P<amount>\d+(\.\d+)?) ?(?P<unit>ms|s)", _run, advances_time=True),
+         r"run (?P<amount>\d+(\.\d+)?) ?(?P<unit>ms|s)", _parse_run, advances_time=True),
     CommandForm("run until S2 leads", "run until a condition holds", "run until (?P<condition>.+)",
          _parse_run_until, advances_time=True),
     CommandForm("elect S2", "make S2 start an election, and run until it has won",

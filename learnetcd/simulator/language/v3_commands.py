@@ -69,12 +69,15 @@ def parse_put(match: RegexMatch) -> PutRequest:
 def parse_key_range(match: RegexMatch) -> tuple[bytes, bytes]:
     """The two ends of a range of keys, as requests name them."""
     key = match["key"].encode()
-    return key, end_of_prefix(key) if match["prefix"] else (match["end"] or "").encode()
+    if match["prefix"]:
+        return key, end_of_prefix(key)
+    return key, (match["end"] or "").encode()
 
 
 def parse_get(match: RegexMatch) -> RangeRequest:
     """`a prefix revision:3 serializable`."""
-    revision, serializable = NUMBER.parse(match["revision"] or 0), bool(match["serializable"])
+    revision = NUMBER.parse(match["revision"] or 0)
+    serializable = bool(match["serializable"])
     return RangeRequest(*parse_key_range(match), revision=revision, serializable=serializable)
 
 
@@ -91,7 +94,7 @@ def parse_watch(match: RegexMatch) -> WatchCreateRequest:
 
 
 def parse_compact(match: RegexMatch) -> CompactionRequest:
-    """`5`."""
+    """Parse the revision at which to compact."""
     return CompactionRequest(NUMBER.parse(match["revision"]))
 
 
@@ -120,7 +123,8 @@ def parse_lease(match: RegexMatch) -> LoggedRequest | UnloggedRequest:
 def parse_txn(match: RegexMatch) -> TxnRequest:
     """`if version(a)=0 and value(b)=1 then put a=1, delete b else get a`."""
     conditions = match["compare"].split(" and ") if match["compare"] else []
-    success, failure = (parse_operations(match[name] or "") for name in ("success", "failure"))
+    success = parse_operations(match["success"])
+    failure = parse_operations(match["failure"] or "")
     return TxnRequest(tuple(map(parse_comparison, conditions)), success, failure)
 
 
@@ -129,7 +133,7 @@ def parse_comparison(text: str) -> Compare:
     match = re.fullmatch(COMPARE, text)
     if match is None:
         raise UserError(f"{text!r} is not a valid comparison{explain(text, COMPARISONS)}")
-    target, operand = match["target"], match["wanted"]
+    target, operand = match.group("target", "wanted")
     if operand.startswith("="):
         raise UserError(f"Found '{match['result']}=' in {text!r}, expected one of =, !=, <, >.")
     if target != "value" and not operand.isdecimal():
