@@ -57,8 +57,11 @@ class ClassVote:
         """Build a vote from stored fields, ignoring any added by later versions."""
         known = {field.name: data[field.name] for field in fields(ClassVote) if field.name in data}
         vote = ClassVote(**known)
-        vote.question, vote.why, vote.began = map(printable, (vote.question, vote.why, vote.began))
-        vote.options, vote.counts = [*map(printable, vote.options)], [*map(int, vote.counts)]
+        vote.question = printable(vote.question)
+        vote.why = printable(vote.why)
+        vote.began = printable(vote.began)
+        vote.options = [printable(option) for option in vote.options]
+        vote.counts = [int(count) for count in vote.counts]
         letters = ascii_uppercase[: len(vote.options)]
         if not len(vote.counts) == len(vote.options) == len(letters):
             raise ValueError("each option needs a letter and a count")

@@ -91,7 +91,10 @@ class Clients(Mapping[int, ClientRecord]):
             record = self._records[middle]
             if record.request_id == request_id:
                 return record
-            low, high = (middle + 1, high) if record.request_id < request_id else (low, middle)
+            if record.request_id < request_id:
+                low = middle + 1
+            else:
+                high = middle
         # In a live run, a member may admit a waiting request after later ones.
         for record in self._records:
             if record.request_id == request_id:

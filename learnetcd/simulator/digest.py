@@ -10,8 +10,8 @@ because they can differ between processes.
 
 A digest covers everything except tracers, derived attributes (`NOT_STATE`), and the internals of
 stores and rules, which have their own digests. New member attributes are included automatically, so
-digests change between learnetcd versions and must not be stored in files. A mark can be stored,
-because it covers only terms, logs and messages.
+digests change between learnetcd versions and must not be stored in files. A checkpoint digest can
+be stored, because it covers only terms, logs and messages.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from learnetcd.simulator.world import World
 
 RECENT_ENTRIES = 32
-"""The number of entries at the end of each log that an intermediate mark covers."""
+"""The number of entries at the end of each log that an intermediate checkpoint covers."""
 
 DIGEST_BYTES = 8
 """The digest size in bytes. It only has to distinguish states and provides no security."""
@@ -57,30 +57,34 @@ def digest(*values: object) -> str:
 
 
 def checkpoint_digest(world: World, recent: int | None) -> str:
-    """The mark of a world. If `recent` is given, only the last entries of each log are covered."""
+    """Hash a world's visible state. With `recent`, only the last entries of each log count."""
     if world.setup.beginnings:
         return members_digest([world.member(member) for member in world.alive_ids], recent)
     state: list[object] = [world.now, world.step, sorted(world.cuts)]
     for member in world.member_ids:
-        disk, paused = world.disk(member), world.paused(member)
+        disk = world.disk(member)
+        paused = world.paused(member)
         state += [member, paused, world.clock(member), disk.written, disk.synced]
         if world.alive(member):
             state += visible_state(world.member(member), recent)
     for packet in world.packets():
         state += [*packet.key, packet.arrives_at, packet.held, type(packet.message).__name__]
-    for client in world.clients.latest(len(world.clients) if recent is None else recent):
-        state += [client.request_id, client.answered_at, client.answer and client.answer.outcome]
+    request_count = len(world.clients) if recent is None else recent
+    for client in world.clients.latest(request_count):
+        outcome = client.answer.outcome if client.answer else None
+        state += [client.request_id, client.answered_at, outcome]
     return digest(state)
 
 
 def members_digest(members: Iterable[Member], recent: int | None) -> str:
-    """A mark that covers only the members, which is all that a live run exposes."""
+    """A checkpoint digest that covers only the members, which is all that a live run exposes."""
     return digest([[member.id, *visible_state(member, recent)] for member in members])
 
 
 def visible_state(member: Member, recent: int | None) -> list[object]:
     """The visible state of a member: its Raft state, its log, and the digest of its store."""
-    raft, log = member.raft, member.raft.log
+    raft = member.raft
+    log = member.raft.log
     first = log.first_index if recent is None else max(log.first_index, log.last_index - recent)
     return [
         raft.term,

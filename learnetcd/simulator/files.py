@@ -12,6 +12,7 @@ no longer checked once a member has been given other data.
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import permutations
 from typing import TYPE_CHECKING, TypeAlias, assert_never
 
 from learnetcd.core.member import namespace, standalone
@@ -80,9 +81,11 @@ def paths(world: World) -> list[str]:
 
 
 def user_of(world: World, path: str) -> int:
-    """The member whose disk a data directory is, or 0."""
-    machines = map(world.machine, world.member_ids)
-    return next((one.id for one in machines if one.has_data and one.data_dir == path), 0)
+    """The member that uses this data directory, or 0."""
+    for machine in map(world.machine, world.member_ids):
+        if machine.has_data and machine.data_dir == path:
+            return machine.id
+    return 0
 
 
 def find(world: World, path: str) -> File | None:
@@ -90,11 +93,13 @@ def find(world: World, path: str) -> File | None:
     if member := user_of(world, path):
         machine = world.machine(member)
         return DataDirectory(member, machine.origin, readable_part(machine), machine.database)
-    directory = find(world, path.removesuffix(DATABASE)) if path.endswith(DATABASE) else None
-    if isinstance(directory, DataDirectory):
-        store = standalone.replay_log(directory.stored).v3.store
-        is_in_use = user_of(world, path.removesuffix(DATABASE)) in world.alive_ids
-        return Backup(store, has_checksum=False, is_live_copy=is_in_use)
+    if path.endswith(DATABASE):
+        data_dir = path.removesuffix(DATABASE)
+        directory = find(world, data_dir)
+        if isinstance(directory, DataDirectory):
+            store = standalone.replay_log(directory.stored).v3.store
+            is_in_use = user_of(world, data_dir) in world.alive_ids
+            return Backup(store, has_checksum=False, is_live_copy=is_in_use)
     return world.files.get(path)
 
 
@@ -126,13 +131,7 @@ def apply(world: World, decision: FileDecision) -> None:
         case CreateDatabase(path):
             created[path] = Backup(Mvcc(), has_checksum=False)
         case ForceNewCluster(member):
-            machine = _stopped_machine(world, member)
-            stored = standalone.commit_sole_voter_entries(readable_part(machine), member)
-            state = replace(stored.hard_state, term=stored.hard_state.term or 1)  # as a founder's
-            stored = replace(stored, hard_state=state)
-            origin = replace(machine.origin, forced_in=world.step + 1)
-            _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
-            world.writable_machine(member).database = machine.database
+            _force_new_cluster(world, member)
         case _:
             assert_never(decision)
     if any(user_of(world, path) for path in created):
@@ -145,13 +144,14 @@ def apply(world: World, decision: FileDecision) -> None:
 
 def publish(world: World, machine: Machine) -> None:
     """Let a member serve clients, and tell its cluster. etcd does that through the log."""
-    machine.is_ready, origin = True, machine.origin
-    peers = [one for one in world.alive_ids if world.machine(one).origin == origin]
-    published = frozenset({(machine.id, origin.added_at)}).union(
-        *(world.machine(peer).origin.published for peer in peers)
-    )
-    for peer in map(world.writable_machine, peers):
-        peer.origin = replace(peer.origin, published=published)
+    machine.is_ready = True
+    origin = machine.origin
+    peers = [peer for peer in world.alive_ids if world.machine(peer).origin == origin]
+    published = frozenset({(machine.id, origin.added_at)})
+    for peer in peers:
+        published |= world.machine(peer).origin.published
+    for peer_machine in map(world.writable_machine, peers):
+        peer_machine.origin = replace(peer_machine.origin, published=published)
 
 
 def readable_part(machine: Machine) -> StoredState:
@@ -175,6 +175,7 @@ def _stopped_machine(world: World, member: int) -> Machine:
 
 
 def _new_origin(cluster_id: int, voters: int) -> Origin:
+    """Describe a new cluster. Each digit of `voters` is a member: 123 means S1, S2 and S3."""
     members = tuple(sorted({*map(int, str(voters))}))
     if not are_valid_ids(members):
         raise ImpossibleDecisionError(f"Expected members from S1 to S7, found {members}.")
@@ -182,16 +183,29 @@ def _new_origin(cluster_id: int, voters: int) -> Origin:
 
 
 def _create_data(world: World, decision: CreateData) -> None:
-    member, peer = decision.member, decision.peer
-    origin = (
-        world.machine(peer).origin if peer else _new_origin(decision.cluster_id, decision.voters)
-    )
-    snapshot, path = Snapshot(0, 0, origin.members), world.machine(member).data_dir + DATABASE
-    if decision.keeps_database and isinstance(old := world.files.get(path), Backup):
+    member = decision.member
+    if decision.peer:
+        origin = world.machine(decision.peer).origin
+    else:
+        origin = _new_origin(decision.cluster_id, decision.voters)
+    snapshot = Snapshot(0, 0, origin.members)
+    path = world.machine(member).data_dir + DATABASE
+    old = world.files.get(path)
+    if decision.keeps_database and isinstance(old, Backup):
         snapshot = replace(snapshot, v3=old.store.fork())
     _replace_data(world, member, replace(origin, added_at=decision.added_at), StoredState(snapshot))
     if decision.keeps_database:
         _remove(world, path)
+
+
+def _force_new_cluster(world: World, member: int) -> None:
+    machine = _stopped_machine(world, member)
+    stored = standalone.commit_sole_voter_entries(readable_part(machine), member)
+    term = max(stored.hard_state.term, 1)  # a founding member starts in term 1
+    stored = replace(stored, hard_state=replace(stored.hard_state, term=term))
+    origin = replace(machine.origin, forced_in=world.step + 1)
+    _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
+    world.writable_machine(member).database = machine.database
 
 
 def _restore(world: World, decision: RestoreBackup) -> DataDirectory:
@@ -199,15 +213,16 @@ def _restore(world: World, decision: RestoreBackup) -> DataDirectory:
     backup = _require(world, decision.source)
     if not isinstance(backup, Backup):
         raise ImpossibleDecisionError(f"{decision.source!r} is not a snapshot file.")
-    origin, store = _new_origin(decision.cluster_id, decision.voters), backup.store.fork()
-    last = store.consistent_index = len(origin.members.voters)
+    origin = _new_origin(decision.cluster_id, decision.voters)
+    store = backup.store.fork()
+    last_index = len(origin.members.voters)
+    store.consistent_index = last_index
     if decision.bump:
         standalone.bump_revision(store, decision.bump)
-    snapshot = Snapshot(last, 1, origin.members, Store(namespace.NAMES), store)
-    stored = StoredState(snapshot, HardState(1, 0, last))
-    return DataDirectory(
-        decision.member if last > 1 else 0, replace(origin, is_restored=True), stored
-    )
+    snapshot = Snapshot(last_index, 1, origin.members, Store(namespace.NAMES), store)
+    stored = StoredState(snapshot, HardState(term=1, vote=0, commit_index=last_index))
+    owner = decision.member if len(origin.members.voters) > 1 else 0
+    return DataDirectory(owner, replace(origin, is_restored=True), stored)
 
 
 def _remove(world: World, path: str) -> None:
@@ -221,7 +236,8 @@ def _remove(world: World, path: str) -> None:
 
 
 def _configure(world: World, decision: Configure) -> None:
-    member, is_new = decision.member, decision.member not in world.member_ids
+    member = decision.member
+    is_new = decision.member not in world.member_ids
     if is_new and not are_valid_ids([member]):
         raise ImpossibleDecisionError(f"Expected a member from S1 to S7, found S{member}.")
     config = world.setup.config(member) if is_new else _stopped_machine(world, member).config
@@ -235,32 +251,38 @@ def _configure(world: World, decision: Configure) -> None:
         _remove(world, old.data_dir)
         world.files = world.files | {old.data_dir: directory}
     machine = world.writable_machine(member)
-    machine.config, machine.data_dir, machine.flags = config, decision.data_dir, decision.flags
+    machine.config = config
+    machine.data_dir = decision.data_dir
+    machine.flags = decision.flags
 
 
 def _open_data_directory(world: World, machine: Machine) -> None:
     """Give a machine without data the directory at its `data_dir`, if that is its own."""
-    found = None if machine.is_lost else world.files.get(machine.data_dir)
-    if not isinstance(found, DataDirectory) or found.member not in (0, machine.id):
+    directory = None if machine.is_lost else world.files.get(machine.data_dir)
+    if not isinstance(directory, DataDirectory) or directory.member not in (0, machine.id):
         return
-    origin, stored = found.origin, found.stored
-    if not found.member:
+    origin = directory.origin
+    stored = directory.stored
+    if not directory.member:
         origin = replace(origin, members=Configuration((machine.id,)))
         stored = replace(stored, snapshot=replace(stored.snapshot, configuration=origin.members))
     _remove(world, machine.data_dir)
     _replace_data(world, machine.id, origin, stored)
-    world.writable_machine(machine.id).database = found.database
+    world.writable_machine(machine.id).database = directory.database
 
 
 def _replace_data(world: World, member: int, origin: Origin, stored: StoredState) -> None:
     is_first_cluster = origin == Origin(world.setup.configuration())
-    if (_stopped_machine(world, member).incarnation or not is_first_cluster) and world.judge:
+    has_run = _stopped_machine(world, member).incarnation > 0
+    if world.judge and (has_run or not is_first_cluster):
         world.judge.is_suspended = True
     world.add_machine(member, stored)
     world.writable_machine(member).origin = origin
     for packet in world.packets():
         if member in packet.link:
             world.drop_packet(packet.key)
-    origins = {one: world.machine(one).origin for one in world.member_ids}
-    links = ((a, b) for a in origins for b in origins if origins[a] != origins[b])
-    world.network.mismatches = frozenset(links)
+    world.network.mismatches = frozenset(
+        (sender, receiver)
+        for sender, receiver in permutations(world.member_ids, 2)
+        if world.machine(sender).origin != world.machine(receiver).origin
+    )

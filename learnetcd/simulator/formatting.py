@@ -68,9 +68,9 @@ def payload_text(payload: bytes | ConfigChange, api: str = V3) -> str:
     if not payload:
         return "no-op"
     command = decode_command(payload)
-    return (
-        f"v3 {command}" if api != V3 and isinstance(command, V3Command) else command_text(command)
-    )
+    if api != V3 and isinstance(command, V3Command):
+        return f"v3 {command}"
+    return command_text(command)
 
 
 def command_text(command: Command | Expiry | V3Command | UnknownCommand) -> str:
@@ -104,9 +104,10 @@ MAX_RUN_MS = 30 * 86_400_000
 
 def time_text(wall_ns: int) -> str:
     """Format a wall-clock time relative to the run (`7.500s`), or in full for a live run."""
-    if not 0 <= wall_ns // 1_000_000 - WALL_MS < MAX_RUN_MS:
+    elapsed_ms = wall_ns // 1_000_000 - WALL_MS
+    if not 0 <= elapsed_ms < MAX_RUN_MS:
         return timestamp.format_ns(wall_ns)
-    return f"{(wall_ns // 1_000_000 - WALL_MS) / 1000:.3f}s"
+    return f"{elapsed_ms / 1000:.3f}s"
 
 
 def entry_text(entry: Entry, api: str = V3) -> str:
@@ -116,7 +117,8 @@ def entry_text(entry: Entry, api: str = V3) -> str:
 
 def key_request_text(request: KeyRequest) -> str:
     """Format a key request. A put without a value shows only the key."""
-    key, options = key_text(request.path), options_text(request)
+    key = key_text(request.path)
+    options = options_text(request)
     match request.method:
         case Method.PUT:
             return f"{key}={request.value}{options}" if request.value else f"{key}{options}"
@@ -191,7 +193,8 @@ def node_text(node: Node) -> str:
     name = node.key.lstrip("/")
     if node.is_dir:
         return f"{name}/ [{' '.join(node_text(child) for child in node.nodes)}]"
-    return f"{name}={node.value}" + (f" ttl {node.ttl}" if node.ttl else "")
+    ttl = f" ttl {node.ttl}" if node.ttl else ""
+    return f"{name}={node.value}{ttl}"
 
 
 def response_text(request: Request, response: MemberResponse) -> str:
@@ -214,10 +217,10 @@ def v3_response_text(request: Request, response: V3MemberResponse) -> str:
 
 def is_single_key_read(request: Request) -> bool:
     """Whether this is a v3 read of one key's latest value."""
-    message = request.message if isinstance(request, V3Request) else None
-    return isinstance(message, RangeRequest) and not (
-        message.range_end or message.revision or message.count_only
-    )
+    if not isinstance(request, V3Request) or not isinstance(request.message, RangeRequest):
+        return False
+    message = request.message
+    return not (message.range_end or message.revision or message.count_only)
 
 
 def outcome_text(outcome: str) -> str:
@@ -227,8 +230,8 @@ def outcome_text(outcome: str) -> str:
 
 def client_line(record: ClientRecord) -> str:
     """The state of a request, in a few words: `c1 done`, `c2 done x=1`, `c3 unknown`."""
-    name, response, request = f"c{record.request_id}", record.answer, record.request
-    state = f"{name} {outcome_text(record.outcome)}"
+    request, response = record.request, record.answer
+    state = f"c{record.request_id} {outcome_text(record.outcome)}"
     if response is None or response.outcome is Outcome.WAITING:
         return f"{state} {notifications_text(record.notices)}".rstrip()
     if isinstance(response, V3MemberResponse):
@@ -321,7 +324,8 @@ def message_text(message: Message) -> str:
         ):
             return f"{kind} t{message.term} last entry {index}@{term}"
         case RequestVoteReply(granted=granted) | RequestPreVoteReply(granted=granted):
-            return f"{message_kind(message)} t{message.term} {'granted' if granted else 'rejected'}"
+            outcome = "granted" if granted else "rejected"
+            return f"{message_kind(message)} t{message.term} {outcome}"
         case AppendEntries():
             after = f"after {message.previous_index}@{message.previous_term}"
             entries = f" {log_text(message.entries)}" if message.entries else ""

@@ -95,8 +95,12 @@ def apply_intervention(world: World, decision: Decision) -> None:
             _command_member(world, decision)
         case Receive() | TellDelivered():
             _deliver_external(world, decision)
-        case Crash() | Restart() | StartMember():
-            _crash_or_start(world, decision)
+        case Crash():
+            _crash(world, decision)
+        case Restart(member):
+            _restart(world, member)
+        case StartMember(member):
+            _start_with_empty_disk(world, member)
         case Pause() | Resume() | HoldGate() | OpenGate() | Skew() | SlowDisk() | SlowApply():
             _pause_or_slow(world, decision)
         case _ if isinstance(decision, FileDecision):
@@ -124,7 +128,8 @@ def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplica
         case Drop():
             # Random loss and partitions drop a message on arrival, but a user can drop it earlier.
             due = isinstance(world.arrival(packet), Drop) and not packet.held
-            world.begin_step(packet.arrives_at if due else world.now, packet.sent_in)
+            at = packet.arrives_at if due else world.now
+            world.begin_step(at, packet.sent_in)
             world.drop_packet(key)
         case Hold():
             if packet.held:
@@ -141,7 +146,8 @@ def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplica
                 raise ImpossibleDecisionError(
                     f"Message {packet_name(key)} is a copy. Duplicate the original instead."
                 )
-            world.begin_step(packet.arrives_at if packet.doubled else world.now, packet.sent_in)
+            at = packet.arrives_at if packet.doubled else world.now
+            world.begin_step(at, packet.sent_in)
             world.network.duplicate(key, world.now, world.step)
         case _:
             assert_never(decision)
@@ -203,53 +209,55 @@ def decode_message(data: str) -> Message:
     return message
 
 
-def _crash_or_start(world: World, decision: Crash | Restart | StartMember) -> None:
-    """Crash a machine, restart it, or start it with an empty disk."""
-    name = member_name(decision.member)
-    match decision:
-        case Crash(member, kept, torn):
-            world.member(member)  # it must be alive
-            if torn and world.setup.disks != FILES:
-                raise ImpossibleDecisionError(
-                    "A torn write needs real file formats. Add `setup: disks files`."
-                )
-            world.begin_step(world.now)
-            world.crash(member, kept, torn)
-            world.writable_machine(member).was_stopped |= decision.is_clean
-        case Restart(member):
-            machine = world.machine(member)
-            if machine.member is not None:
-                raise ImpossibleDecisionError(f"{name} is already running.")
-            if not machine.has_data:
-                raise ImpossibleDecisionError(f"{name} cannot restart: it has no data directory.")
-            if machine.disk_fault in STARTUP_FAULTS:
-                reason = STARTUP_FAULTS[machine.disk_fault].format(me=name)
-                raise ImpossibleDecisionError(f"{name} cannot start: {reason}.")
-            try:
-                machine.disk.recovered()
-            except CorruptDiskError as error:
-                problem = f"cannot start from its disk: {error}"
-                if machine.config.parts.wal is None:
-                    raise ImpossibleDecisionError(f"{name} {problem}.") from None
-                world.begin_step(world.now)
-                world.report_start_failure(member, f"it {problem}")
-                return
-            world.begin_step(world.now)
-            world.start(member)
-        case StartMember(member):
-            if world.alive(member) or not are_valid_ids([member]):
-                raise ImpossibleDecisionError(
-                    f"Cannot start {name}: it is running, or is not one of S1 to S7."
-                )
-            if member in world.member_ids and world.machine(member).is_lost:
-                raise ImpossibleDecisionError(f"Cannot start {name}: its machine is lost.")
-            world.begin_step(world.now)
-            # The log records members added later but not the initial ones, so supply those here.
-            # Otherwise a new member would take the first added member for the only one.
-            world.add_machine(member, StoredState(Snapshot(0, 0, world.setup.configuration())))
-            world.start(member)
-        case _:
-            assert_never(decision)
+def _crash(world: World, decision: Crash) -> None:
+    member = decision.member
+    world.member(member)  # it must be alive
+    if decision.torn and world.setup.disks != FILES:
+        raise ImpossibleDecisionError(
+            "A torn write needs real file formats. Add `setup: disks files`."
+        )
+    world.begin_step(world.now)
+    world.crash(member, decision.kept, decision.torn)
+    if decision.is_clean:
+        world.writable_machine(member).was_stopped = True
+
+
+def _restart(world: World, member: int) -> None:
+    name = member_name(member)
+    machine = world.machine(member)
+    if machine.member is not None:
+        raise ImpossibleDecisionError(f"{name} is already running.")
+    if not machine.has_data:
+        raise ImpossibleDecisionError(f"{name} cannot restart: it has no data directory.")
+    if machine.disk_fault in STARTUP_FAULTS:
+        reason = STARTUP_FAULTS[machine.disk_fault].format(me=name)
+        raise ImpossibleDecisionError(f"{name} cannot start: {reason}.")
+    try:
+        machine.disk.recovered()
+    except CorruptDiskError as error:
+        problem = f"cannot start from its disk: {error}"
+        if machine.config.parts.wal is None:
+            raise ImpossibleDecisionError(f"{name} {problem}.") from None
+        world.begin_step(world.now)
+        world.report_start_failure(member, f"it {problem}")
+        return
+    world.begin_step(world.now)
+    world.start(member)
+
+
+def _start_with_empty_disk(world: World, member: int) -> None:
+    name = member_name(member)
+    if world.alive(member) or not are_valid_ids([member]):
+        raise ImpossibleDecisionError(
+            f"Cannot start {name}: it is running, or is not one of S1 to S7."
+        )
+    if member in world.member_ids and world.machine(member).is_lost:
+        raise ImpossibleDecisionError(f"Cannot start {name}: its machine is lost.")
+    world.begin_step(world.now)
+    # The log records members added later but not the initial ones, so supply those here.
+    # Otherwise a new member would take the first added member for the only one.
+    world.add_machine(member, StoredState(Snapshot(0, 0, world.setup.configuration())))
+    world.start(member)
 
 
 def _pause_or_slow(
@@ -275,9 +283,8 @@ def _pause_or_slow(
                 raise unknown_name_error("gate", gate, GATES)
             holds = isinstance(decision, HoldGate)
             if holds == (gate in world.machine(member).held):
-                raise ImpossibleDecisionError(
-                    f"{name}'s gate {gate!r} is already {'held' if holds else 'open'}."
-                )
+                state = "held" if holds else "open"
+                raise ImpossibleDecisionError(f"{name}'s gate {gate!r} is already {state}.")
             machine = world.writable_machine(member)
             world.begin_step(world.now)
             machine.held = machine.held | {gate} if holds else machine.held - {gate}
@@ -353,8 +360,10 @@ def _reconfigure(world: World, decision: SetRule | SetProfile | ChangeSettings) 
 
 def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:
     rules = machine.config.rules
-    if on != (rule not in rules.broken):
-        rules = rules.with_restored(rule) if on else rules.without(rule)
+    if on and rule in rules.broken:
+        rules = rules.with_restored(rule)
+    elif not on and rule not in rules.broken:
+        rules = rules.without(rule)
     machine.config = replace(machine.config, rules=rules)
     machine.disk.set_rules(rules)
     if machine.member is not None:
@@ -367,7 +376,8 @@ def _change_network_or_time(
     """Change the network, or let time pass."""
     if isinstance(decision, Delay):
         _check_range(decision.low, decision.high)
-    world.begin_step(decision.ms if isinstance(decision, PassTime) else world.now)
+    at = decision.ms if isinstance(decision, PassTime) else world.now
+    world.begin_step(at)
     match decision:
         case Cut(links):
             world.network.cuts = frozenset(links)

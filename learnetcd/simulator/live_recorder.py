@@ -113,12 +113,14 @@ class LiveRecorder:
         self._write_checkpoint(last=True)
 
     def _report_secret(self) -> None:
-        on_secret, self._on_secret = self._on_secret, None
+        on_secret = self._on_secret
+        self._on_secret = None
         if on_secret is not None:
             on_secret()
 
     def _write_checkpoint(self, *, last: bool) -> None:
-        digest = members_digest([self._member], None if last else RECENT_ENTRIES)
+        recent = None if last else RECENT_ENTRIES
+        digest = members_digest([self._member], recent)
         self._writer.write_checkpoint(
             RunCheckpoint(self._writer.steps, self._now, digest, is_last=last)
         )
@@ -155,8 +157,9 @@ def decision_with_external_peers(member: int, input: Input) -> Decision:
 def encode_message(message: Message) -> str:
     """Hex-encode a message. A snapshot is followed by `+` and the v3 database."""
     data = messages.encode(message).hex()
-    v3 = message.snapshot.v3 if isinstance(message, InstallSnapshot) else None
-    return f"{data}+{backend.serialize_store(v3).hex()}" if isinstance(v3, Mvcc) else data
+    if isinstance(message, InstallSnapshot) and isinstance(message.snapshot.v3, Mvcc):
+        return f"{data}+{backend.serialize_store(message.snapshot.v3).hex()}"
+    return data
 
 
 def input_to_decision(member: int, input: Input) -> Decision:

@@ -66,15 +66,19 @@ def _preference(world: World, member: int) -> tuple[bool, bool, int]:
         return False, False, -1
     raft = world.member(member).raft
     leads = raft.leader == member
-    return leads, raft.configuration.is_voter(member), raft.term if leads else 0
+    leader_term = raft.term if leads else 0
+    return leads, raft.configuration.is_voter(member), leader_term
 
 
 def is_separate(world: World, member: int) -> bool:
     """Whether a spare machine runs a cluster of its own, beside the one that clients use."""
-    if member in world.setup.members or not (own := world.machine(member).origin.cluster_id):
+    if member in world.setup.members:
         return False
-    first = [one for one in world.alive_ids if one in world.setup.members]
-    return bool(first) and all(world.machine(one).origin.cluster_id != own for one in first)
+    cluster_id = world.machine(member).origin.cluster_id
+    founders = [peer for peer in world.alive_ids if peer in world.setup.members]
+    if not cluster_id or not founders:
+        return False
+    return all(world.machine(founder).origin.cluster_id != cluster_id for founder in founders)
 
 
 def is_write(decision: Decision) -> bool:
@@ -84,7 +88,10 @@ def is_write(decision: Decision) -> bool:
 
 def writes(world: World, since_ms: int = 0) -> list[ClientRecord]:
     """The load's writes that were sent at `since_ms` or later, oldest first."""
+    # Double the window until it reaches back far enough, so that long runs are not read in full.
     count = 64
-    while len(records := world.clients.latest(count)) == count and records[0].asked_at >= since_ms:
+    records = world.clients.latest(count)
+    while len(records) == count and records[0].asked_at >= since_ms:
         count *= 2
+        records = world.clients.latest(count)
     return [record for record in records if record.client == CLIENT and record.asked_at >= since_ms]

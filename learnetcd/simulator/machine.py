@@ -35,8 +35,9 @@ from learnetcd.simulator.setup import Setup
 NORMAL_RATE = 1000
 """The rate of an accurate clock, in thousandths."""
 
-DISK, APPLYING = 500, 600
-"""The random number streams, one for each kind of delay."""
+# The random number streams, one for each kind of delay.
+DISK = 500
+APPLYING = 600
 
 SYNC, FINISH_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER, LOAD = range(7)
 """The order of tasks that are due at the same time. Timers follow messages, so a heartbeat that
@@ -139,9 +140,10 @@ class Machine:
         """Create a machine whose member has not started yet."""
         self.id = member_id
         self.config = setup.config(member_id)
-        founders = frozenset((one, 0) for one in (*setup.members, *setup.learners))
+        founders = frozenset((founder, 0) for founder in (*setup.members, *setup.learners))
         self.origin = Origin(setup.configuration(), published=founders)
-        self.data_dir, self.flags = f"S{member_id}.etcd", ""
+        self.data_dir = f"S{member_id}.etcd"
+        self.flags = ""
         self.has_data = True
         """Whether its data directory exists. If not, `disk` is empty."""
         self.is_lost = False
@@ -234,17 +236,19 @@ class Machine:
         done = [task for task in waiting if task.number <= batch] if batch else waiting[:1]
         self.disk.sync(done[-1].written)
         rest = waiting[len(done) :]
-        self.sync, self.syncs_after = None, ()
-        for task in rest if batch else rest[-1:]:
+        self.sync = None
+        self.syncs_after = ()
+        if not batch:
+            rest = rest[-1:]  # group commit: the latest request covers the earlier ones
+        for task in rest:
             self.request_sync(task.number, now, task.cause_step)
         return batch or done[-1].number
 
     def request_apply(self, through: int, now: int, step: int) -> None:
         """Schedule committed entries to be applied, extending the pending task if there is one."""
         if self.apply is None:
-            self.apply = Task(
-                now + self._random_duration_ms(APPLYING, self.apply_ms), step, through
-            )
+            due = now + self._random_duration_ms(APPLYING, self.apply_ms)
+            self.apply = Task(due, step, through)
         else:
             self.apply = Task(self.apply.due, self.apply.cause_step, through)
 
@@ -280,7 +284,12 @@ class Machine:
             return []
         if not self.held:
             return self.pending_tasks()
-        return [task for task in self.pending_tasks() if GATE_OF[task[0][1]] not in self.held]
+        unblocked: list[tuple[DueKey, Decision, Task]] = []
+        for key, decision, task in self.pending_tasks():
+            _, kind, _ = key
+            if GATE_OF[kind] not in self.held:
+                unblocked.append((key, decision, task))
+        return unblocked
 
     def pending_tasks(self) -> list[tuple[DueKey, Decision, Task]]:
         """All pending tasks, including those blocked by a pause or a held gate."""
@@ -291,7 +300,7 @@ class Machine:
         if self.sync is not None:
             pending.append(((self.sync.due, SYNC, me), Sync(me), self.sync))
         if self.snapshots:
-            task = self.snapshots[0][0]
+            task, _ = self.snapshots[0]
             pending.append(((task.due, FINISH_SNAPSHOT, me), KeepSnapshot(me), task))
         if self.apply is not None:
             pending.append(((self.apply.due, APPLY, me), ApplyCommitted(me), self.apply))
@@ -331,7 +340,8 @@ class Machine:
     def crash(self, kept: int, torn: int) -> None:
         """Crash the member, losing everything except the disk."""
         if self._true_disk is not None:
-            self.disk, kept, torn = self._true_disk.fork(), 0, 0
+            self.disk = self._true_disk.fork()
+            kept = torn = 0
             self.fail_disk(SOUND)
         self.member = None
         self.paused = False
@@ -358,14 +368,21 @@ class Machine:
 
     def inherit_from(self, old: Machine) -> None:
         """Take over from `old` after a disk replacement: same clock, but new random numbers."""
-        self._clock_set_at, self._clock_reading = old._clock_set_at, old._clock_reading
-        self._counter, self.disk_ms, self.apply_ms = old._counter, old.disk_ms, old.apply_ms
+        self._clock_set_at = old._clock_set_at
+        self._clock_reading = old._clock_reading
+        self._counter = old._counter
+        self.disk_ms = old.disk_ms
+        self.apply_ms = old.apply_ms
         self.config = old.config
-        self.origin, self.data_dir, self.flags = old.origin, old.data_dir, old.flags
+        self.origin = old.origin
+        self.data_dir = old.data_dir
+        self.flags = old.flags
         self.is_lost = old.is_lost
         self.was_stopped = old.was_stopped
         self.disk.set_rules(self.config.rules)
-        self.incarnation, self.inputs, self.rate = old.incarnation, old.inputs, old.rate
+        self.incarnation = old.incarnation
+        self.inputs = old.inputs
+        self.rate = old.rate
 
     def fork(self, tracer: Tracer) -> Machine:
         """Return a copy. Tasks are shared, because a pending task never changes."""

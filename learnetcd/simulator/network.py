@@ -25,6 +25,7 @@ import re
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from heapq import heapify, heappop, heappush
+from itertools import combinations, product
 
 from learnetcd.core.raft.messages import InstallSnapshot, Message
 from learnetcd.core.raft.seeded_random import draw
@@ -37,8 +38,11 @@ from learnetcd.simulator.setup import Setup
 PacketKey = tuple[int, int, int, int]
 """(sender, receiver, number, copy), which is how decisions identify a packet."""
 
-LINKS, LOSS, DUPLICATION, OVERTAKING = 100, 200, 300, 400
-"""The first random stream for each kind of draw. Members use streams 1 to 7 for their own draws."""
+# The first random stream for each kind of draw. Members use streams 1 to 7 for their own draws.
+LINKS = 100
+LOSS = 200
+DUPLICATION = 300
+OVERTAKING = 400
 
 
 @fast_dataclass(slots=True)  # not frozen: that would slow down each message
@@ -135,8 +139,9 @@ class Network:
 
     def send(self, message: Message, now: int, step: int) -> None:
         """Send a message, drawing its latency and any faults."""
-        sender, receiver = link = (message.sender, message.receiver)
-        number = self._numbers[link] = self._numbers.get(link, 0) + 1
+        link = (message.sender, message.receiver)
+        number = self._numbers.get(link, 0) + 1
+        self._numbers[link] = number
         arrives_at = now + self._random_latency_ms(link, number)
         lost = will_duplicate = late = False
         if self.fault_rates != (0, 0, 0):
@@ -147,12 +152,22 @@ class Network:
         else:
             arrives_at = max(arrives_at, self._last_arrival.get(link, 0))
             self._last_arrival[link] = arrives_at
-        if self.loss_rules:
-            lost = self._matches_loss_rule(message) or lost
-        fault_flags = (False, lost, will_duplicate)
-        self._enqueue(
-            Packet(sender, receiver, number, 0, message, now, step, arrives_at, 0, *fault_flags)
+        if self.loss_rules and self._matches_loss_rule(message):
+            lost = True
+        packet = Packet(
+            message.sender,
+            message.receiver,
+            number,
+            copy=0,
+            message=message,
+            sent_at=now,
+            sent_in=step,
+            arrives_at=arrives_at,
+            order=0,
+            lost=lost,
+            doubled=will_duplicate,
         )
+        self._enqueue(packet)
 
     def lose_next(self, rule: LoseNext) -> None:
         """Arrange for the next messages of a given kind to be dropped."""
@@ -181,19 +196,23 @@ class Network:
 
     def _draw_faults(self, link: Link, number: int) -> tuple[bool, bool, bool]:
         loss, duplication, overtaking = self.fault_rates
-        return (
-            loss > 0 and self._draw_random_number(LOSS, link, number, 1000) < loss,
-            duplication > 0
-            and self._draw_random_number(DUPLICATION, link, number, 1000) < duplication,
-            overtaking > 0
-            and self._draw_random_number(OVERTAKING, link, number, 1000) < overtaking,
-        )
+        lost = will_duplicate = late = False
+        if loss > 0:
+            lost = self._draw_random_number(LOSS, link, number, 1000) < loss
+        if duplication > 0:
+            will_duplicate = self._draw_random_number(DUPLICATION, link, number, 1000) < duplication
+        if overtaking > 0:
+            late = self._draw_random_number(OVERTAKING, link, number, 1000) < overtaking
+        return lost, will_duplicate, late
 
     def _draw_random_number(self, kind: int, link: Link, number: int, below: int) -> int:
-        return draw(self._seed, kind + 8 * link[0] + link[1], number, below)
+        sender, receiver = link
+        stream = kind + 8 * sender + receiver  # IDs are below 8, so each link has its own
+        return draw(self._seed, stream, number, below)
 
     def _enqueue(self, packet: Packet) -> None:
-        packet.order = self._order = self._order + 1
+        self._order += 1
+        packet.order = self._order
         self.packets[packet.key] = packet
         heappush(self._arrivals, (packet.arrives_at, packet.order, packet.key))
 
@@ -207,8 +226,8 @@ class Network:
             packet = self.packets.get(key)
             if packet is None or packet.held or order != packet.order:
                 heappop(arrivals)
-            elif paused(key[1]):
-                self._parked.setdefault(key[1], []).append(heappop(arrivals))
+            elif paused(packet.receiver):
+                self._parked.setdefault(packet.receiver, []).append(heappop(arrivals))
             else:
                 return packet
         return None
@@ -231,7 +250,10 @@ class Network:
 
     def find_report(self, member: int, peer: int) -> SnapshotReport | None:
         """Find the oldest report for a member about a peer."""
-        return next((r for r in self.reports if (r.member, r.peer) == (member, peer)), None)
+        for report in self.reports:
+            if report.member == member and report.peer == peer:
+                return report
+        return None
 
     def remove_report(self, report: SnapshotReport) -> None:
         """Remove a report that its member has received."""
@@ -285,10 +307,14 @@ class Network:
         """Return a copy that shares the packets."""
         copy = Network.__new__(Network)
         copy.packets = self.packets.copy()
-        copy.cuts, copy.fault_rates = self.cuts, self.fault_rates
-        copy.reports, copy.loss_rules = self.reports, self.loss_rules
+        copy.cuts = self.cuts
+        copy.fault_rates = self.fault_rates
+        copy.reports = self.reports
+        copy.loss_rules = self.loss_rules
         copy.mismatches = self.mismatches
-        copy._seed, copy._default_delay, copy._order = self._seed, self._default_delay, self._order
+        copy._seed = self._seed
+        copy._default_delay = self._default_delay
+        copy._order = self._order
         copy._delays = self._delays
         copy._arrivals = self._arrivals.copy()
         copy._parked = {receiver: parked.copy() for receiver, parked in self._parked.items()}
@@ -300,7 +326,8 @@ class Network:
 def packet_name(key: PacketKey) -> str:
     """Format a packet key as decisions do: `S1>S2 17`, or `S1>S2 17.1` for a duplicate."""
     sender, receiver, number, copy = key
-    return f"S{sender}>S{receiver} {number}" + (f".{copy}" if copy else "")
+    name = f"S{sender}>S{receiver} {number}"
+    return f"{name}.{copy}" if copy else name
 
 
 def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
@@ -310,22 +337,14 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     """
     known = {str(member): member for member in sorted(members)}
     links: set[Link] = set()
-    words = text.split()
-    if ">" in text:
-        words = re.sub(r"\s*([|>])\s*", r"\1", text).split()
-    elif not all(re.fullmatch(r"\d+(\|\d+)+", word) for word in words):
-        words = ["".join(words)]  # `2 | 1 3` is one partition, whereas `1|2 3|4` is two
-    for word in words:
+    for word in _split_partitions(text):
         groups = re.split("[|>]", word)
         one_way = re.fullmatch(".>.", word) is not None
         if (">" in word and not one_way) or not set("".join(groups)) <= set(known):
             links.clear()
             break
         sides = [[known[digit] for digit in group] for group in groups]
-        for number, side in enumerate(sides):
-            for other in sides[number + 1 :]:
-                links |= {(a, b) for a in side for b in other}
-                links |= set() if one_way else {(b, a) for a in side for b in other}
+        links |= _links_between(sides, one_way)
     if not links or any(sender == receiver for sender, receiver in links):
         names = ", ".join(f"S{member}" for member in known)
         raise UserError(
@@ -335,20 +354,39 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     return tuple(sorted(links))
 
 
+def _split_partitions(text: str) -> list[str]:
+    """Split the text into words that are each a partition or a one-way link."""
+    if ">" in text:
+        return re.sub(r"\s*([|>])\s*", r"\1", text).split()
+    words = text.split()
+    if all(re.fullmatch(r"\d+(\|\d+)+", word) for word in words):
+        return words
+    return ["".join(words)]  # `2 | 1 3` is one partition, whereas `1|2 3|4` is two
+
+
+def _links_between(groups: list[list[int]], one_way: bool = False) -> set[Link]:
+    """The links from each group to the later ones and, unless `one_way`, back."""
+    links: set[Link] = set()
+    for group, other in combinations(groups, 2):
+        links.update(product(group, other))
+        if not one_way:
+            links.update(product(other, group))
+    return links
+
+
 def describe_cut(cuts: Iterable[Link], members: Iterable[int]) -> str:
     """Format cut links for `parse_cut`, as groups if they form a complete, symmetric partition."""
     cuts = set(cuts)
     touched = {member for link in cuts for member in link}
     groups: list[list[int]] = []
     for member in sorted(touched & set(members)):
-        near = (g for g in groups if not {(g[0], member), (member, g[0])} & cuts)
-        group = next(near, None)
-        if group is None:
-            groups.append([member])
+        for group in groups:
+            peer = group[0]
+            if (peer, member) not in cuts and (member, peer) not in cuts:
+                group.append(member)
+                break
         else:
-            group.append(member)
-    partition = "|".join("".join(map(str, group)) for group in groups)
-    between = {(a, b) for g in groups for h in groups if g is not h for a in g for b in h}
-    if cuts and between == cuts:
-        return partition
-    return " ".join(f"{a}>{b}" for a, b in sorted(cuts))
+            groups.append([member])
+    if cuts and _links_between(groups) == cuts:
+        return "|".join("".join(map(str, group)) for group in groups)
+    return " ".join(f"{sender}>{receiver}" for sender, receiver in sorted(cuts))

@@ -65,7 +65,10 @@ ELSEWHERE = (
 )
 """Why a replay may differ from its recording. Kept for programs written against 0.1.0."""
 
-_CHECK = re.compile(r"(check|end) (\d+) at (\d+) ms: world ([0-9a-f]{16}), text ([0-9a-f]{16})")
+_CHECK = re.compile(
+    r"(?P<keyword>check|end) (?P<step>\d+) at (?P<now>\d+) ms: "
+    r"world (?P<digest>[0-9a-f]{16}), text (?P<checksum>[0-9a-f]{16})"
+)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -118,7 +121,7 @@ class Recording:
     setup: Setup
     decisions: Sequence[Decision]
     marks: tuple[RunCheckpoint, ...]
-    """One mark every 250 steps, plus a final one, which even an empty run has."""
+    """One checkpoint every 250 steps, plus a final one, which even an empty run has."""
     title: str = ""
     written_by: str = __version__
     """The version of learnetcd; empty in recordings of format 2."""
@@ -250,7 +253,8 @@ class RecordingWriter:
         self._hasher = _hash([])
         title_lines = [f"title {printable(title)}"] if title else []
         votes = [vote.line() for vote in class_votes]
-        first = header(written_by, VERSION_WITH_VOTES if votes else VERSION)
+        version = VERSION_WITH_VOTES if votes else VERSION
+        first = header(written_by, version)
         for line in (first, *title_lines, *votes, *setup.lines(), "run"):
             self._write_line(line)
 
@@ -261,7 +265,8 @@ class RecordingWriter:
 
     def write_checkpoint(self, mark: RunCheckpoint) -> None:
         """Write a check line with the expected state of the world at this step."""
-        word, checksum = "end" if mark.is_last else "check", self._hasher.hexdigest()
+        word = "end" if mark.is_last else "check"
+        checksum = self._hasher.hexdigest()
         line = f"{word} {mark.step} at {mark.now} ms: world {mark.digest}, text {checksum}"
         self._write_line(line)
 
@@ -272,11 +277,9 @@ class RecordingWriter:
 
 def header(written_by: str, version: str = VERSION) -> str:
     """The first line of a recording; `_parse_writer_version` reads it back."""
-    return (
-        f"{HEADER} {version} by {written_by}"
-        if written_by
-        else f"{HEADER} {VERSION_WITHOUT_WRITER}"
-    )
+    if not written_by:
+        return f"{HEADER} {VERSION_WITHOUT_WRITER}"
+    return f"{HEADER} {version} by {written_by}"
 
 
 def check_single_line(title: str) -> None:
@@ -294,13 +297,14 @@ def make_recording(setup: Setup, decisions: Iterable[Decision], title: str) -> R
 
 
 def make_checkpoint(world: World, last: bool) -> RunCheckpoint:
-    """Hash a state. The `last` mark covers entire logs; the others cover only recent entries."""
+    """Hash a state. The `last` checkpoint covers entire logs, the others only recent entries."""
     return RunCheckpoint(world.step, world.now, world.checkpoint_digest(whole=last), last)
 
 
 def _hash(lines: Iterable[str], hasher: blake2b | None = None) -> blake2b:
     """Add lines to `hasher`, or to a new hasher if none is given."""
-    hasher = blake2b(digest_size=8) if hasher is None else hasher
+    if hasher is None:
+        hasher = blake2b(digest_size=8)
     for line in lines:
         hasher.update(line.encode("utf-8", "surrogatepass") + b"\n")
     return hasher
@@ -311,26 +315,31 @@ def _line_error(number: int, message: str) -> UserError:
     return UserError(f"Line {number} of the recording: {message}{end}")
 
 
+def _trim(line: str) -> str:
+    """Remove trailing spaces, which are significant only in a title."""
+    return line if line.startswith("title ") else line.rstrip()
+
+
 def _verified_lines(text: str) -> list[str]:
     """Split the text into lines and verify that none has been modified."""
-    # Trailing spaces are insignificant, except in a title.
-    lines = [x if x.startswith("title ") else x.rstrip() for x in text.rstrip().split("\n")]
+    lines = [_trim(line) for line in text.rstrip().split("\n")]
     _parse_writer_version(lines[0])  # first, reject text that is not a recording at all
     if not text.endswith("\n") and not _CHECK.fullmatch(lines[-1]):
         lines.pop()  # truncated in the middle of a line
-    hasher, first = _hash([]), 0
+    hasher = _hash([])
+    block_start = 0
     for position, line in enumerate(lines):
         match = _CHECK.fullmatch(line)
         if match is None:
             continue
-        block = lines[first:position]
-        if _hash(block, hasher).hexdigest() != match[5]:
-            raise _locate_corruption(block, first + 1)
-        if match[1] == "end":
+        block = lines[block_start:position]
+        if _hash(block, hasher).hexdigest() != match["checksum"]:
+            raise _locate_corruption(block, block_start + 1)
+        if match["keyword"] == "end":
             if position + 1 < len(lines):
                 raise _line_error(position + 2, f"found {lines[-1]!r} after the end marker")
             return lines
-        first = position
+        block_start = position
     return lines
 
 
@@ -349,7 +358,12 @@ def _parse_writer_version(line: str) -> str:
 def _locate_corruption(block: list[str], first: int) -> UserError:
     """Build an error that locates the modified line as precisely as possible."""
     # The first block holds the setup. Every other block starts with the previous check line.
-    begin = 1 if first > 1 else block.index("run") + 1 if "run" in block else len(block)
+    if first > 1:
+        begin = 1
+    elif "run" in block:
+        begin = block.index("run") + 1
+    else:
+        begin = len(block)
     for number, line in enumerate(block[begin:], first + begin):
         try:
             parse(line)
@@ -367,31 +381,39 @@ def _parse_recording(text: str) -> Recording:
         raise _line_error(max(1, len(lines)), "the file is truncated before the run begins")
     start = lines.index("run")
     title = printable(lines[1].removeprefix("title ")) if lines[1].startswith("title ") else ""
-    head = lines[2 if title else 1 : start]
+    head = lines[2:start] if title else lines[1:start]
     try:
         votes = [ClassVote.parse(line) for line in head if line.startswith(f"{KEYWORD} ")]
         setup = Setup.parse(line for line in head if not line.startswith(f"{KEYWORD} "))
     except UserError as error:
         raise _line_error(start + 1, f"the setup above it is invalid: {error}") from None
-    decisions: list[str] = []
-    checkpoints: list[RunCheckpoint] = []
-    for number, line in enumerate(lines[start + 1 :], start + 2):
-        match = _CHECK.fullmatch(line)
-        if match is None:
-            decisions.append(line)
-        elif int(match[2]) != len(decisions):
-            raise _line_error(number, f"expected {match[2]} steps, found {len(decisions)}")
-        else:
-            checkpoints.append(
-                RunCheckpoint(int(match[2]), int(match[3]), match[4], match[1] == "end")
-            )
-    checked = checkpoints[-1].step if checkpoints else 0
-    for number, line in enumerate(decisions[checked:], len(lines) - len(decisions) + checked + 1):
-        try:  # no later check line covers this line, so validate it now
-            parse(line)
-        except UserError as error:
-            raise _line_error(number, f"{error}".removesuffix(".")) from None
+    decisions, checkpoints = _parse_run(lines[start + 1 :], first_number=start + 2)
     writer = _parse_writer_version(lines[0])
     return Recording(
         setup, LazyDecisions(decisions), tuple(checkpoints), title, writer, tuple(votes)
     )
+
+
+def _parse_run(lines: list[str], first_number: int) -> tuple[list[str], list[RunCheckpoint]]:
+    """Separate the lines after `run` into decisions, which remain text, and checkpoints."""
+    decisions: list[str] = []
+    checkpoints: list[RunCheckpoint] = []
+    for number, line in enumerate(lines, first_number):
+        match = _CHECK.fullmatch(line)
+        if match is None:
+            decisions.append(line)
+            continue
+        step = int(match["step"])
+        if step != len(decisions):
+            raise _line_error(number, f"expected {match['step']} steps, found {len(decisions)}")
+        is_last = match["keyword"] == "end"
+        checkpoints.append(RunCheckpoint(step, int(match["now"]), match["digest"], is_last))
+
+    # No checksum covers the lines after the last checkpoint, so validate them now.
+    unchecked = decisions[checkpoints[-1].step :] if checkpoints else decisions
+    for number, line in enumerate(unchecked, first_number + len(lines) - len(unchecked)):
+        try:
+            parse(line)
+        except UserError as error:
+            raise _line_error(number, f"{error}".removesuffix(".")) from None
+    return decisions, checkpoints

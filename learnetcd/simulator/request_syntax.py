@@ -62,8 +62,9 @@ def format_request(request: Request) -> list[str]:
             return ["auth", *format_request(inner)]
         case V3Request(message, caller):
             args = ["v3", type(message).__name__.removesuffix("Request"), to_json(message)]
-            by = _quote(f"by:{caller.auth_revision}:{caller.name}")
-            return args if caller == ANONYMOUS else [*args, by]
+            if caller != ANONYMOUS:
+                args.append(_quote(f"by:{caller.auth_revision}:{caller.name}"))
+            return args
         case KeyRequest():
             return _format_key_request(request)
 
@@ -74,9 +75,9 @@ def _format_key_request(request: KeyRequest) -> list[str]:
         args.append(_quote(request.value))
     if request.read is not ReadKind.LOCAL:
         args.append(request.read.value)
-    return args + [
-        _quote(f"{name}:{format_value(value)}") for name, value in request.options.items()
-    ]
+    for name, value in request.options.items():
+        args.append(_quote(f"{name}:{format_value(value)}"))
+    return args
 
 
 def format_value(value: object) -> str:
@@ -88,9 +89,14 @@ def format_value(value: object) -> str:
 
 def _format_watch_options(request: WatchRequest) -> list[str]:
     """The options of a watch: `recursive stream since:7`."""
-    args = ["recursive"] if request.recursive else []
-    args += ["stream"] if request.stream else []
-    return [*args, f"since:{request.since_index}"] if request.since_index else args
+    args = []
+    if request.recursive:
+        args.append("recursive")
+    if request.stream:
+        args.append("stream")
+    if request.since_index:
+        args.append(f"since:{request.since_index}")
+    return args
 
 
 def _format_change(change: ConfigChange) -> list[str]:
@@ -102,7 +108,9 @@ def _format_change(change: ConfigChange) -> list[str]:
         args.append(change.transition.value.replace(" ", "-"))
     if change.context:
         args.append(f"context:{change.context.hex()}")
-    return [*args, "legacy"] if change.legacy else args
+    if change.legacy:
+        args.append("legacy")
+    return args
 
 
 def _quote(word: str) -> str:
@@ -180,7 +188,10 @@ def parse_option(word: str) -> tuple[str, Any]:
 
 
 def _parse_change(args: list[str]) -> ConfigChange:
-    changes, transition, context, legacy = [], Transition.AUTO, b"", False
+    changes = []
+    transition = Transition.AUTO
+    context = b""
+    legacy = False
     for word in args:
         name, _, value = word.partition(":")
         spaced = name.replace("-", " ")

@@ -29,7 +29,7 @@ from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.decisions import Decision
-from learnetcd.simulator.decisions.files import FileDecision
+from learnetcd.simulator.decisions.files import FileDecision, LoseData
 from learnetcd.simulator.disks.disk_faults import describe_fault
 from learnetcd.simulator.formatting import (
     KINDS,
@@ -53,11 +53,11 @@ KINDS_BY_NAME = {message.__name__: NAMES[kind] for message, kind in KINDS.items(
 @returns_printable
 def event_sentence(event: TraceEvent, member: int) -> str:
     """Describe a trace event, formatting requests and their IDs (`c3`) as the TUI does."""
-    me = member_name(member)
+    name = member_name(member)
     if isinstance(event, EntryApplied) and isinstance(event.command, Expiry):
         when = time_text(event.command.cutoff_ns)
-        return f"{me} applies entry {event.index}: the leader's clock reads {when}."
-    sentence = _to_short_notation(event).sentence(me)
+        return f"{name} applies entry {event.index}: the leader's clock reads {when}."
+    sentence = _to_short_notation(event).sentence(name)
     if hasattr(event, "request_id"):
         return re.sub(r"(request|watcher) (?=\d)", r"\1 c", sentence, count=1)
     return sentence
@@ -102,9 +102,7 @@ def intervention_sentence(world: World, decision: Decision) -> str:
         case _ if isinstance(decision, FileDecision):
             return _file_sentence(decision)
         case decisions.Crash(member=member, kept=kept, torn=torn):
-            also = f", plus {count(kept, 'unsynced record')}" if kept else ""
-            also += ", and possibly part of its last write" if torn else ""
-            return f"{member_name(member)} crashes: it keeps only what it synced to disk{also}."
+            return _crash_sentence(member, kept, torn)
         case decisions.Restart(member=member):
             return f"{member_name(member)} restarts."
         case decisions.StartMember(member=member):
@@ -133,7 +131,7 @@ def intervention_sentence(world: World, decision: Decision) -> str:
         case decisions.FailDisk(member=member, fault=fault):
             return describe_fault(member, fault)
         case decisions.SlowDisk(member=member, low=low, high=high):
-            duration = f"{low:,}" if low == high else f"{low:,} to {high:,}"
+            duration = _range_text(low, high)
             return f"From now on, an fsync on {member_name(member)} takes {duration} ms."
         case decisions.Note(sentence=sentence):
             return sentence
@@ -145,7 +143,8 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return f"{member_name(member)}'s election timer is set to {count(ticks, 'tick')}."
         case decisions.SetRule(rule=rule, on=on, member=member):
             where = f" on {member_name(member)}" if member else ""
-            return f"The rule {rule} is now {'enabled' if on else 'disabled'}{where}."
+            state = "enabled" if on else "disabled"
+            return f"The rule {rule} is now {state}{where}."
         case decisions.SetProfile(profile=profile, member=member):
             subject = member_name(member) if member else "Each member"
             return f"{subject} will use the profile {profile} after its next restart."
@@ -154,8 +153,7 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return f"{subject} now runs with {settings.replace(',', ', ')}."
         case decisions.Delay(sender=sender, receiver=receiver, low=low, high=high):
             link = f"from {member_name(sender)} to {member_name(receiver)}"
-            delay = f"{low:,}" if low == high else f"{low:,} to {high:,}"
-            return f"Messages {link} now take {delay} ms."
+            return f"Messages {link} now take {_range_text(low, high)} ms."
         case decisions.SetWeather(loss=loss, duplicates=duplicates, overtaking=reordered):
             return (
                 f"Of every 1,000 messages, the network now loses {loss}, "
@@ -169,10 +167,24 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return ""
 
 
+def _range_text(low: int, high: int) -> str:
+    return f"{low:,}" if low == high else f"{low:,} to {high:,}"
+
+
+def _crash_sentence(member: int, kept: int, torn: int) -> str:
+    sentence = f"{member_name(member)} crashes: it keeps only what it synced to disk"
+    if kept:
+        sentence += f", plus {count(kept, 'unsynced record')}"
+    if torn:
+        sentence += ", and possibly part of its last write"
+    return f"{sentence}."
+
+
 def _file_sentence(decision: FileDecision) -> str:
-    values = asdict(decision) | {"name": member_name(world_queries.member_of(decision))}
-    is_machine_lost = values.get("is_machine_lost")
-    return ("{name}'s machine is lost." if is_machine_lost else decision.sentence).format(**values)
+    name = member_name(world_queries.member_of(decision))
+    if isinstance(decision, LoseData) and decision.is_machine_lost:
+        return f"{name}'s machine is lost."
+    return decision.sentence.format_map(asdict(decision) | {"name": name})
 
 
 def _partition_sentence(cut: str) -> str:

@@ -145,12 +145,8 @@ class Setup:
         for rule in self.broken_rules:
             if rule not in BROKEN_RULES:
                 raise unknown_name_error("rule", rule, BROKEN_RULES)
-        for low, high in (
-            self.network_ms,
-            self.disk_ms,
-            self.apply_ms,
-            *(x[2:] for x in self.link_ms),
-        ):
+        link_delays = [(low, high) for _, _, low, high in self.link_ms]
+        for low, high in [self.network_ms, self.disk_ms, self.apply_ms, *link_delays]:
             if not 0 <= low <= high:
                 raise UserError(f"Invalid delay: {low} to {high} ms. Expected 0 <= from <= to.")
         for member in all_members:
@@ -229,7 +225,8 @@ class Setup:
         if self.learners:
             lines.append(_members_line("learners", self.learners))
         lines += [f"seed {self.seed}", f"profile {self.profile}"]
-        lines += [f"api {self.api}"] if self.api != V2 else []
+        if self.api != V2:
+            lines.append(f"api {self.api}")
         lines += [f"knob {name} {format_value(value)}" for name, value in self.knobs]
         lines += [
             f"knob {name} {format_value(value)} S{owner}"
@@ -242,10 +239,15 @@ class Setup:
             lines.append(f"{name} {low} {high}")
         lines += [f"link S{a} S{b} {low} {high}" for a, b, low, high in self.link_ms]
         lines.append(f"weather {' '.join(map(str, self.weather))}")
-        lines += [f"disks {self.disks}"] if self.disks != VALUES else []
-        lines += [f"wall-clock {self.wall_ms}"] if self.wall_ms != WALL_MS else []
-        lines += ["others outside"] if self.others_outside else []
-        return lines + [line for initial_disk in self.beginnings for line in initial_disk.lines()]
+        if self.disks != VALUES:
+            lines.append(f"disks {self.disks}")
+        if self.wall_ms != WALL_MS:
+            lines.append(f"wall-clock {self.wall_ms}")
+        if self.others_outside:
+            lines.append("others outside")
+        for disk in self.beginnings:
+            lines += disk.lines()
+        return lines
 
     @staticmethod
     def parse(lines: Iterable[str]) -> Setup:

@@ -46,13 +46,17 @@ def state_line(world: World, member: int, last: int | None = None, api: str = V3
         raft = world.member(member).raft
         log = raft.log
         entries = log.entries(log.first_index, log.last_index)
-        term, vote, commit_index = raft.term, raft.vote, log.commit_index
+        term = raft.term
+        vote = raft.vote
+        commit_index = log.commit_index
         omitted_through = log.snapshot_index
     else:
         stored = world_queries.stored_state(world, member)
         state = stored.hard_state
         entries = stored.entries
-        term, vote, commit_index = state.term, state.vote, state.commit_index
+        term = state.term
+        vote = state.vote
+        commit_index = state.commit_index
         omitted_through = stored.snapshot.index
     role = ROLE_LETTERS[world_queries.role_name(world, member)]
     voted_for = "." if vote == NO_MEMBER else str(vote)
@@ -67,6 +71,8 @@ def _format_log(entries: Sequence[Entry], omitted_through: int, last: int | None
         entries = entries[len(entries) - last :]
     parts = [f"..{omitted_through}"] if omitted_through else []
     for entry in entries:
-        is_no_op = entry.payload == b""
-        parts.append(f"{NO_OP}@{entry.term}" if is_no_op else entry_text(entry, api))
+        if entry.payload == b"":
+            parts.append(f"{NO_OP}@{entry.term}")
+        else:
+            parts.append(entry_text(entry, api))
     return f"[{' '.join(parts)}]"

@@ -10,8 +10,8 @@ Suppose S2's election timer fires. One EFFECT step shows S2 writing its vote, an
 sync. MESSAGE shows both at once ("votes 1 of 3"), and CHANGE would have skipped ahead to this
 point.
 
-To find where to stop, a *scout* runs ahead on a fork of the world and records its decisions. The
-caller then executes them and can display each one. After a step back, the scout follows the
+To find where to stop, a `Lookahead` runs on a fork of the world and records its decisions. The
+caller then executes them and can display each one. After a step back, the lookahead follows the
 recorded decisions, so the run retraces the same path.
 """
 
@@ -134,10 +134,13 @@ def _advance_by_turn(lookahead: Lookahead) -> None:
     if decision is None:
         return
     lookahead.decide(decision)
-    member, now = world_queries.member_of(decision), lookahead.world.now
-    while decision := lookahead.find(
-        lambda due: due.at <= now and world_queries.member_of(due.decision) == member
-    ):
+    member = world_queries.member_of(decision)
+    now = lookahead.world.now
+
+    def is_part_of_turn(due: Due) -> bool:
+        return due.at <= now and world_queries.member_of(due.decision) == member
+
+    while decision := lookahead.find(is_part_of_turn):
         lookahead.decide(decision)
 
 
@@ -149,7 +152,8 @@ def _advance_by_change(lookahead: Lookahead) -> None:
     """
     world = lookahead.world
     until = world.now + max_wait_ms(world)
-    before, violations = _member_states(world), world_queries.violations(world)
+    before = _member_states(world)
+    violations = world_queries.violations(world)
     while (decision := lookahead.next()) is not None and world.now < until:
         is_intervention = not world_queries.is_automatic(world, decision)
         lookahead.decide(decision)
@@ -172,7 +176,8 @@ def _member_states(world: World) -> tuple[object, ...]:
     """The state whose changes a user notices: each member's leader, term, vote, log and commit."""
     states = []
     for member in world_queries.running_members(world):
-        raft, log = member.raft, member.raft.log
+        raft = member.raft
+        log = member.raft.log
         raft_state = (raft.id, raft.leader, raft.term, raft.vote)
         states.append((raft_state, log.last_index, log.last_term, log.commit_index))
     return tuple(states)

@@ -82,25 +82,26 @@ class _BranchSegment:
         return self.fork_step + max(len(self.decisions), len(self.recorded))
 
     def decision(self, step: int) -> Decision:
-        """The decision that produced `step`, which must belong to this path."""
+        """The decision that produced `step`, which must belong to this segment."""
         at = step - self.fork_step - 1
         return self.decisions[at] if at < len(self.decisions) else self.recorded[at]
 
     def owner(self, step: int) -> _BranchSegment:
         """Find the branch that created `step`: either this one or an ancestor."""
-        path = self
-        while path.parent is not None and step <= path.fork_step:
-            path = path.parent
-        return path
+        segment = self
+        while segment.parent is not None and step <= segment.fork_step:
+            segment = segment.parent
+        return segment
 
     def all_decisions(self) -> list[Decision]:
-        """The shared decisions, followed by this path's own."""
+        """The shared decisions, followed by this segment's own."""
         shared = [] if self.parent is None else self.parent.all_decisions()[: self.fork_step]
         return [*shared, *self.decisions, *self.recorded[len(self.decisions) :]]
 
     def decisions_between(self, start: int, end: int) -> list[Decision]:
         """The slice `[start:end]` of `all_decisions`, without building that list."""
-        fork, parent = self.fork_step, self.parent
+        fork = self.fork_step
+        parent = self.parent
         shared = parent.decisions_between(start, min(end, fork)) if parent and start < fork else []
         own = self.recorded if len(self.recorded) > len(self.decisions) else self.decisions
         return [*shared, *own[max(0, start - fork) : max(0, end - fork)]]
@@ -117,8 +118,8 @@ class Timeline:
         self.setup = setup
         self.world = World(setup, judge=checker)
         """The state at `step`, read-only. It changes with the position, so fork it to keep it."""
-        self._path = _BranchSegment("main", None, 0, frames={0: self.world.fork()})
-        self._paths = [self._path]
+        self._segment = _BranchSegment("main", None, 0, frames={0: self.world.fork()})
+        self._segments = [self._segment]
         self._spacing = FRAME_INTERVAL
         self._back_cache: dict[int, World] = {}  # cache for stepping back on the current branch
         self._recent_frames: dict[tuple[int, int], World] = {}  # by `_frame_key`, oldest first
@@ -136,33 +137,35 @@ class Timeline:
     @property
     def length(self) -> int:
         """The number of steps in the current branch, including those after the current one."""
-        return self._path.length
+        return self._segment.length
 
     @property
     def is_at_end(self) -> bool:
         """Whether no steps lie ahead, and no recording is still being replayed."""
-        path = self._path
-        return not path.recorded and self.world.step == path.fork_step + len(path.decisions)
+        segment = self._segment
+        return not segment.recorded and self.world.step == segment.fork_step + len(
+            segment.decisions
+        )
 
     @property
     def branch(self) -> str:
         """The name of the current branch."""
-        return self._path.name
+        return self._segment.name
 
     def decision(self, step: int) -> Decision:
         """The decision that led from `step` - 1 to `step` of the current branch."""
         if not 1 <= step <= self.length:
             raise UserError(f"There is no step {step}: {self.branch} ends at {self.length}.")
-        return self._path.owner(step).decision(step)
+        return self._segment.owner(step).decision(step)
 
     def decisions(self, branch: str | None = None) -> list[Decision]:
         """All decisions of a branch (by default the current one), including later ones."""
-        path = self._path if branch is None else self._find_segment(branch)
-        return path.all_decisions()
+        segment = self._segment if branch is None else self._find_segment(branch)
+        return segment.all_decisions()
 
     def decisions_between(self, start: int, end: int) -> list[Decision]:
         """The decisions that lead from the step `start` to the step `end` of the current branch."""
-        return self._path.decisions_between(start, end)
+        return self._segment.decisions_between(start, end)
 
     # -- a recorded run -----------------------------------------------------------------------
 
@@ -172,7 +175,8 @@ class Timeline:
         Each time `worlds` is advanced, it executes one decision and yields the result. If the
         replay diverges from the recording, it raises `UserError` and the branch ends there.
         """
-        self._path.recorded, self._replay = decisions, worlds
+        self._segment.recorded = decisions
+        self._replay = worlds
 
     @property
     def is_played(self) -> bool:
@@ -182,33 +186,36 @@ class Timeline:
     @property
     def played_to(self) -> int:
         """The last step of the current branch that has been executed."""
-        is_recorded = self._replay is not None and self._path is self._paths[0]
+        is_recorded = self._replay is not None and self._segment is self._segments[0]
         return self.recorded_to if is_recorded else self.length
 
     def play_to(self, step: int) -> None:
         """Replay the recording through `step`, plus one more step, which verifies it."""
-        path = self._paths[0]
+        segment = self._segments[0]
         while self._replay is not None and self.recorded_to <= step:
             try:
                 world = next(self._replay)
             except StopIteration:
-                self._replay, path.recorded = None, ()
+                self._replay = None
+                segment.recorded = ()
             except UserError as error:
-                self._replay, path.recorded, self.difference = None, (), str(error)
+                self._replay = None
+                segment.recorded = ()
+                self.difference = str(error)
             else:
                 self.recorded_to = world.step
-                path.decisions.append(path.recorded[world.step - 1])
-                self._save_keyframe(path, world)
+                segment.decisions.append(segment.recorded[world.step - 1])
+                self._save_keyframe(segment, world)
 
     def ensure_played(self, step: int) -> None:
         """Play a recording up to a step of the current branch, if that step is recorded."""
-        if self._replay is not None and self._path.owner(step) is self._paths[0]:
+        if self._replay is not None and self._segment.owner(step) is self._segments[0]:
             self.play_to(step)
 
     # -- forward ------------------------------------------------------------------------------
 
     def decide(self, decision: Decision, tried: World | None = None) -> None:
-        """Execute a decision at the current step, or raise `Impossible` and change nothing.
+        """Execute a decision here, or raise `ImpossibleDecisionError` and change nothing.
 
         Before the end of a branch, the recorded decision moves forward and any other decision
         starts a new branch. A caller that has already executed the decision on a fork of this world
@@ -228,28 +235,28 @@ class Timeline:
             self.world = tried
         if has_steps_ahead:
             self._begin_branch(step)
-        self._path.decisions.append(decision)
-        self._save_keyframe(self._path, self.world)
+        self._segment.decisions.append(decision)
+        self._save_keyframe(self._segment, self.world)
 
-    def _save_keyframe(self, path: _BranchSegment, world: World) -> None:
+    def _save_keyframe(self, segment: _BranchSegment, world: World) -> None:
         """Keep a frame of this world, if one is due."""
         if world.step % self._spacing:
             return
-        path.frames[world.step] = world.fork(tracer=discard)
-        if len(path.frames) > MAX_FRAMES:
+        segment.frames[world.step] = world.fork(tracer=discard)
+        if len(segment.frames) > MAX_FRAMES:
             self._spacing *= 2
-            for other in self._paths:
+            for other in self._segments:
                 frames = {at: frame for at, frame in other.frames.items() if not at % self._spacing}
                 other.frames = frames
 
     def _begin_branch(self, step: int) -> None:
-        parent = self._path.owner(step)
-        names = {path.name for path in self._paths}
-        number = len(self._paths) + 1
+        parent = self._segment.owner(step)
+        names = {segment.name for segment in self._segments}
+        number = len(self._segments) + 1
         while f"branch {number}" in names:
             number += 1
-        self._path = _BranchSegment(f"branch {number}", parent, step)
-        self._paths.append(self._path)
+        self._segment = _BranchSegment(f"branch {number}", parent, step)
+        self._segments.append(self._segment)
         self._back_cache = {at: world for at, world in self._back_cache.items() if at <= step}
 
     def forward(self) -> Decision | None:
@@ -338,7 +345,7 @@ class Timeline:
 
     def _frame_key(self, step: int) -> tuple[int, int]:
         """Identify a step of the current branch. Branches that share the step get the same key."""
-        return id(self._path.owner(step)), step
+        return id(self._segment.owner(step)), step
 
     def _nearest_saved_world(self, step: int) -> World:
         if step in self._back_cache:
@@ -350,27 +357,30 @@ class Timeline:
         return self.world if frame.step <= self.step <= step else frame
 
     def _keyframe_at(self, step: int) -> World:
-        return self._path.owner(step).frames[step]
+        return self._segment.owner(step).frames[step]
 
     # -- branches -----------------------------------------------------------------------------
 
     def branches(self) -> list[Branch]:
         """All branches, in order of creation."""
-        return [
-            Branch(p.name, "" if p.parent is None else p.parent.name, p.fork_step, p.length)
-            for p in self._paths
-        ]
+        branches = []
+        for segment in self._segments:
+            parent = "" if segment.parent is None else segment.parent.name
+            branches.append(Branch(segment.name, parent, segment.fork_step, segment.length))
+        return branches
 
     def switch(self, branch: str, step: int | None = None) -> None:
         """Switch branches, moving to `step` or as close as possible to the current step."""
-        path = self._find_segment(branch)
-        step = min(self.step, path.length) if step is None else step
-        if not 0 <= step <= path.length:
-            raise UserError(f"There is no step {step}: {branch} ends at {path.length}.")
-        shared = _count_shared_steps(self._path, path)
-        self._path, self._back_cache = path, {}
+        segment = self._find_segment(branch)
+        if step is None:
+            step = min(self.step, segment.length)
+        if not 0 <= step <= segment.length:
+            raise UserError(f"There is no step {step}: {branch} ends at {segment.length}.")
+        shared = _count_shared_steps(self._segment, segment)
+        self._segment = segment
+        self._back_cache = {}
         if self.step > shared:
-            self.world = path.owner(0).frames[0].fork()  # now on the other branch
+            self.world = segment.owner(0).frames[0].fork()  # now on the other branch
         self.seek(step)
 
     def fork(self) -> Timeline:
@@ -378,26 +388,26 @@ class Timeline:
         copy = Timeline(self.setup)
         copy.world = self.world.fork(tracer=discard)
         copy._spacing = self._spacing
-        copy._path.decisions = self.decisions_between(0, self.step)
+        copy._segment.decisions = self.decisions_between(0, self.step)
         for step in range(0, self.step + 1, self._spacing):
-            copy._path.frames[step] = self._keyframe_at(step)
+            copy._segment.frames[step] = self._keyframe_at(step)
         return copy
 
     def last_shared_step(self, branch: str) -> int:
         """The last step that the current branch shares with `branch` before they diverge."""
-        return _count_shared_steps(self._path, self._find_segment(branch))
+        return _count_shared_steps(self._segment, self._find_segment(branch))
 
     def rename(self, branch: str, name: str) -> None:
         """Rename a branch."""
-        if name in {path.name for path in self._paths}:
+        if name in {segment.name for segment in self._segments}:
             raise UserError(f"A branch named {name!r} already exists.")
         self._find_segment(branch).name = name
 
     def _find_segment(self, branch: str) -> _BranchSegment:
-        for path in self._paths:
-            if path.name == branch:
-                return path
-        raise unknown_name_error("branch", branch, (path.name for path in self._paths))
+        for segment in self._segments:
+            if segment.name == branch:
+                return segment
+        raise unknown_name_error("branch", branch, (segment.name for segment in self._segments))
 
 
 def _count_shared_steps(first: _BranchSegment, other: _BranchSegment) -> int:

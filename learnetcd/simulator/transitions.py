@@ -114,8 +114,9 @@ def _deliver(world: World, decision: Deliver) -> None:
 def _sync(world: World, machine: Machine, batch: int) -> None:
     sync = machine.sync
     description = f"a pending fsync for batch {batch}" if batch else "a pending fsync"
-    is_too_early = sync is not None and 0 < batch < sync.number
-    _begin_task(world, machine, None if is_too_early else sync, description)
+    if sync is not None and 0 < batch < sync.number:
+        sync = None  # the pending sync is for a later batch
+    _begin_task(world, machine, sync, description)
     done = machine.finish_sync(world.now, batch)
     world.feed(machine, WalSynced(machine.clock(world.now), done))
 
@@ -166,7 +167,8 @@ def _measure_database(world: World, machine: Machine, size: int) -> None:
 def _deliver_snapshot_report(world: World, machine: Machine, peer: int) -> None:
     report = world.network.find_report(machine.id, peer)
     if report is None:
-        name, other = member_name(machine.id), member_name(peer)
+        name = member_name(machine.id)
+        other = member_name(peer)
         raise ImpossibleDecisionError(
             f"{name} is not waiting for the status of a snapshot sent to {other}."
         )
@@ -185,9 +187,11 @@ def _submit(world: World, member: int, request_id: int, request: Request, client
     alive = world.alive(member)
     machine = world.active_machine(member) if alive else world.machine(member)
     is_load = client == load.CLIENT and world.load.interval_ms > 0
-    world.begin_step(world.load.due if is_load else world.now)
     if is_load:
+        world.begin_step(world.load.due)
         world.load = world.load.advanced(world.now)
+    else:
+        world.begin_step(world.now)
     world.clients.add(
         ClientRecord(request_id, member, request, world.now, world.step, client=client)
     )

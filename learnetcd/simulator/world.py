@@ -142,7 +142,9 @@ class World:
     @property
     def alive_ids(self) -> tuple[int, ...]:
         """The members that are running, including paused ones."""
-        return tuple(m.id for m in self._machines.values() if m.member is not None)
+        return tuple(
+            machine.id for machine in self._machines.values() if machine.member is not None
+        )
 
     def alive(self, member: int) -> bool:
         """Whether the member is running (it may be paused)."""
@@ -198,7 +200,8 @@ class World:
 
     def packets(self) -> list[Packet]:
         """All messages in flight, in order of arrival."""
-        return sorted(self.network.packets.values(), key=lambda p: (p.arrives_at, p.order))
+        packets = self.network.packets.values()
+        return sorted(packets, key=lambda packet: (packet.arrives_at, packet.order))
 
     def packet(self, key: PacketKey) -> Packet:
         """Return the in-flight message with this key, or raise `ImpossibleDecisionError`."""
@@ -212,19 +215,26 @@ class World:
     def next_decision(self) -> Decision | None:
         """The decision that is due first; None if none ever will be."""
         due = self._next_due()
-        return None if due is None else due[1]
+        if due is None:
+            return None
+        _, decision = due
+        return decision
 
     def next_at(self) -> int | None:
         """When the next decision is due. A time earlier than `now` means that it is overdue."""
         due = self._next_due()
-        return None if due is None else due[0][0]
+        if due is None:
+            return None
+        (at, _, _), _ = due
+        return at
 
     def next_decision_by(self, deadline: int) -> Decision | None:
         """The decision that is due first, unless that is after `deadline`."""
         due = self._next_due()
-        if due is None or due[0][0] > deadline:
+        if due is None:
             return None
-        return due[1]
+        (at, _, _), decision = due
+        return decision if at <= deadline else None
 
     def _next_due(self) -> tuple[DueKey, Decision] | None:
         first: tuple[DueKey, Decision] | None = None
@@ -243,7 +253,8 @@ class World:
                 first = (key, Report(report.member, report.peer))
         if self.load.interval_ms and (first is None or self.load.due < first[0][0]):
             write = next_write(self)
-            return first if write is None else ((self.load.due, LOAD, 0), write)
+            if write is not None:
+                first = ((self.load.due, LOAD, 0), write)
         return first
 
     def arrival(self, packet: Packet) -> Decision:
@@ -277,17 +288,19 @@ class World:
 
     def blocked_at_gates(self) -> list[Due]:
         """The decisions blocked at held gates, earliest first."""
-        candidates = [
-            (key, Due(task.due, decision, task.cause_step))
-            for machine in self._machines.values()
-            if machine.held and not machine.paused
-            for key, decision, task in machine.pending_tasks()
-            if GATE_OF[key[1]] in machine.held
-        ]
+        candidates: list[tuple[DueKey, Due]] = []
+        for machine in self._machines.values():
+            if machine.paused or not machine.held:
+                continue
+            for key, decision, task in machine.pending_tasks():
+                _, kind, _ = key
+                if GATE_OF[kind] in machine.held:
+                    candidates.append((key, Due(task.due, decision, task.cause_step)))
         for packet in self.network.packets.values():
-            machine = self._machines.get(packet.receiver)
-            is_at_gate = machine is not None and "delivered" in machine.held and not machine.paused
-            if is_at_gate and not packet.held:
+            receiver = self._machines.get(packet.receiver)
+            if receiver is None or receiver.paused or packet.held:
+                continue
+            if "delivered" in receiver.held:
                 due = Due(packet.arrives_at, self.arrival(packet), packet.sent_in)
                 candidates.append(((packet.arrives_at, ARRIVAL, packet.order), due))
         return [due for _, due in sorted(candidates, key=lambda pair: pair[0])]
@@ -364,7 +377,9 @@ class World:
             self.judge.after_panic(self.step, member, found)
 
     def _execute_effects(self, machine: Machine, effects: list[Effect]) -> None:
-        now, step, drops_external = self.now, self.step, self.setup.others_outside
+        now = self.now
+        step = self.step
+        drops_external = self.setup.others_outside
         for effect in effects:
             match effect:
                 case SendMessage(message):
@@ -447,11 +462,16 @@ class World:
     def fork(self, *, tracer: Tracer | None = None) -> World:
         """Return a cheap copy. If `tracer` is given, the copy's members report to it."""
         copy = World.__new__(World)
-        copy.setup, copy.now, copy.step, copy.cause = self.setup, self.now, self.step, self.cause
+        copy.setup = self.setup
+        copy.now = self.now
+        copy.step = self.step
+        copy.cause = self.cause
         copy.network = self.network.fork()
-        copy.clients, copy.load = self.clients.fork(), self.load
+        copy.clients = self.clients.fork()
+        copy.load = self.load
         copy.judge = None if self.judge is None else self.judge.fork()
-        copy.files, copy.node = self.files, self.node
+        copy.files = self.files
+        copy.node = self.node
         copy.observer = None
         copy._tracer = self._tracer if tracer is None else tracer
         copy._machines = self._machines.copy()
@@ -473,4 +493,5 @@ class World:
 
     def checkpoint_digest(self, *, whole: bool = True) -> str:
         """Hash the visible state. Unless `whole` is set, the cost does not grow with the run."""
-        return checkpoint_digest(self, None if whole else RECENT_ENTRIES)
+        recent = None if whole else RECENT_ENTRIES
+        return checkpoint_digest(self, recent)

@@ -70,6 +70,6 @@ def test_a_very_long_run_keeps_fewer_frames_and_the_same_worlds(recording, monke
     default, _ = recording.play_until_divergence()
     monkeypatch.setattr(timeline, "MAX_FRAMES", 5)
     sparse, _ = recording.play_until_divergence()
-    assert len(sparse._path.frames) <= 5 < len(default._path.frames)
+    assert len(sparse._segment.frames) <= 5 < len(default._segment.frames)
     for step in range(0, default.length, 37):
         assert sparse.world_at(step).digest() == default.world_at(step).digest()

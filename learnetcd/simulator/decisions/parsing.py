@@ -35,12 +35,15 @@ def parse(line: str) -> Decision:
     kind = _kinds_by_verb().get(verb)
     if kind is None or kind in (Cut, Submit):
         known = sorted({*_kinds_by_verb(), *VERBS})
-        hint = did_you_mean(verb, known)
-        raise UserError(f"{line!r} is not a valid decision.{' ' + hint if hint else ''}")
+        message = f"{line!r} is not a valid decision."
+        if hint := did_you_mean(verb, known):
+            message += f" {hint}"
+        raise UserError(message)
     match = _pattern(verb).fullmatch(line)
     if match is None:
         raise UserError(f"{line!r} is not a valid decision. Expected {kind.form!r}.")
-    parsers, words = _field_parsers(verb), match.groupdict().items()
+    parsers = _field_parsers(verb)
+    words = match.groupdict().items()
     return kind(**{name: parsers[name](word) for name, word in words if word is not None})
 
 
@@ -78,13 +81,12 @@ def _pattern(verb: str) -> re.Pattern[str]:
     kind = _kinds_by_verb()[verb]
     types = {field.name: str(field.type) for field in fields(kind)}
     pattern = re.escape(kind.form).replace(r"\[", "(?:").replace(r"\]", ")?")
-    return re.compile(
-        re.sub(
-            r"\\{(\w+)\\}",
-            lambda match: f"(?P<{match[1]}>{_FIELD_PATTERNS[types[match[1]]]})",
-            pattern,
-        )
-    )
+
+    def group_for(placeholder: re.Match[str]) -> str:
+        name = placeholder[1]
+        return f"(?P<{name}>{_FIELD_PATTERNS[types[name]]})"
+
+    return re.compile(re.sub(r"\\{(\w+)\\}", group_for, pattern))
 
 
 def _parse_link(word: str) -> Link:
@@ -101,7 +103,8 @@ def _parse_submit(line: str) -> Submit:
         if head is None or len(args) < 3:
             raise ValueError("expected a member, a request ID and a key")
         request = parse_request(verb, args[2:])
-        decision = Submit(int(head[1]), int(head[2]), request, unquote(head[3] or ""))
+        member, request_id, client = head.groups("")
+        decision = Submit(int(member), int(request_id), request, unquote(client))
         if decision.text() != line:
             raise ValueError(f"expected {decision.text()!r}")
     except (ValueError, KeyError, AssertionError, UserError) as error:

@@ -21,7 +21,11 @@ from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.event import Name
 from learnetcd.fast_dataclass import fast_dataclass
 
-SOUND, FULL, TORN, LYING, FLIPPED = "sound", "full", "torn", "lying", "flipped"
+SOUND = "sound"
+FULL = "full"
+TORN = "torn"
+LYING = "lying"
+FLIPPED = "flipped"
 
 DISK_FAULTS = {
     FULL: "{me}'s disk is full: {me} will stop at its next write. It loses nothing that it "

@@ -121,7 +121,8 @@ class FileDisk(BaseDisk):
                 case Snapshot():
                     storage.write(entries)
                     storage.save_snapshot(record)
-                    entries, should_purge = [], True
+                    entries = []
+                    should_purge = True
         storage.write(entries)
         storage.sync()
         if should_purge:
@@ -170,7 +171,8 @@ class FileDisk(BaseDisk):
 
     def _tear_write(self, rest: list[Record], torn: int) -> tuple[MemoryFiles, list[Record]]:
         """Cut the power while writing `rest`. Return the files and the records that survived."""
-        before, calls = len(self._wal_records()), self._count_calls(rest)
+        before = len(self._wal_records())
+        calls = self._count_calls(rest)
         numbers = count(1)
 
         def random_below(below: int) -> int:
@@ -238,7 +240,9 @@ class FileDisk(BaseDisk):
 
     def set_rules(self, rules: Rules) -> None:
         """Use these rules for recovery. One of them governs torn records."""
-        self._rules, self._recovered, self._cache = rules, None, {}
+        self._rules = rules
+        self._recovered = None
+        self._cache = {}
 
     def after_crash(self, kept: int = 0) -> StoredState:
         """What `recovered` would return after a crash now; the disk stays as it is."""
@@ -249,10 +253,13 @@ class FileDisk(BaseDisk):
     def fork(self) -> FileDisk:
         """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
-        copy._directory, copy._initial_snapshot = self._directory, self._initial_snapshot
+        copy._directory = self._directory
+        copy._initial_snapshot = self._initial_snapshot
         copy._rules = self._rules
-        copy._recovered, copy._cache = self._recovered, self._cache
-        copy._records, copy.synced = self._records.fork(), self.synced
+        copy._recovered = self._recovered
+        copy._cache = self._cache
+        copy._records = self._records.fork()
+        copy.synced = self.synced
         copy._files = self._files if self._storage is None else self._copy_files()
         copy._storage = None
         return copy

@@ -81,11 +81,16 @@ def parse(lines: Sequence[Sequence[str]]) -> tuple[InitialDisk, ...]:
     """Parse lines that start with one of `KEYWORDS`, raising `ValueError` for an invalid one."""
     disks: list[InitialDisk] = []
     entries: list[Entry] = []
-    member, snapshot, database = 0, b"", b""
+    member = 0
+    snapshot = b""
+    database = b""
     for tokens in lines:
         match tokens:
             case ["begin", name] if name.startswith("S"):
-                member, snapshot, database, entries = int(name[1:]), b"", b"", []
+                member = int(name[1:])
+                snapshot = b""
+                database = b""
+                entries = []
             case ["snapshot", data]:
                 snapshot = bytes.fromhex(data)
             case ["database", data]:

@@ -20,8 +20,8 @@ Source: Herlihy and Wing, Linearizability: A Correctness Condition for Concurren
 
 **What a simulator knows.** Operations without a response slow the search down, because each could
 go anywhere in the order. The simulator, however, sees every store: a command that no store applied
-never took effect, and an applied one had taken effect by that time. A `ApplyRecorder` records this.
-It also detects a command that was applied twice because the network duplicated the message
+never took effect, and an applied one had taken effect by that time. An `ApplyRecorder` records
+this. It also detects a command that was applied twice because the network duplicated the message
 forwarding it to the leader. That counts as two requests (Raft §8 explains how to prevent it).
 
 Left out: conditions on the index, directories, in-order keys and refreshes. These create
@@ -86,7 +86,7 @@ class Operation:
     """None if the outcome is unknown, in which case it may still take effect."""
     asked: KeyRequest
     told: KeyResponse | None
-    """None if there was no response. A witness may still know when it took effect."""
+    """None if there was no response. An `ApplyRecorder` may still know when it took effect."""
 
 
 # --- what a key does ------------------------------------------------------------------------------
@@ -101,13 +101,13 @@ def apply_operation(value: Value, operation: Operation) -> Value | Impossible:
     >>> put, get = KeyRequest(Method.PUT, "/x", "1"), KeyRequest(Method.GET, "/x")
     >>> write = Operation("c1", called=0, returned=5, asked=put, told=KeyResponse(True, None))
     >>> read = Operation("c2", called=6, returned=9, asked=get, told=KeyResponse(False, None))
-    >>> check([write, read], after, None).finding.value
+    >>> check([write, read], apply_operation, None).finding.value
     'not linearizable'
 
     If the write has no response yet, it may be ordered after the read:
 
     >>> waiting = Operation("c1", called=0, returned=None, asked=put, told=None)
-    >>> check([waiting, read], after, None).finding.value
+    >>> check([waiting, read], apply_operation, None).finding.value
     'linearizable'
 
     A compare-and-swap is a PUT with a `prev_value`. This one was rejected:
@@ -115,7 +115,7 @@ def apply_operation(value: Value, operation: Operation) -> Value | Impossible:
     >>> swap = KeyRequest(Method.PUT, "/x", "2", prev_value="7")
     >>> response = KeyResponse(False, SOME_VALUE)
     >>> refused = Operation("c3", called=6, returned=9, asked=swap, told=response)
-    >>> check([write, refused], after, None).finding.value
+    >>> check([write, refused], apply_operation, None).finding.value
     'linearizable'
     """
     request, response = operation.asked, operation.told
@@ -144,7 +144,9 @@ def value_after(value: Value, request: KeyRequest) -> Value:
 
 def matches_value(value: Value, found: Value | Present) -> bool:
     """Whether the response is consistent with the key having this value."""
-    return value is not None if found is SOME_VALUE else value == found
+    if found is SOME_VALUE:
+        return value is not None
+    return value == found
 
 
 # --- histories of a run ---------------------------------------------------------------------------
@@ -175,8 +177,9 @@ class ApplyRecorder:
 def replay_with_recorder(
     setup: Setup, decisions: Iterable[Decision]
 ) -> tuple[World, ApplyRecorder]:
-    """Replay a run with a witness attached."""
-    world, recorder = World(setup), ApplyRecorder()
+    """Replay a run with an `ApplyRecorder` attached."""
+    world = World(setup)
+    recorder = ApplyRecorder()
     world.observer = recorder
     for decision in decisions:
         world.decide(decision)
@@ -225,7 +228,8 @@ def operations_of(
     record: ClientRecord, request: KeyRequest, witness: ApplyRecorder
 ) -> Iterator[Operation]:
     """Yield the client's operation, plus a possible expiry if it set a TTL."""
-    client, reply = f"c{record.request_id}", record.answer
+    client = f"c{record.request_id}"
+    reply = record.answer
     if reply is not None and reply.outcome is Outcome.REFUSED and reply.error is None:
         return  # rejected before reaching the key, so it changed and revealed nothing
     apply_times = witness.applied_at.get(record.request_id, [])
@@ -245,12 +249,14 @@ def operations_of(
 def to_key_response(answer: MemberResponse) -> KeyResponse:
     """What a response reveals about the key."""
     if answer.error is not None:
-        absent = answer.error.code == KEY_NOT_FOUND
-        return KeyResponse(False, None if absent else SOME_VALUE)
+        if answer.error.code == KEY_NOT_FOUND:
+            return KeyResponse(done=False, found=None)
+        return KeyResponse(done=False, found=SOME_VALUE)
     assert answer.event is not None, f"the response to a key request has no event: {answer}"
     event = answer.event
     node = event.node if event.action == "get" else event.prev_node
-    return KeyResponse(True, None if node is None else node.value)
+    value = None if node is None else node.value
+    return KeyResponse(done=True, found=value)
 
 
 # --- verdicts -------------------------------------------------------------------------------------

@@ -142,10 +142,8 @@ class Search(Generic[State, Operation]):
         self, operations: Sequence[Operation], model: Model[State, Operation], initial: State
     ) -> None:
         for operation in operations:
-            # The negated comparison also rejects NaN.
-            if not operation.called <= (
-                operation.called if operation.returned is None else operation.returned
-            ):
+            end = operation.called if operation.returned is None else operation.returned
+            if not operation.called <= end:  # the negated comparison also rejects NaN
                 raise UserError(f"An operation cannot return before it is called: {operation}.")
         self.operations = sorted(operations, key=lambda operation: operation.called)
         """Sorted by call time, so in a long history the completed ones mostly form a prefix."""
@@ -170,7 +168,9 @@ class Search(Generic[State, Operation]):
                 # The remaining operations have no response, so they may come last or never.
                 return LinearizabilityResult(Linearizable.LINEARIZABLE, self.order(), None, taken)
             if is_call:
-                position = event_list.after[START if self.choose(number) else position]
+                if self.choose(number):
+                    position = START
+                position = event_list.after[position]
                 continue
             self.record_stuck(number)
             if not self.chosen:
@@ -186,13 +186,15 @@ class Search(Generic[State, Operation]):
         if isinstance(state, Impossible) or self.is_redundant(number, state):
             return False
         done = self.done | 1 << number
+        # To keep the key small, replace the trailing one bits with their count.
         prefix_length = (~done & (done + 1)).bit_length() - 1
         pair = prefix_length, done >> prefix_length, state
         if pair in self.met:
             return False
         self.met.add(pair)
         self.chosen.append((number, self.state))
-        self.state, self.done = state, done
+        self.state = state
+        self.done = done
         self.line.unlink(number)
         return True
 
@@ -212,7 +214,8 @@ class Search(Generic[State, Operation]):
     def record_stuck(self, due: int) -> None:
         """Record the longest order so far, on getting stuck at the return of operation `due`."""
         if self.stuck is None or len(self.chosen) > len(self.longest):
-            self.longest, self.stuck = self.order(), self.operations[due]
+            self.longest = self.order()
+            self.stuck = self.operations[due]
 
     def backtrack(self) -> int:
         """Undo the last choice, and return the position of its call."""

@@ -87,7 +87,9 @@ def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
     """Translate a transaction that writes a key if it has a given value and otherwise reads it."""
     if [len(part) for part in (request.compare, request.success, request.failure)] != [1, 1, 1]:
         return None
-    compare, put, read = request.compare[0], request.success[0].request_put, request.failure[0]
+    compare = request.compare[0]
+    put = request.success[0].request_put
+    read = request.failure[0]
     is_equal = (compare.target, compare.result) == (CompareTarget.VALUE, CompareResult.EQUAL)
     if not (is_equal and compare.value) or put is None or put.lease or put.key != compare.key:
         return None
@@ -121,7 +123,8 @@ def operations_of(
     record: ClientRecord, request: KeyRequest, recorder: ApplyRecorder
 ) -> Iterator[Operation]:
     """Yield the client's operation, plus one for each time its command was applied again."""
-    client, reply = f"c{record.request_id}", record.answer
+    client = f"c{record.request_id}"
+    reply = record.answer
     if reply is not None and reply.outcome is Outcome.REFUSED:
         return  # nothing was done
     apply_times = recorder.applied_at.get(record.request_id, [])
@@ -149,7 +152,8 @@ def to_key_response(request: KeyRequest, response: Message) -> KeyResponse | Non
             return KeyResponse(True, request.prev_value)
         case TxnResponse():
             read = response.responses[0].response_range
-            return KeyResponse(False, first_value(read.kvs if read else ()))
+            value = first_value(read.kvs) if read else None
+            return KeyResponse(False, value)
         case _:
             return None
 

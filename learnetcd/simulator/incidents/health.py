@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import Outcome, V3MemberResponse
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.mvcc import Mvcc
@@ -40,7 +41,8 @@ def check_latency(world: World, limit_ms: int, since_ms: int) -> Problem | None:
     """The load's writes succeed in time. A pending one still may, until the limit."""
     writes = load.writes(world, since_ms)
     for write in reversed(writes):
-        took_ms = (write.answered_at if write.answer else world.now) - write.asked_at
+        until_ms = write.answered_at if write.answer else world.now
+        took_ms = until_ms - write.asked_at
         if write.answer and not _is_acknowledged(write):
             error = write.answer.refused if isinstance(write.answer, V3MemberResponse) else None
             return Problem(f"A write failed: {error or 'no response'}.", _why_no_commit(world))
@@ -66,12 +68,13 @@ def check_data(world: World, client: str) -> Problem | None:
     stores = _serving_stores(world)
     if not stores:
         return NO_DATA
-    lost, expiring = [], []
+    lost = []
+    expiring = []
     for key, values in allowed.items():
         versions = [keys.get(key) for keys in stores]
-        if any(found is None or found.value not in values for found in versions):
+        if any(version is None or version.value not in values for version in versions):
             lost.append(key.decode(errors="replace"))
-        elif any(found and found.lease not in leases for found in versions):
+        elif any(version and version.lease not in leases for version in versions):
             expiring.append(key.decode(errors="replace"))
     if lost:
         others = f" (and {len(lost) - 1} more)" if len(lost) > 1 else ""
@@ -83,21 +86,27 @@ def check_data(world: World, client: str) -> Problem | None:
 
 def check_revisions(world: World) -> Problem | None:
     """A watcher can resume: each revision that clients saw is unchanged, or compacted."""
-    stores, seen = _serving_stores(world), set[int]()
+    stores = _serving_stores(world)
+    seen = set[int]()
     for record, put in _puts(world):
-        if _is_acknowledged(record):
-            revision = _revision_of(record)
-            if revision in seen or any(
-                (found := keys.get(put.key, revision)) is None or found.mod_revision != revision
-                for keys in stores
-                if revision >= keys.compact_revision
-            ):
-                return Problem(
-                    f"A watcher that has seen revision {revision} would miss changes.",
-                    "The store went back, so new writes reuse revisions that clients have seen.",
-                )
-            seen.add(revision)
+        if not _is_acknowledged(record):
+            continue
+        revision = _revision_of(record)
+        if revision in seen or any(_lacks_put(keys, put, revision) for keys in stores):
+            return Problem(
+                f"A watcher that has seen revision {revision} would miss changes.",
+                "The store went back, so new writes reuse revisions that clients have seen.",
+            )
+        seen.add(revision)
     return None if stores else NO_DATA
+
+
+def _lacks_put(keys: KeySpace, put: PutRequest, revision: int) -> bool:
+    """Whether a put is missing from a revision that has not been compacted."""
+    if revision < keys.compact_revision:
+        return False
+    version = keys.get(put.key, revision)
+    return version is None or version.mod_revision != revision
 
 
 def check_margin(world: World) -> Problem | None:
@@ -111,13 +120,15 @@ def check_margin(world: World) -> Problem | None:
         voter
         for voter in world_queries.reachable_voters(world, leader)
         if world.member(voter).raft.leader == leader
-        if world.member(voter).applied_index >= raft.log.commit_index - MAX_LAG_ENTRIES
+        and world.member(voter).applied_index >= raft.log.commit_index - MAX_LAG_ENTRIES
     }
-    quorum, followers = majority(len(voters)), healthy - {leader}
-    groups = (followers & {*world_queries.reachable_voters(world, one)} for one in followers)
+    quorum = majority(len(voters))
+    followers = healthy - {leader}
     if len(healthy) > quorum:
-        if any(len(group) >= quorum for group in groups):
-            return None
+        for follower in followers:
+            reachable = followers.intersection(world_queries.reachable_voters(world, follower))
+            if len(reachable) >= quorum:
+                return None
         cause = "The followers cannot reach each other to elect a leader."
     elif absent := [member_name(voter) for voter in voters if voter not in healthy]:
         names = join_with_and(absent)
@@ -129,7 +140,7 @@ def check_margin(world: World) -> Problem | None:
 
 def check_unity(world: World) -> Problem | None:
     """Every process that clients may reach belongs to the same cluster, with the same data."""
-    running = [one for one in world.alive_ids if not load.is_separate(world, one)]
+    running = [member for member in world.alive_ids if not load.is_separate(world, member)]
     leader = world_queries.leader_of_latest_term(world)
     listed = world.member(leader).raft.configuration.members if leader else running
     for other in running:
@@ -138,12 +149,17 @@ def check_unity(world: World) -> Problem | None:
         symptom = f"Clients of {names} can get different responses."
         if other not in listed or (first, other) in world.network.mismatches:
             return Problem(symptom, f"{names} both run, but not in the same cluster.")
-        # An entry adds at most one revision, so a wider gap means that they restored other data.
-        a, b = world.member(first), world.member(other)
-        gap = abs(a.v3.store.revision - b.v3.store.revision)
-        if a.applied_index and b.applied_index and gap > abs(a.applied_index - b.applied_index):
+        if _have_diverged(world.member(first), world.member(other)):
             return Problem(symptom, f"{names} apply the same log to different data.")
     return None
+
+
+def _have_diverged(first: Member, second: Member) -> bool:
+    """An entry adds at most one revision, so a wider gap means that they restored other data."""
+    if not first.applied_index or not second.applied_index:
+        return False
+    revision_gap = abs(first.v3.store.revision - second.v3.store.revision)
+    return revision_gap > abs(first.applied_index - second.applied_index)
 
 
 def backup_revision(world: World) -> int:
@@ -193,11 +209,11 @@ def _puts(world: World) -> Iterator[tuple[ClientRecord, PutRequest]]:
 
 def _serving_stores(world: World) -> list[KeySpace]:
     """The leader's store, or else the most advanced. A partial restore can leave two leaders."""
-    running = [one for one in world.alive_ids if not load.is_separate(world, one)]
-    leaders = [one for one in running if world.member(one).raft.leader == one]
+    running = [member for member in world.alive_ids if not load.is_separate(world, member)]
+    leaders = [member for member in running if world.member(member).raft.leader == member]
     if leaders:
         return [_caught_up_store(world, leader) for leader in leaders]
-    members = running or [one for one in world.member_ids if world.machine(one).has_data]
+    members = running or [member for member in world.member_ids if world.machine(member).has_data]
     stores = [_caught_up_store(world, member) for member in members]
     stores.sort(key=lambda keys: keys.revision)
     return stores[-1:]

@@ -17,7 +17,8 @@ from learnetcd.simulator.incidents.problem import Problem
 if TYPE_CHECKING:
     from learnetcd.simulator.world import World
 
-MEMBER, DATA_DIR = 1, "/var/lib/etcd"
+MEMBER = 1
+DATA_DIR = "/var/lib/etcd"
 EDITS = "edits"
 """Not a layer, but a count of the operator's changes to the node's files and processes."""
 
@@ -64,6 +65,7 @@ FIRST_BIRTHDAY = {
     "apiserver": NO_ETCD,
     **dict.fromkeys(("cache", "controllers", "kubectl"), NO_APISERVER),
 }
+"""The layers that fail after one year, when kubeadm's certificates expire."""
 
 
 def reports(layers: Mapping[str, Layer]) -> list[decisions.Decision]:
@@ -73,11 +75,12 @@ def reports(layers: Mapping[str, Layer]) -> list[decisions.Decision]:
 
 def plan_init(world: World) -> list[decisions.Decision]:
     """Restart the member as the static Pod of a node."""
-    old, disk = world.machine(MEMBER).data_dir, world.disk(MEMBER)
+    old_data_dir = world.machine(MEMBER).data_dir
+    disk = world.disk(MEMBER)
     return [
         decisions.Crash(MEMBER, disk.written - disk.synced, is_clean=True),
-        decisions.CopyFile(old, DATA_DIR),
-        decisions.RemoveFile(old),
+        decisions.CopyFile(old_data_dir, DATA_DIR),
+        decisions.RemoveFile(old_data_dir),
         decisions.Configure(MEMBER, DATA_DIR),
         decisions.Restart(MEMBER),
         *reports(HEALTHY),

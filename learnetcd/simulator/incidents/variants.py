@@ -14,7 +14,8 @@ from learnetcd.errors import UserError
 def choose(line: str, seed: int) -> dict[str, str]:
     """Parse what follows `vary:`, and return the value of each placeholder."""
     before, _, after = line.partition("=")
-    names, variants = before.split(), [variant.split() for variant in after.split("|")]
+    names = before.split()
+    variants = [variant.split() for variant in after.split("|")]
     if not names or any(len(values) != len(names) for values in variants):
         raise UserError(
             "Expected names and a value for each of them in every variant, as in "

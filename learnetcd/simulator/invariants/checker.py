@@ -240,26 +240,31 @@ class InvariantChecker:
 
     def violation(self, invariant: str) -> Violation | None:
         """The first violation of the invariant with this id, or None."""
-        return next(
-            (violation for violation in self.violations if violation.invariant == invariant), None
-        )
+        for violation in self.violations:
+            if violation.invariant == invariant:
+                return violation
+        return None
 
     def check_count(self, invariant: str) -> int:
-        """How often the invariant of that id was checked."""
-        return next(
-            (candidate.checked for candidate in self.invariants if candidate.id == invariant), 0
-        )
+        """How often the invariant with this id was checked."""
+        for candidate in self.invariants:
+            if candidate.id == invariant:
+                return candidate.checked
+        return 0
 
     def fork(self) -> InvariantChecker:
         """Return an independent judge with the same history."""
         copy = InvariantChecker.__new__(InvariantChecker)
         # Most steps trigger few invariants, so each is copied lazily, before its next check.
         copy.invariants = self.invariants.copy()
-        self._unshared, copy._unshared = set(), set()
+        self._unshared = set()
+        copy._unshared = set()
         copy._triggered_by = self._triggered_by
-        copy.violations, copy.is_suspended = self.violations, self.is_suspended
+        copy.violations = self.violations
+        copy.is_suspended = self.is_suspended
         copy.history = None if self.history is None else self.history.fork()
         copy.disks = self.disks.copy()
-        self._unshared_disks, copy._unshared_disks = set(), set()
+        self._unshared_disks = set()
+        copy._unshared_disks = set()
         copy._summaries = self._summaries.copy()
         return copy

@@ -56,7 +56,8 @@ class StateMachineSafety(Invariant):
         return ""
 
     def _check_committed(self, step: Step) -> str:
-        log, committed = step.log, step.history.committed
+        log = step.log
+        committed = step.history.committed
         is_new = step.aspects & STARTED and step.disk_before is None
         if log.snapshot_index > step.committed_before and not is_new:
             return (
@@ -131,9 +132,14 @@ class CommittedIsDurable(Invariant):
         if index <= step.committed_before or step.snapshot is not None:
             return ""
         self.checked += 1
-        term, configuration = step.log.term_at(index), step.raft.configuration
+        term = step.log.term_at(index)
+        configuration = step.raft.configuration
         for half in (configuration.voters, configuration.outgoing):
-            holders = [m for m in half if m in step.disks and step.disks[m].holds(index, term)]
+            holders = [
+                voter
+                for voter in half
+                if voter in step.disks and step.disks[voter].holds(index, term)
+            ]
             if half and len(holders) < majority(len(half)):
                 names = f"only {join_member_names(holders)}" if holders else "no member"
                 return (
@@ -157,7 +163,8 @@ class OwnTermCommit(Invariant):
         if step.after.role is not Leader:
             return ""
         self.checked += 1
-        index, term = step.after.commit_index, step.log.term_at(step.after.commit_index)
+        index = step.after.commit_index
+        term = step.log.term_at(index)
         if term == step.after.term:
             return ""
         return f"it committed entry {index}@{term} by counting replicas in term {step.after.term}"

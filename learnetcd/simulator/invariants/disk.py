@@ -85,20 +85,29 @@ class ShadowDisk:
                 if effect.batch > batch:
                     break
                 ready = position
-        lost = [loss for effect in self.unsynced[:ready] if (loss := self._persist(effect))]
+        lost = []
+        for effect in self.unsynced[:ready]:
+            if loss := self._persist(effect):
+                lost.append(loss)
         del self.unsynced[:ready]
         return lost
 
     def _persist(self, effect: Write) -> str:
         if isinstance(effect, WriteWal):
             if effect.hard_state is not None:
-                self.term, self.vote = effect.hard_state.term, effect.hard_state.vote
-            return self._persist_entries(effect.entries) if effect.entries else ""
-        return self._persist_snapshot(effect.snapshot) if isinstance(effect, SaveSnapshot) else ""
+                self.term = effect.hard_state.term
+                self.vote = effect.hard_state.vote
+            if effect.entries:
+                return self._persist_entries(effect.entries)
+        elif isinstance(effect, SaveSnapshot):
+            return self._persist_snapshot(effect.snapshot)
+        return ""
 
     def _persist_entries(self, entries: Sequence[Entry]) -> str:
         terms = self.terms
-        first, last, lost = entries[0].index, entries[-1], ""
+        first = entries[0].index
+        last = entries[-1]
+        lost = ""
         if not terms.start < first <= terms.end:
             lost = f"entry {first} was written outside the log's range, {self._range_text()}"
             self.terms = terms = Chunks(start=first)
@@ -149,7 +158,9 @@ class ShadowDisk:
     def fork(self) -> ShadowDisk:
         """Return an independent copy."""
         copy = ShadowDisk.__new__(ShadowDisk)
-        copy.term, copy.vote, copy.start_index = self.term, self.vote, self.start_index
+        copy.term = self.term
+        copy.vote = self.vote
+        copy.start_index = self.start_index
         copy.terms = self.terms.fork()
         copy.unsynced = self.unsynced.copy()
         return copy

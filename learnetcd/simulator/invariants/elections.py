@@ -47,7 +47,8 @@ class ElectionSafety(Invariant):
         if not step.was_elected:
             return ""
         self.checked += 1
-        leaders, term = self.leaders, step.after.term
+        leaders = self.leaders
+        term = step.after.term
         if not len(leaders):
             # Delayed votes may still elect a leader for an older term, so leave room for some.
             self.leaders = leaders = Chunks(start=max(0, term - 64))
@@ -106,7 +107,9 @@ class OneVotePerTerm(Invariant):
         for vote in step.votes:
             if violation := self._check_vote(step.id, vote.term, vote.receiver):
                 return violation
-        return self._check_vote(step.id, step.after.term, step.id) if counts_own_vote(step) else ""
+        if counts_own_vote(step):
+            return self._check_vote(step.id, step.after.term, step.id)
+        return ""
 
     def _check_vote(self, member: int, term: int, candidate: int) -> str:
         self.checked += 1

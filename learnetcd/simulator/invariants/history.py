@@ -56,14 +56,16 @@ class History:
 
     def observe(self, entry: Entry, previous_term: int) -> ObservedEntry | None:
         """Record an entry. Return any different entry seen with the same index and term."""
-        observed, index = self.observed, entry.index
+        observed = self.observed
+        index = entry.index
         if index < observed.start:
             return None
         if index < observed.end:
             entries = observed[index]
             for other in entries:
-                if other[0].term == entry.term:
-                    is_same = other[1] == previous_term and other[0] == entry
+                other_entry, other_previous_term = other
+                if other_entry.term == entry.term:
+                    is_same = other_previous_term == previous_term and other_entry == entry
                     return None if is_same else other
             observed[index] = (*entries, (entry, previous_term))
             return None
@@ -85,7 +87,8 @@ class History:
                 self._apply_config_change(entry.index, entry.payload)
         # The last entry that a leader commits in one step is from its own term (L1).
         last_term = self.committed[self.committed.end - 1].term if len(self.committed) else 0
-        if last_term > self._terms[self._terms.end - 1][0]:
+        known_term, _ = self._terms[self._terms.end - 1]
+        if last_term > known_term:
             self._terms.append((last_term, self.end + 1))
         self.end = commit_index
 
@@ -95,7 +98,7 @@ class History:
         self.end = index
 
     def _apply_config_change(self, index: int, change: ConfigChange) -> None:
-        before = self._configurations[self._configurations.end - 1][1]
+        _, before = self._configurations[self._configurations.end - 1]
         # Members also treat an invalid change as a no-op.
         with suppress(ConfigChangeError):
             self._configurations.append((index, apply_config_change(before, change)))
@@ -107,7 +110,8 @@ class History:
 
     def committed_before(self, term: int) -> int:
         """The last index that was committed in a term before `term`."""
-        end, terms = self.end, self._terms
+        end = self.end
+        terms = self._terms
         # The first iteration almost always returns, as a new leader's term is usually the highest.
         for position in range(terms.end - 1, terms.start - 1, -1):
             committed_in, first = terms[position]

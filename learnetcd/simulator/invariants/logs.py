@@ -37,8 +37,9 @@ class LogMatching(Invariant):
             if step.disk_before is None:
                 return self._check_range(step, log.first_index, log.last_index)
             # For a recovered log, check only that its first and last entries are unchanged.
-            ends = (log.first_index, log.last_index)
-            return next(filter(None, (self._check_range(step, end, end) for end in ends)), "")
+            if violation := self._check_range(step, log.first_index, log.first_index):
+                return violation
+            return self._check_range(step, log.last_index, log.last_index)
         if not step.entries:
             return ""
         # Check to the end of the log, to catch a stale tail that should have been truncated.
@@ -53,11 +54,12 @@ class LogMatching(Invariant):
             self.checked += 1
             other = step.history.observe(entry, previous_term)
             if other is not None:
-                if other[0] != entry:
+                other_entry, other_previous_term = other
+                if other_entry != entry:
                     return f"its entry {entry} has different contents in another log"
                 return (
                     f"its entry {entry} follows an entry from term {previous_term}, but in "
-                    f"another log it follows one from term {other[1]}"
+                    f"another log it follows one from term {other_previous_term}"
                 )
             previous_term = entry.term
         return ""
@@ -91,7 +93,8 @@ class DurableLog(Invariant):
 
 def describe_lost_entry(step: Step) -> str:
     """Describe the loss if a member restarted without an entry that had been durable."""
-    disk, log = step.disk_before, step.log
+    disk = step.disk_before
+    log = step.log
     if disk is None:
         return ""
     last = disk.last_index

@@ -44,23 +44,24 @@ class OneChangeAtATime(Invariant):
         unapplied = self.unapplied.pop(step.id, ())
         entries = step.entries
         if step.aspects & STARTED:
-            log, unapplied = step.log, ()
-            entries = log.entries(log.first_index, log.last_index)
+            unapplied = ()
+            entries = step.log.entries(step.log.first_index, step.log.last_index)
         elif entries:
             unapplied = tuple(index for index in unapplied if index < entries[0].index)
         applied_index = step.after.applied_index
         unapplied = tuple(index for index in unapplied if index > applied_index)
         for entry in entries:
-            if isinstance(entry.payload, ConfigChange):
-                if step.after.role is Leader and not step.aspects & STARTED:
-                    self.checked += 1
-                    if unapplied:
-                        return (
-                            f"it appended a membership change at index {entry.index} before "
-                            f"applying the one at index {unapplied[-1]}"
-                        )
-                if entry.index > applied_index:
-                    unapplied += (entry.index,)
+            if not isinstance(entry.payload, ConfigChange):
+                continue
+            if step.after.role is Leader and not step.aspects & STARTED:
+                self.checked += 1
+                if unapplied:
+                    return (
+                        f"it appended a membership change at index {entry.index} before "
+                        f"applying the one at index {unapplied[-1]}"
+                    )
+            if entry.index > applied_index:
+                unapplied += (entry.index,)
         if unapplied:
             self.unapplied[step.id] = unapplied
         return ""

@@ -102,7 +102,7 @@ def summarize_raft(raft: Raft) -> RaftSummary:
 
 
 INITIAL_SUMMARY = RaftSummary(0, NO_MEMBER, Follower, 0, 0, 0, 0, 0, Configuration(()))
-"""The picture before the first step."""
+"""The summary before the first step."""
 
 
 class Step:

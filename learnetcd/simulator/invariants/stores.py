@@ -64,7 +64,8 @@ class StoreConsistency(Invariant):
     def check(self, step: Step) -> str:
         """Compare a store with the others at this index."""
         self.checked += 1
-        index, content = step.member.applied_index, step.member.store.digest()
+        index = step.member.applied_index
+        content = step.member.store.digest()
         if conflict := describe_conflicting_member(self.contents, index, content, step.id):
             return f"its store at entry {index} differs from {conflict}"
         return self._check_v3(step)
@@ -122,7 +123,8 @@ class CompleteWatches(Invariant):
         """Look for watchers that missed an event of this step."""
         if len(step.member.v3.watchers) and (violation := self._check_v3(step)):
             return violation
-        store, watchers = step.member.store, step.member.watchers
+        store = step.member.store
+        watchers = step.member.watchers
         last_checked = self.last_checked.get(step.id, store.etcd_index)
         self.last_checked[step.id] = store.etcd_index
         if not len(watchers) or step.input is None:
@@ -132,15 +134,16 @@ class CompleteWatches(Invariant):
             self.checked += 1
             event = history.event(index)
             for watcher in watchers:
-                if should_notify(watcher, event) and not was_notified(
-                    step.notifications, watcher, index
-                ):
+                if not should_notify(watcher, event):
+                    continue
+                if not was_notified(step.notifications, watcher, index):
                     key = to_client_path(watcher.key)
                     return f"it did not notify watcher {watcher.id} of event {index} on {key}"
         return ""
 
     def _check_v3(self, step: Step) -> str:
-        keys, before = step.member.v3.store.keys, self.next_revisions.get(step.id, {})
+        keys = step.member.v3.store.keys
+        before = self.next_revisions.get(step.id, {})
         after = self.next_revisions[step.id] = {}
         for watcher, last_checked in step.member.v3.watchers.all_progress():
             self.checked += 1
@@ -167,11 +170,10 @@ def should_notify(watcher: Watcher, event: Event) -> bool:
 
 def was_notified(notifications: tuple[NotifyWatcher, ...], watcher: Watcher, index: int) -> bool:
     """Whether a stream got the event; any other watcher must be gone after it."""
-    notified = [
-        notification.event
-        for notification in notifications
-        if notification.request_id == watcher.id
-    ]
-    return watcher.stream and any(
-        event and event.node.modified_index == index for event in notified
-    )
+    if not watcher.stream:
+        return False
+    for notification in notifications:
+        event = notification.event
+        if notification.request_id == watcher.id and event and event.node.modified_index == index:
+            return True
+    return False

@@ -82,7 +82,8 @@ class ApiServer:
         prefix = key_of(kind)
         request = RangeRequest(prefix, end_of_prefix(prefix), limit=page_size)
         page = self.etcd.call(request, RangeResponse)
-        revision, kvs = revision_of(page), [*page.kvs]
+        revision = revision_of(page)
+        kvs = [*page.kvs]
         while page.more:
             request = replace(request, key=kvs[-1].key + b"\0", revision=revision)
             page = self.etcd.call(request, RangeResponse)
@@ -153,11 +154,12 @@ class ApiServer:
         The arguments are the version and the mod revision of `COMPACT_KEY` after the last round.
         Of several apiservers, only the one whose put succeeds compacts the history.
         """
-        request = TxnRequest(
-            (Compare(CompareResult.EQUAL, CompareTarget.VERSION, COMPACT_KEY, version=version),),
-            (RequestOp(request_put=PutRequest(COMPACT_KEY, str(revision).encode())),),
-            (RequestOp(request_range=RangeRequest(COMPACT_KEY)),),
+        unchanged = Compare(
+            CompareResult.EQUAL, CompareTarget.VERSION, COMPACT_KEY, version=version
         )
+        put = RequestOp(request_put=PutRequest(COMPACT_KEY, str(revision).encode()))
+        get = RequestOp(request_range=RangeRequest(COMPACT_KEY))
+        request = TxnRequest(compare=(unchanged,), success=(put,), failure=(get,))
         if self.etcd.call(request, TxnResponse).succeeded and revision:
             self.etcd.call(CompactionRequest(revision), CompactionResponse)
 
@@ -182,7 +184,8 @@ def translate_events(response: WatchResponse) -> Iterator[WatchEvent]:
     for event in response.events:
         assert event.kv is not None, "every event has a key"
         if event.type == EventType.PUT:
-            yield WatchEvent("ADDED" if event.kv.version == 1 else "MODIFIED", decode(event.kv))
+            event_type = "ADDED" if event.kv.version == 1 else "MODIFIED"
+            yield WatchEvent(event_type, decode(event.kv))
         elif event.prev_kv is None:
             raise Gone(COMPACTED)
         else:
@@ -193,5 +196,6 @@ def translate_events(response: WatchResponse) -> Iterator[WatchEvent]:
 def name_suffix(number: int) -> str:
     """Turn a number into two letters that look as random as those of `generateName`."""
     base = len(SUFFIX_LETTERS)
-    first, second = divmod(number * 487 % base**2, base)
+    stride = 487  # coprime to the number of suffixes, so all are used before one repeats
+    first, second = divmod(number * stride % base**2, base)
     return SUFFIX_LETTERS[first] + SUFFIX_LETTERS[second]

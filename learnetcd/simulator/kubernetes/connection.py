@@ -71,8 +71,13 @@ class Connection:
 
     def responses(self, watch_id: int) -> Iterator[WatchResponse]:
         """Yield a watch's responses, until it has been idle for a while or its member crashes."""
-        clients, received = self.world.clients, 0
-        while self.run(WATCH_TIMEOUT_MS, until=lambda: clients[watch_id].has_news(received)):  # noqa: B023
+        clients = self.world.clients
+        received = 0
+
+        def has_news() -> bool:
+            return clients[watch_id].has_news(received)
+
+        while self.run(WATCH_TIMEOUT_MS, until=has_news):
             if len(clients[watch_id].notices) == received:
                 return
             response = clients[watch_id].notices[received]
@@ -85,7 +90,8 @@ class Connection:
         """Run the cluster for at most `ms`, and return whether `until` came true."""
         end = self.world.now + ms
         while not until():
-            self.decide(decision := calls.next_decision(self.world, end))
+            decision = calls.next_decision(self.world, end)
+            self.decide(decision)
             if isinstance(decision, PassTime):
                 return False
         return True

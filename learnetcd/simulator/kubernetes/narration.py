@@ -1,4 +1,4 @@
-"""Notes that tell a run from the control plane's side, which etcd's own trace cannot see.
+"""Notes that describe a run from the control plane's side, which etcd's own trace cannot see.
 
 kubectl asks to patch Deployment web replicas=10.
 The apiserver responds 409 Conflict: Deployment web has been modified.
@@ -53,7 +53,8 @@ def failure_note(client: str, error: Exception) -> Note:
         if str(error).endswith("database space exceeded"):
             outcome = "500: database full"
     else:
-        sentence, outcome = f'The controller manager exits with the message "{error}".', str(error)
+        sentence = f'The controller manager exits with the message "{error}".'
+        outcome = str(error)
     return Note(printable(sentence), client, outcome=outcome)
 
 
@@ -69,9 +70,12 @@ def note_cache_state(api: ApiServer, kind: str) -> None:
 
 def describe(item: ApiObject) -> str:
     """`Deployment web replicas=2 image=v1, at resourceVersion 3`."""
-    fields = f" replicas={item.replicas}" if item.kind in ("Deployment", "ReplicaSet") else ""
-    fields += f" image={item.image}" if item.image else ""
-    return f"{item.kind} {item.name}{fields}, at resourceVersion {item.resource_version}"
+    text = f"{item.kind} {item.name}"
+    if item.kind in ("Deployment", "ReplicaSet"):
+        text += f" replicas={item.replicas}"
+    if item.image:
+        text += f" image={item.image}"
+    return f"{text}, at resourceVersion {item.resource_version}"
 
 
 def format_names(items: list[ApiObject]) -> str:

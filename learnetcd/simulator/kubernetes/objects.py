@@ -77,9 +77,11 @@ def decode(kv: KeyValue) -> ApiObject:
     body = values.decode(kv.value)
     if not isinstance(body, dict) or not kv.value.startswith(values.MAGIC):
         raise UserError(f"The value of {kv.key.decode(errors='replace')} is not an object.")
-    metadata, spec = body["metadata"], body.get("spec", {})
+    metadata = body["metadata"]
+    spec = body.get("spec", {})
     pod_spec = spec.get("template", {}).get("spec", spec)
     owner = metadata.get("ownerReferences", [{}])[0].get("name", "")
+    renewed_ns = timestamp.parse_ns(spec["renewTime"]) if "renewTime" in spec else 0
     return ApiObject(
         body["kind"],
         metadata.get("name", ""),
@@ -87,6 +89,6 @@ def decode(kv: KeyValue) -> ApiObject:
         image=pod_spec.get("containers", [{}])[0].get("image", ""),
         owner=spec.get("holderIdentity", owner),
         status_replicas=body.get("status", {}).get("replicas", 0),
-        renewed_ms=timestamp.parse_ns(spec["renewTime"]) // 10**6 if "renewTime" in spec else 0,
+        renewed_ms=renewed_ns // 10**6,
         resource_version=kv.mod_revision,
     )

@@ -45,32 +45,37 @@ class WatchCache:
 
 def stored_objects(world: World, member: int, kind: str) -> list[ApiObject]:
     """Return the objects of a kind in a member's own store, sorted by name."""
-    prefix, keys = key_of(kind), world.member(member).v3.store.keys
+    prefix = key_of(kind)
+    keys = world.member(member).v3.store.keys
     return [decode(kv) for kv in keys.in_range(key_range(prefix, end_of_prefix(prefix)))]
 
 
 def watch_cache(world: World, kind: str) -> WatchCache | None:
     """Return the cache of a kind, or None if nothing has listed and watched that kind."""
     prefix = key_of(kind)
-    cache, list_response = None, None
+    cache = None
+    last_list = None
     for record in world.clients.values():
         if record.client not in ("", WATCH_CACHE):
             continue
         message = record.request.message if isinstance(record.request, V3Request) else None
         if isinstance(message, WatchCreateRequest) and message.key == prefix:
-            if (
-                list_response is not None
-                and message.start_revision == revision_of(list_response) + 1
-            ):
-                cache = WatchCache(
-                    {kv.key: kv for kv in list_response.kvs}, revision_of(list_response), 0
-                )
+            if last_list is not None and message.start_revision == revision_of(last_list) + 1:
+                kvs = {kv.key: kv for kv in last_list.kvs}
+                cache = WatchCache(kvs, revision_of(last_list), record.request_id)
             if cache is not None:
                 apply_events(cache, record)
-        response = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
         is_list = isinstance(message, RangeRequest) and message.key == prefix
-        list_response = response if is_list and isinstance(response, RangeResponse) else None
+        last_list = _range_response(record) if is_list else None
     return cache
+
+
+def _range_response(record: ClientRecord) -> RangeResponse | None:
+    match record.answer:
+        case V3MemberResponse(response=RangeResponse() as response):
+            return response
+        case _:
+            return None
 
 
 def apply_events(cache: WatchCache, watch: ClientRecord) -> None:

@@ -78,7 +78,8 @@ class Table:
         lines = [f"index: {self.assumed + 1}"] if self.assumed else []
         for row, name in zip_longest(self.rows, self.names):
             terms = format_log(row[self.assumed :])
-            lines.append(f"{name}: {terms}" if name else terms)
+            label = f"{name}: " if name else ""
+            lines.append(label + terms)
         return " / ".join(lines)
 
 
@@ -112,7 +113,10 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
             f"Found a log of {longest} entries, but the limit is {MAX_ENTRIES}. "
             "Leave out some of the entries that all members share."
         )
-    return Table(tuple((1,) * assumed + log for log in logs), names if any(names) else (), assumed)
+    if not any(names):
+        names = ()
+    omitted = (1,) * assumed
+    return Table(tuple(omitted + log for log in logs), names, assumed)
 
 
 def is_table(text: str) -> bool:
@@ -158,21 +162,33 @@ def _read_text(text: str) -> list[_Row]:
 
 
 def _split_lines(text: str) -> list[str]:
-    text = re.sub(r"```\w*|[`*\"]", "", re.sub("[│┃║]", "|", text)).strip()
+    text = _insert_row_breaks(_without_markup(text))
+    lines = [printable(" ".join(line.split())) for line in re.split(r"[\n\r/;]", text)]
+    bullet = r"^[->•] (?=\(?[A-Za-z])"
+    return [re.sub(bullet, "", line) for line in lines if line]
+
+
+def _without_markup(text: str) -> str:
+    text = re.sub("[│┃║]", "|", text)
+    text = re.sub(r"```\w*|[`*\"]", "", text).strip()  # code fences, emphasis and quotation marks
     text = re.sub(r"(?m)^[ \t]*(?:>|//)+", "", text)  # a quotation, or a comment in code
     text = REMARK.sub("", text).strip()
-    text = re.sub(r"^\w+ *= *(?=\[\s*\[|\{)", "", text)  # logs = [[1], [1]]
-    if re.fullmatch(r"\[\s*\[.*\]|\{[^{]*:.*\}", text, re.DOTALL):
+    return re.sub(r"^\w+ *= *(?=\[\s*\[|\{)", "", text)  # logs = [[1], [1]]
+
+
+def _insert_row_breaks(text: str) -> str:
+    if re.fullmatch(r"\[\s*\[.*\]|\{[^{]*:.*\}", text, re.DOTALL):  # [[1], [1]] or {a: [1]}
         text = re.sub(r"\]\s*,?", "]\n", text[1:-1])
+    # A name starts a new row: `S1: 1 2 S2: 1`.
     text = re.sub(r"(?<=[0-9\]]),? +(?=(?:[A-Za-z][0-9]?|\([a-z]\)) ?(?::|= ?\[))", "\n", text)
-    if not re.search(r"[\n\r/;]", text):  # on a single line, other marks can separate the rows
-        if re.search(r"[0-9][ ,]+[0-9]", text):
-            text = re.sub(r"\||(?<=\])[ ,]*(?=\[)", "\n", text)
-        if re.search(r"[0-9] +[0-9]", text):
-            text = text.replace(",", "\n")
-        text = re.sub(r"(?<=\]), *(?=\[)", "\n", text)
-    lines = [printable(" ".join(line.split())) for line in re.split(r"[\n\r/;]", text)]
-    return [re.sub(r"^[->•] (?=\(?[A-Za-z])", "", line) for line in lines if line]
+    if re.search(r"[\n\r/;]", text):
+        return text
+    # On a single line, other marks can separate the rows.
+    if re.search(r"[0-9][ ,]+[0-9]", text):
+        text = re.sub(r"\||(?<=\])[ ,]*(?=\[)", "\n", text)  # 1 2 | 1, or [1 2] [1]
+    if re.search(r"[0-9] +[0-9]", text):
+        text = text.replace(",", "\n")  # 1 2, 1
+    return re.sub(r"(?<=\]), *(?=\[)", "\n", text)  # [1], [1]
 
 
 def _split_cells(line: str) -> list[str]:
@@ -182,7 +198,7 @@ def _split_cells(line: str) -> list[str]:
 def _read_markdown(lines: list[list[str]]) -> list[_Row]:
     """Read a table whose first line has a rule below it."""
     heading, *body = lines
-    if len(heading) > 1 and all(re.fullmatch(NUMBERED_MEMBER, one, re.I) for one in heading[1:]):
+    if len(heading) > 1 and all(re.fullmatch(NUMBERED_MEMBER, cell, re.I) for cell in heading[1:]):
         return [_read_cells(list(column)) for column in zip_longest(*lines, fillvalue="")]
     if re.fullmatch(rf"{NUMBERED_MEMBER}|\(?a\)?|leader.*", heading[0], re.IGNORECASE):
         return [_read_cells(cells) for cells in lines]
