@@ -141,10 +141,11 @@ def apply_operation(value: Hashable, operation: Operation) -> Hashable | Impossi
         case "write", _:
             return operation.value
         case "append", _:
-            return f"{'' if value is None else value}{operation.value}"
+            prefix = "" if value is None else value
+            return f"{prefix}{operation.value}"
         case "delete", _:
             return None
-    assert isinstance(operation.value, tuple), "a cas, and looked at when it was read"
+    assert isinstance(operation.value, tuple), "the value of a cas was parsed as a pair"
     old, new = operation.value
     match operation.outcome:
         case OperationOutcome.DONE:
@@ -217,9 +218,8 @@ def operations_of(
             )
         if kind == "ok":
             if op.f == "read":
-                op = replace(
-                    op, value=parse_operation(number, process, f, value, keyed=keyed).value
-                )
+                completion = parse_operation(number, process, f, value, keyed=keyed)
+                op = replace(op, value=completion.value)
             operations.append(replace(op, outcome=OperationOutcome.DONE, returned=number))
         elif kind == "info":
             operations.append(op)
@@ -256,7 +256,8 @@ def parse_operation(
     keyed: bool,
 ) -> Operation:
     """Build the operation that an event invokes, without its outcome."""
-    f, key = FUNCTION_ALIASES.get(f, f), None
+    f = FUNCTION_ALIASES.get(f, f)
+    key = None
     if f not in FUNCTIONS:
         raise UserError(
             f"Event {number}: unknown operation {f!r}; expected one of {', '.join(FUNCTIONS)}."

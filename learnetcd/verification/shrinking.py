@@ -8,8 +8,8 @@ decisions, working backward until nothing more can be removed (*delta debugging*
 
 Decisions that become impossible without the removed ones are skipped. Removal also renumbers
 things, so that the fifth message on a link may become the fourth. The shrinker therefore replays
-*wishes*, which describe decisions without numbers: deliver the oldest append on the link S1>S2, or
-have any client put 2.
+*portable* decisions, which have no numbers: deliver the oldest append on the link S1>S2, or have
+any client put 2.
 
 Finally it tries removing every pair, because an unnecessary election and its sync can only be
 removed together. Even so, the result may not be the shortest possible run.
@@ -106,10 +106,9 @@ def remove_pair(
     setup: Setup, steps: list[PortableDecision], invariant: str
 ) -> list[PortableDecision]:
     """Remove a pair that only depend on each other, such as an election and its sync."""
-    pairs = (
-        combinations(range(len(steps) - 1, -1, -1), 2) if len(steps) <= MAX_LENGTH_FOR_PAIRS else ()
-    )
-    for pair in pairs:
+    if len(steps) > MAX_LENGTH_FOR_PAIRS:
+        return steps
+    for pair in combinations(reversed(range(len(steps))), 2):
         fewer = [step for position, step in enumerate(steps) if position not in pair]
         if replay_until_violation(setup, fewer, invariant) is not None:
             return fewer
@@ -117,8 +116,9 @@ def remove_pair(
 
 
 def to_portable(setup: Setup, decisions: Iterable[Decision]) -> list[PortableDecision]:
-    """Convert a run to wishes."""
-    world, steps = World(setup), []
+    """Convert a run to portable decisions."""
+    world = World(setup)
+    steps = []
     for decision in decisions:
         kind = None
         if isinstance(decision, Deliver | Drop | Duplicate):
@@ -131,9 +131,10 @@ def to_portable(setup: Setup, decisions: Iterable[Decision]) -> list[PortableDec
 def replay_until_violation(
     setup: Setup, steps: Iterable[PortableDecision], invariant: str = ""
 ) -> ViolatingRun | None:
-    """Replay wishes until the given invariant (by default, any) is violated, or return None."""
+    """Replay steps until the given invariant (by default, any) is violated, or return None."""
     checker = InvariantChecker()
-    world, decisions = World(setup, judge=checker), list[Decision]()
+    world = World(setup, judge=checker)
+    decisions = list[Decision]()
     for step in steps:
         decision = step.resolve(world)
         if decision is None:

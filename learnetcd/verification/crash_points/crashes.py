@@ -126,7 +126,7 @@ class CrashTester:
                 _open_after_crash(workload, image)
             _restart_and_verify(workload, image.after_power_cut(_random_survival_policy(rng)))
 
-    # --- an end at one call ----------------------------------------------------------------------
+    # --- a failing call --------------------------------------------------------------------------
 
     def _run_with_fault(self, number: int, fault: Fault, rng: RandomStream) -> None:
         """Repeat the workload, with one failing call that ends the process."""
@@ -162,7 +162,8 @@ def _open_after_crash(workload: Workload, surviving: MemoryFiles) -> tuple[Stora
 
 def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
     """Open, verify and append an entry. Return the number of calls that opening took."""
-    before, surviving.before_call = len(surviving.calls), lambda call: None
+    before = len(surviving.calls)
+    surviving.before_call = lambda call: None
     path = Directory(ROOT).db
     db = surviving.read(path) if surviving.exists(path) else b""
     opened, stored = _open_after_crash(workload, surviving)
@@ -174,19 +175,27 @@ def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
             "acknowledged"
         )
     _verify_v3_store(workload, stored)
-    reached = backend.consistent_index_of(db)
-    if stored.snapshot.index and (reached is None or reached < stored.snapshot.index):
+    db_index = backend.consistent_index_of(db)
+    if stored.snapshot.index and (db_index is None or db_index < stored.snapshot.index):
         raise DataLossError(
-            f"etcd expects `db` to be at index {stored.snapshot.index}, not {reached}"
+            f"etcd expects `db` to be at index {stored.snapshot.index}, not {db_index}"
         )
+    _verify_next_write(workload, surviving, opened, stored)
+    return calls
+
+
+def _verify_next_write(
+    workload: Workload, files: MemoryFiles, storage: Storage, stored: StoredState
+) -> None:
+    """Check that an entry appended after recovery survives another power failure."""
     index = stored.snapshot.index + len(stored.entries) + 1
     term = max([stored.hard_state.term, *(entry.term for entry in stored.entries)]) + 1
     new_entry = Entry(index, term, b"more")
     state = HardState(term, 1, stored.hard_state.commit_index)
-    opened.write([new_entry], state)
-    opened.sync()
-    opened.close()
-    later = surviving.after_power_cut(lambda: False)
+    storage.write([new_entry], state)
+    storage.sync()
+    storage.close()
+    later = files.after_power_cut(lambda: False)
     found = recover(later, Directory(ROOT), workload.segment_bytes).stored
     expected = StoredState(stored.snapshot, state, (*stored.entries, new_entry))
     if not are_equivalent(found, expected):
@@ -194,31 +203,31 @@ def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
             f"writes after the crash were lost: found {_describe_contents(found)}, expected "
             f"{_describe_contents(expected)}"
         )
-    return calls
 
 
 def _verify_v3_store(workload: Workload, stored: StoredState) -> None:
     """Apply the entries missing from the v3 store, as a member would, and verify it."""
-    found = stored.snapshot.v3 or Mvcc()
-    assert isinstance(found, Mvcc), "this is the v3 store"
-    index = max(found.consistent_index, stored.hard_state.commit_index)
+    store = stored.snapshot.v3 or Mvcc()
+    assert isinstance(store, Mvcc), "this is the v3 store"
+    index = max(store.consistent_index, stored.hard_state.commit_index)
     if index and index not in workload.entries:
         raise DataLossError(
             f"the v3 store claims to include entry {index}, which was never written"
         )
-    found = found.fork()
-    apply(found, [entry for entry in stored.entries if entry.index <= index])
+    store = store.fork()
+    apply(store, [entry for entry in stored.entries if entry.index <= index])
     expected = workload.v3_store_at(index)
-    if found.keys.digest() != expected.keys.digest():
+    if store.keys.digest() != expected.keys.digest():
         raise DataLossError(
             f"after entry {index}, the v3 store should be at revision {expected.revision}, but it "
-            f"is at {found.revision} or has different keys"
+            f"is at {store.revision} or has different keys"
         )
 
 
 def _check_rejects_all_calls(workload: Workload) -> None:
     """Check that the storage rejects every call after a failure."""
-    storage, calls = workload.storage, len(workload.files.calls)
+    storage = workload.storage
+    calls = len(workload.files.calls)
     assert storage is not None, "it was opened"
     operations: tuple[Callable[[], None], ...] = (
         lambda: storage.write([Entry(1, 1)]),

@@ -6,9 +6,9 @@
                                      ^ acknowledged
 
 After a power failure, a disk retains all synced records and an arbitrary part of the rest. A
-restart must recover one of the *moments* (states) that the log has passed through since the last
-completed sync, and this model enumerates them. An earlier moment would be missing acknowledged
-records, and any other content never existed.
+restart must recover one of the states that the log has passed through since the last completed
+sync, and this model enumerates them. An earlier state would be missing acknowledged records, and
+any other content never existed.
 
 The model is independent of the storage code. It assumes only the order in which a sync writes
 pending records (a hard state from before the first entry, then all entries, then the latest hard
@@ -43,8 +43,8 @@ class DiskState:
     def stored(self) -> StoredState:
         """The state that a restart finds."""
         commit_index = self.hard_state.commit_index
-        good = [saved for saved in self.saved if saved.index <= commit_index]
-        snapshot = max(good, key=lambda saved: saved.index, default=self.base)
+        committed = [saved for saved in self.saved if saved.index <= commit_index]
+        snapshot = max(committed, key=lambda saved: saved.index, default=self.base)
         entries = tuple(entry for entry in self.log if entry.index > snapshot.index)
         return StoredState(snapshot, self.hard_state, entries)
 
@@ -59,23 +59,25 @@ class DiskState:
 
     def with_hard_state(self, hard_state: HardState) -> DiskState:
         """Record a hard state, which may make a snapshot from the leader take effect."""
-        base, log = self.base, self.log
+        base = self.base
+        log = self.log
         for saved in self.saved:
             terms = {old.index: old.term for old in log} | {base.index: base.term}
             is_reached = base.index < saved.index <= hard_state.commit_index
             if is_reached and terms.get(saved.index) != saved.term:
-                base, log = saved, ()
+                base = saved
+                log = ()
         return DiskState(base, log, hard_state, self.saved)
 
 
 @dataclass(slots=True)
 class DiskModel:
-    """All moments of one log."""
+    """All states that one log has passed through."""
 
     states: list[DiskState] = field(default_factory=lambda: [DiskState()])
-    """All moments since the last start of the member."""
+    """The states since the member last started."""
     acknowledged: int = 0
-    """The position of the last durable moment."""
+    """The position of the last durable state."""
     unsynced: list[tuple[Sequence[Entry], HardState | None] | Snapshot] = field(
         default_factory=list
     )
@@ -103,12 +105,14 @@ class DiskModel:
             if isinstance(batch, Snapshot):
                 self._add_hard_state(state)
                 self.states.append(self.last.with_snapshot_marker(batch))
-                state, has_entries = None, False
+                state = None
+                has_entries = False
                 continue
             entries, newer = batch
             if entries and not has_entries:
                 self._add_hard_state(state)
-                state, has_entries = None, True
+                state = None
+                has_entries = True
             for entry in entries:
                 self.states.append(self.last.with_entry(entry))
             state = newer or state

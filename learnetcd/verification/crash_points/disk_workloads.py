@@ -65,7 +65,10 @@ class Workload:
         self._is_syncing = False
         self._may_write = True
         # The member's hard state, and the terms of its entries starting at the snapshot.
-        self._term, self._vote, self._commit_index, self._snapshot_index = 1, 0, 0, 0
+        self._term = 1
+        self._vote = 0
+        self._commit_index = 0
+        self._snapshot_index = 0
         self._terms: dict[int, int] = {}
         self.entries: dict[int, Entry] = {}
         """All entries that are committed, or may still be."""
@@ -112,13 +115,10 @@ class Workload:
     def overwrite(self) -> None:
         """A leader of a later term replaces entries."""
         if self._commit_index < self._last_index:
-            self._term, self._vote = self._term + 1, 0
+            self._term = self._term + 1
+            self._vote = 0
             first = self.rng.between(self._commit_index + 1, self._last_index)
-            self._terms = {
-                entry_index: term
-                for entry_index, term in self._terms.items()
-                if entry_index < first
-            }
+            self._terms = {index: term for index, term in self._terms.items() if index < first}
             self._durable_index = min(self._durable_index, first - 1)
             self._write(range(first, first + self.rng.between(1, 4)))
 
@@ -127,7 +127,8 @@ class Workload:
         assert self.storage is not None, "a member writes when it is open"
         # Update the model first, because a crash may now preserve the new records.
         self.model.begin_sync()
-        self._is_syncing, last = True, self._last_index
+        self._is_syncing = True
+        last = self._last_index
         try:
             self.storage.sync()
         finally:
@@ -143,7 +144,8 @@ class Workload:
 
     def receive_snapshot(self) -> None:
         """A snapshot from the leader replaces the log."""
-        self._term, self._vote = self._term + 1, 0
+        self._term = self._term + 1
+        self._vote = 0
         index = self.rng.between(self._commit_index + 1, self._last_index + 5)
         # The leader's log diverges at that point, and this member never sees those entries.
         self.entries |= {
@@ -151,7 +153,8 @@ class Workload:
             for entry_index in range(self._commit_index + 1, index + 1)
         }
         self._save(index, self._term)
-        self._terms, self._commit_index = {index: self._term}, index
+        self._terms = {index: self._term}
+        self._commit_index = index
         if self.rng.one_in(2):  # others sync and purge before its hard state is written
             self._may_write = False
             self.sync()
@@ -179,14 +182,16 @@ class Workload:
         self.storage, stored = open_storage(self.files, ROOT, self.segment_bytes)
         assert self.model.allows(stored), f"a new process finds {stored}"
         self.model.restart(stored)
-        snapshot, hard_state = stored.snapshot, stored.hard_state
+        snapshot = stored.snapshot
+        hard_state = stored.hard_state
         self._snapshot_index = snapshot.index
         self._commit_index = max(hard_state.commit_index, snapshot.index)
         self._terms = {entry.index: entry.term for entry in stored.entries}
         if snapshot.index:
             self._terms[snapshot.index] = snapshot.term
         self._durable_index = self._last_index
-        self._term, self._vote = hard_state.term + 1, 0
+        self._term = hard_state.term + 1
+        self._vote = 0
         # An entry's term may exceed the hard state's, if a crash lost the state that followed it.
         self._term = max(self._term, *self._terms.values(), 1)
 
@@ -203,9 +208,11 @@ class Workload:
 
     def _entry(self, index: int) -> Entry:
         size = self.rng.pick((0, 10, 10, 100, 600, 1400))
-        payload = (b"%d@%d " % (index, self._term) * size)[:size]
+        filler = f"{index}@{self._term} ".encode()
+        payload = (filler * size)[:size]
         if index % 3 == 0:
-            payload = V3Command(0, V3Request(PutRequest(b"%d" % (index % 2), payload))).encode()
+            key = str(index % 2).encode()
+            payload = V3Command(0, V3Request(PutRequest(key, payload))).encode()
         return Entry(index, self._term, payload)
 
     def v3_store_at(self, index: int) -> Mvcc:

@@ -51,7 +51,8 @@ class ObservedEvent:
 
 def parse_event(event: Json) -> ObservedEvent:
     """Read an event from the JSON of a response."""
-    node, action = event["node"], event["action"]
+    node = event["node"]
+    action = event["action"]
     value = None if action in REMOVALS else node.get("value", "")
     return ObservedEvent(node["modifiedIndex"], action, node["key"], value)
 
@@ -108,10 +109,10 @@ class ClientHistory:
     @property
     def are_watchers_lagging(self) -> bool:
         """Whether clients must wait, because members retain only recent events for watchers."""
-        reached = min(
-            (events[-1].index if events else 0 for events in self.watched.values()), default=0
-        )
-        return bool(self.acknowledged) and self.acknowledged[-1].index > reached + MAX_EVENTS_AHEAD
+        if not self.acknowledged:
+            return False
+        slowest = min(map(_last_index, self.watched.values()), default=0)
+        return self.acknowledged[-1].index > slowest + MAX_EVENTS_AHEAD
 
     def record_response(self, response: V2Response) -> None:
         """Record a response."""
@@ -128,12 +129,17 @@ class ClientHistory:
         observed = parse_event(event)
         if observed.action == "expire" and observed.index not in self.expired:
             before = event["prevNode"]
-            deadline, now = deadline_of(before), trio.current_time()
+            deadline = deadline_of(before)
+            now = trio.current_time()
             assert deadline is not None, f"an expired key had a deadline: {event}"
             self.expired[observed.index] = Expiration(
                 observed.key, observed.index, before["modifiedIndex"], deadline, now
             )
         return observed
+
+
+def _last_index(events: list[ObservedEvent]) -> int:
+    return events[-1].index if events else 0
 
 
 def parse_response(
@@ -144,14 +150,16 @@ def parse_response(
     term = int(headers.get("x-raft-term", 0))
     now = trio.current_time()
     if "errorCode" in body:
-        contents = frozenset[tuple[str, str]]() if body["errorCode"] == KEY_NOT_FOUND else None
-        contents = contents if request.method is Method.GET else None
+        is_empty_read = request.method is Method.GET and body["errorCode"] == KEY_NOT_FOUND
+        contents = frozenset[tuple[str, str]]() if is_empty_read else None
         return V2Response(client, server, called, now, request, body["index"], term, None, contents)
-    node, index = body["node"], int(headers["x-etcd-index"])
+    node = body["node"]
+    index = int(headers["x-etcd-index"])
     if request.method is Method.GET:
         contents = frozenset((leaf["key"], leaf["value"]) for leaf in leaves(node))
         return V2Response(client, server, called, now, request, index, term, None, contents)
-    done, deadline = parse_event(body), deadline_of(node)
+    done = parse_event(body)
+    deadline = deadline_of(node)
     return V2Response(client, server, called, now, request, done.index, term, done, None, deadline)
 
 
@@ -178,7 +186,10 @@ def leaves(node: Json) -> Iterator[Json]:
 
 def to_key_response(body: Json) -> KeyResponse:
     """What a response reveals about the key."""
+    if body.get("errorCode") == KEY_NOT_FOUND:
+        return KeyResponse(done=False, found=None)
     if "errorCode" in body:
-        return KeyResponse(False, None if body["errorCode"] == KEY_NOT_FOUND else SOME_VALUE)
+        return KeyResponse(done=False, found=SOME_VALUE)
     node = body.get("node") if body["action"] == "get" else body.get("prevNode")
-    return KeyResponse(True, None if node is None else node["value"])
+    value = None if node is None else node["value"]
+    return KeyResponse(done=True, found=value)

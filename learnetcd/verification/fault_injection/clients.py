@@ -35,9 +35,9 @@ EPOCH_S = 5.0
 """How long a set of keys is used."""
 RESPONSE_TIMEOUT_S = 2.0
 PAUSE_S = 0.04
-"""The pause between two requests of a client, to keep the load low ..."""
+"""The pause between two requests of a client, which keeps the load low."""
 RECONNECT_PAUSE_S = 0.1
-"""... and after a refused connection."""
+"""The pause after a refused connection."""
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 
@@ -61,7 +61,8 @@ class TestClient:
         while self.history.are_watchers_lagging:  # noqa: ASYNC110  # there is no event to wait for
             await trio.sleep(PAUSE_S)
         called = trio.current_time()
-        url, (method, path, body) = self.rng.choice(self.urls), to_http_request(request)
+        url = self.rng.choice(self.urls)
+        method, path, body = to_http_request(request)
         try:
             response = await client.request(url, method, path, FORM, body)
         except NotConnectedError:
@@ -140,7 +141,7 @@ def epoch(began: float) -> int:
 
 
 def to_http_request(request: KeyRequest) -> tuple[str, str, bytes]:
-    """Method, path and body."""
+    """Return the HTTP method, path and body of a request."""
     params: dict[str, str] = {}
     if request.read is ReadKind.QUORUM:
         params["quorum"] = "true"

@@ -56,7 +56,8 @@ def check_deadline_values(responses: Sequence[V2Response]) -> Iterator[str]:
     """Each deadline must be one TTL after some moment between call and response."""
     for response in responses:
         if response.deadline is not None and response.request.ttl is not None:
-            begin, slack = response.deadline - response.request.ttl, CLOCK_TOLERANCE_S
+            begin = response.deadline - response.request.ttl
+            slack = CLOCK_TOLERANCE_S
             if not response.called - slack <= begin <= response.returned + slack:
                 yield (
                     f"{response.client} requested {response.request} between {response.called:.2f} "
@@ -68,18 +69,15 @@ def check_refreshes(
     responses: Sequence[V2Response], expired: Sequence[Expiration]
 ) -> Iterator[str]:
     """Each key must expire by its last deadline."""
-    ends: dict[str, list[Expiration]] = {}
+    by_key: dict[str, list[Expiration]] = {}
     for expiration in expired:
-        ends.setdefault(expiration.key, []).append(expiration)
+        by_key.setdefault(expiration.key, []).append(expiration)
     for response in responses:
-        later = (
-            expiration
-            for expiration in ends.get(response.request.key, ())
-            if expiration.index > response.index
-        )
-        if response.deadline is None or (expiry := next(later, None)) is None:
+        if response.deadline is None:
             continue
-        if expiry.modified_index < response.index:
+        expirations = by_key.get(response.request.key, ())
+        expiry = next((later for later in expirations if later.index > response.index), None)
+        if expiry is not None and expiry.modified_index < response.index:
             yield (
                 f"{expiry.key} expired at index {expiry.index} using the deadline set at index "
                 f"{expiry.modified_index}, although index {response.index} had replaced that "
@@ -110,13 +108,14 @@ def check_late_expiry(
     allowance_s: int = ALLOWANCE_S,
 ) -> Iterator[str]:
     """A running leader must expire keys on time."""
-    led = leader_writes(responses)
-    calls = [response.called for response in led]
+    writes = leader_writes(responses)
+    calls = [response.called for response in writes]
     for expiry in expired:
-        first, last = (bisect_right(calls, moment) for moment in (expiry.deadline, expiry.seen_at))
+        first = bisect_right(calls, expiry.deadline)
+        last = bisect_right(calls, expiry.seen_at)
+        # By term: the seconds after the deadline in which its leader wrote something.
         seconds: dict[int, set[int]] = {}
-        """By term: the seconds after the deadline in which its leader wrote something."""
-        for response in led[first:last]:
+        for response in writes[first:last]:
             second = int(response.called - expiry.deadline)
             alive = seconds.setdefault(response.term, set())
             was_always_active = alive.issuperset(range(allowance_s))

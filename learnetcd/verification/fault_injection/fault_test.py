@@ -234,7 +234,8 @@ class FaultTest:
         return name, self._urls, self.history, Random(f"{self._seed} {name}")
 
     def _is_over(self, elapsed: float, seconds: float, minimum: MinimumActivity) -> bool:
-        writes, v3_writes = len(self.history.acknowledged), self.history.v3.writes
+        writes = len(self.history.acknowledged)
+        v3_writes = self.history.v3.writes
         has_enough = minimum.is_reached(self.trial.leader_kills, writes, v3_writes)
         return elapsed >= seconds and (has_enough or elapsed >= MAX_EXTENSION_FACTOR * seconds)
 
@@ -244,7 +245,7 @@ class FaultTest:
             f"{len(self.history.acknowledged):,} writes acknowledged"
         )
 
-    # -- rest -------------------------------------------------------------------------------------
+    # -- the end of the run -----------------------------------------------------------------------
 
     async def _wait_until_idle(self) -> dict[str, Json]:
         """Wait until the cluster is idle and all watchers have caught up, then read all stores.
@@ -267,9 +268,11 @@ class FaultTest:
             )
         end = self.history.acknowledged[-1].index
         chains = self.history.watched.values()
-        if not await poll_until(
-            lambda: all(events and events[-1].index >= end for events in chains)
-        ):
+
+        def have_watchers_caught_up() -> bool:
+            return all(events and events[-1].index >= end for events in chains)
+
+        if not await poll_until(have_watchers_caught_up):
             raise GuaranteeViolatedError(
                 f"some watchers did not receive index {end} within {TIMEOUT_S} s"
             )

@@ -104,7 +104,8 @@ async def kill_the_leader(context: FaultContext) -> None:
     leader = await context.members.leader()
     await leader.stop()
     context.leader_kills += 1
-    context.etcd_leader_kills += leader.is_etcd
+    if leader.is_etcd:
+        context.etcd_leader_kills += 1
     await context.wait_for_write()
 
 
@@ -160,7 +161,8 @@ async def cut_one_way(context: FaultContext) -> None:
     """Create an asymmetric partition: from the leader, to it, or between two members."""
     leader = await context.members.leader()
     others = [process for process in context.members.all if process is not leader]
-    for other in others if context.rng.random() < 0.7 else others[:1]:
+    affected = others if context.rng.random() < 0.7 else others[:1]
+    for other in affected:
         ends = [leader.name, other.name]
         context.rng.shuffle(ends)
         context.network.links[ends[0], ends[1]].cut()
@@ -231,8 +233,8 @@ def append_torn_record(process: MemberProcess) -> None:
 def end_of_records(data: bytes) -> int:
     """The offset of the next record."""
     end = 0
-    while (found := unpack_record(data, end)) is not None:
-        end = found.end
+    while (record := unpack_record(data, end)) is not None:
+        end = record.end
     return end
 
 

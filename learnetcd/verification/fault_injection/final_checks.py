@@ -54,8 +54,8 @@ def run_final_checks(history: ClientHistory, stores: dict[str, Json]) -> FinalCh
         for key, _, verdict in non_linearizable
     )
     unknown = sum(result.verdict.finding is Linearizable.UNKNOWN for result in histories)
-    found = (*check_v2_history(history, stores), *check_v3_history(history.v3), *sentences)
-    return FinalCheckResult(found, non_linearizable, unknown)
+    findings = (*check_v2_history(history, stores), *check_v3_history(history.v3), *sentences)
+    return FinalCheckResult(findings, non_linearizable, unknown)
 
 
 def check_v2_history(history: ClientHistory, stores: dict[str, Json]) -> Iterator[str]:
@@ -87,30 +87,32 @@ def compare_watch_chains(
     name: str, observed: Sequence[ObservedEvent], other: str, others: Sequence[ObservedEvent]
 ) -> list[str]:
     """Two chains over the same indexes must have the same events."""
-    this, that = set(observed), set(others)
-    return [
-        *(f"{other} missed {event}, which {name} saw" for event in observed if event not in that),
-        *(f"{name} missed {event}, which {other} saw" for event in others if event not in this),
-    ]
+    return [*_missed(other, others, name, observed), *_missed(name, observed, other, others)]
+
+
+def _missed(
+    name: str, observed: Sequence[ObservedEvent], other: str, others: Sequence[ObservedEvent]
+) -> list[str]:
+    seen = set(observed)
+    return [f"{name} missed {event}, which {other} saw" for event in others if event not in seen]
 
 
 def check_stream_gaps(
     name: str, observed: Sequence[ObservedEvent], events: Sequence[ObservedEvent]
 ) -> Iterator[str]:
     """A stream must be a contiguous part of the history."""
-    if observed:
-        expected = [
-            event for event in events if observed[0].index <= event.index <= observed[-1].index
-        ]
-        if expected != list(observed):
-            difference = next(
-                (pair for pair in zip(observed, expected, strict=False) if pair[0] != pair[1]),
-                observed[-1:],
-            )
-            yield (
-                f"{name} saw {len(observed)} events instead of {len(expected)}; first difference: "
-                f"{difference}"
-            )
+    if not observed:
+        return
+    expected = [event for event in events if observed[0].index <= event.index <= observed[-1].index]
+    if expected == list(observed):
+        return
+    pairs = zip(observed, expected, strict=False)
+    differences = ((actual, wanted) for actual, wanted in pairs if actual != wanted)
+    difference = next(differences, observed[-1:])
+    yield (
+        f"{name} saw {len(observed)} events instead of {len(expected)}; first difference: "
+        f"{difference}"
+    )
 
 
 def check_lost_writes(

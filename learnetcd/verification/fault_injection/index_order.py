@@ -45,8 +45,8 @@ class ReplayedKeys:
     def subtree(self, key: str) -> frozenset[tuple[str, str | None]]:
         """The key and all keys below it, with their values."""
         exact = self._directory_of(key).get(key)
-        found = self.directories.get(key, {}).values() if exact is None else [exact]
-        return frozenset((event.key, event.value) for event in found)
+        events = self.directories.get(key, {}).values() if exact is None else [exact]
+        return frozenset((event.key, event.value) for event in events)
 
     def all(self) -> dict[str, tuple[int, str | None]]:
         """Each key, with the index of its last event and its value."""
@@ -82,13 +82,18 @@ def check_unique_indexes(responses: Sequence[OrderedResponse]) -> Iterator[str]:
 def check_monotonic_indexes(responses: Sequence[OrderedResponse]) -> Iterator[str]:
     """A request that starts after another has completed must not get a lower index."""
     returned = sorted(responses, key=attrgetter("returned"))
-    latest, count = None, 0
+    latest = None
+    count = 0
     for response in sorted(responses, key=attrgetter("called")):
         while returned[count].returned < response.called:
             if latest is None or returned[count].index > latest.index:
                 latest = returned[count]
             count += 1
-        if latest is not None and response.index < latest.index + (response.done is not None):
+        if latest is None:
+            continue
+        # A write increments the index, whereas a read may repeat it.
+        lowest_valid = latest.index if response.done is None else latest.index + 1
+        if response.index < lowest_valid:
             yield (
                 f"{response.client} got index {response.index} ({response.request}), although "
                 f"{latest.client} had got index {latest.index} ({latest.request}) before that "

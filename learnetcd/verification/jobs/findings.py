@@ -65,7 +65,7 @@ class ShrunkFinding:
 
     @property
     def invariant_label(self) -> str:
-        """The invariant."""
+        """The violated invariant's ID and title."""
         return f"{self.run.violation.invariant} {self.run.violation.title}"
 
 
@@ -84,16 +84,16 @@ def run_search(args: Namespace) -> int:
     student_code = load_after_trial(Path(args.own)) if args.own else None
     if args.broken == ALL:
         return search_each_broken_rule(args)
-    progress_stats = search_with_progress(args, args.broken or UNMODIFIED)
-    if progress_stats.found is None:
-        print(format_statistics(progress_stats))
+    statistics = search_with_progress(args, args.broken or UNMODIFIED)
+    if statistics.found is None:
+        print(format_statistics(statistics))
         if args.broken is None:
             print("Every invariant held in every state.")
             return 0
         print(f"Found no run that violates an invariant with the rule {args.broken} disabled.")
         return 1
-    shrunk = shrink_finding(progress_stats.found, student_code)
-    print(f"Found in {progress_stats.elapsed:.1f} s. {format_statistics(progress_stats)}")
+    shrunk = shrink_finding(statistics.found, student_code)
+    print(f"Found in {statistics.elapsed:.1f} s. {format_statistics(statistics)}")
     print_finding(shrunk, BROKEN_RULES.get(args.broken), student_code)
     return 0 if args.broken else 1
 
@@ -102,31 +102,31 @@ def search_each_broken_rule(args: Namespace) -> int:
     """Search for each broken rule, printing one line per rule."""
     missing = []
     for rule in BROKEN_RULES.values():
-        progress_stats = search_with_progress(args, rule.name)
-        if progress_stats.found is None:
+        statistics = search_with_progress(args, rule.name)
+        if statistics.found is None:
             missing.append(rule.name)
-            print(f"{rule.name:<24} NOTHING FOUND in {progress_stats.elapsed:.0f} s", flush=True)
+            print(f"{rule.name:<24} NOTHING FOUND in {statistics.elapsed:.0f} s", flush=True)
             continue
-        shrunk = shrink_finding(progress_stats.found)
+        shrunk = shrink_finding(statistics.found)
         print(
-            f"{rule.name:<24} {shrunk.invariant_label:<32} {progress_stats.elapsed:5.1f} s "
-            f"{progress_stats.transitions:>9,} steps   {shrunk.original_length:>3} -> "
+            f"{rule.name:<24} {shrunk.invariant_label:<32} {statistics.elapsed:5.1f} s "
+            f"{statistics.transitions:>9,} steps   {shrunk.original_length:>3} -> "
             f"{len(shrunk.run.decisions):>3} decisions",
             flush=True,
         )
-    print(
-        f"Found counterexamples for {len(BROKEN_RULES) - len(missing)} of {len(BROKEN_RULES)} "
-        "rules."
-    )
+    total = len(BROKEN_RULES)
+    print(f"Found counterexamples for {total - len(missing)} of {total} rules.")
     if missing:
         print(f"Nothing was found for: {', '.join(missing)}.")
-    return 1 if missing else 0
+        return 1
+    return 0
 
 
 def search_with_progress(args: Namespace, rule: str) -> runner.SearchStatistics:
     """Search, with a progress line on the terminal."""
-    progress_stats, progress = runner.SearchStatistics(), ProgressLine()
-    for progress_stats in runner.run_model_search(
+    statistics = runner.SearchStatistics()
+    progress = ProgressLine()
+    for statistics in runner.run_model_search(
         rule,
         members=args.members,
         depth=args.depth,
@@ -136,14 +136,15 @@ def search_with_progress(args: Namespace, rule: str) -> runner.SearchStatistics:
         own=args.own or "",
         on=args.on,
     ):
-        progress.show(progress_stats.elapsed, f"{rule}: {format_statistics(progress_stats)}")
+        progress.show(statistics.elapsed, f"{rule}: {format_statistics(statistics)}")
     progress.end()
-    return progress_stats
+    return statistics
 
 
 def format_statistics(progress_stats: runner.SearchStatistics) -> str:
     """Format the statistics so far."""
-    spread, random_walk = progress_stats.spread, progress_stats.random_walk
+    spread = progress_stats.spread
+    random_walk = progress_stats.random_walk
     rate = progress_stats.transitions / progress_stats.elapsed if progress_stats.elapsed else 0.0
     depth = spread.get("complete", 0)
     steps = f"{progress_stats.transitions:,} steps, {rate:,.0f} steps/s"
@@ -164,14 +165,15 @@ def shrink_finding(report: Report, student_code: StudentCode | None = None) -> S
     return ShrunkFinding(setup, shrink(setup, decisions, report["invariant"]), len(decisions))
 
 
-# -- telling -------------------------------------------------------------------------------------
+# -- reporting -----------------------------------------------------------------------------------
 
 
 def print_finding(
     shrunk: ShrunkFinding, rule: BrokenRule | None, student_code: StudentCode | None = None
 ) -> None:
     """Print a finding step by step, and the commands that replay it."""
-    setup, decisions = shrunk.setup, shrunk.run.decisions
+    setup = shrunk.setup
+    decisions = shrunk.run.decisions
     if rule is not None:
         print(f"\nDisabled: {rule.name}. {rule.sentence}")
     print(
@@ -181,7 +183,8 @@ def print_finding(
     )
     for number, sentences in enumerate(narrate(setup, decisions), 1):
         for position, sentence in enumerate(sentences):
-            print(f"  {number if not position else '':>3}  {shorten(sentence)}")
+            label = str(number) if position == 0 else ""
+            print(f"  {label:>3}  {shorten(sentence)}")
     print(f"\n  {shrunk.run.violation}.")
     if rule is not None or student_code is not None:
         print(f"  {describe_control_run(setup, decisions)}")
@@ -190,9 +193,9 @@ def print_finding(
 
 def shorten(sentence: str) -> str:
     """Shorten a long sentence by omitting its middle."""
-    return (
-        sentence if len(sentence) < MAX_SENTENCE_LENGTH else f"{sentence[:60]} ... {sentence[-30:]}"
-    )
+    if len(sentence) < MAX_SENTENCE_LENGTH:
+        return sentence
+    return f"{sentence[:60]} ... {sentence[-30:]}"
 
 
 def narrate(setup: Setup, decisions: Sequence[Decision]) -> list[tuple[str, ...]]:
@@ -219,13 +222,21 @@ def save_for_replay(
     shrunk: ShrunkFinding, rule: BrokenRule | None, student_code: StudentCode | None = None
 ) -> str:
     """Write the recording, and return the commands that open it."""
-    path = Path(f"search-{rule.name if rule else 'own' if student_code else 'finding'}.recording")
+    title = shrunk.invariant_label
+    if rule:
+        title += f" without {rule.name}"
+        path = Path(f"search-{rule.name}.recording")
+    elif student_code:
+        path = Path("search-own.recording")
+    else:
+        path = Path("search-finding.recording")
     decisions = shrunk.run.decisions
-    title = f"{shrunk.invariant_label}{f' without {rule.name}' if rule else ''}"
-    code = f"  learnetcd replay {make_share_code(shrunk.setup, decisions)}"
+    replay_command = f"  learnetcd replay {make_share_code(shrunk.setup, decisions)}"
     try:
         path.write_text(make_recording(shrunk.setup, decisions, title).text(), encoding="utf-8")
     except OSError as error:
-        return f"{code}\n  Cannot write {path}: {error.strerror}."
-    command = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
-    return f"{command} --impl {student_code.path}" if student_code else f"{command}\n{code}"
+        return f"{replay_command}\n  Cannot write {path}: {error.strerror}."
+    tui_command = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
+    if student_code:
+        return f"{tui_command} --impl {student_code.path}"
+    return f"{tui_command}\n{replay_command}"

@@ -74,33 +74,49 @@ def scenes_for(mutant: Mutant) -> list[str]:
 
 def check_mutant(mutant: Mutant, seconds: float) -> MutantResult:
     """Run checks in turn until one detects the mutant."""
-    spent = steps = 0.0
+    spent = 0.0
+    steps = 0
     seeds = 0
-    run = ("1", str(ENDLESS), "1", str(seconds), mutant.hint)
-    for report in child_reports(mutant.id, "swarm", run) if mutant.hint != NO_RUN else ():
-        spent, seeds, steps = report["cpu"], seeds + 1, steps + report["steps"]
+    for report in _swarm_reports(mutant, seconds):
+        spent = report["cpu"]
+        steps += report["steps"]
+        seeds += 1
         if "found" in report:
             seed = report["seed"]
-            where = f"seed {seed}, {steps:,.0f} steps"
+            where = f"seed {seed}, {steps:,} steps"
             repeat_args = ("swarm", str(seed), str(seed + 1), "1", "inf", mutant.hint)
             return MutantResult(
                 mutant.id, report["found"], report["sentence"], where, spent, repeat_args
             )
-    for check, args in (("scenes", scenes_for(mutant)), ("tests", targeted_tests(mutant.tests))):
-        if args:
-            last: Report = {"cpu": 0.0}
-            for report in child_reports(mutant.id, check, args):
-                last = {**last, **report}
-                if "found" in report:
-                    break
-            spent += last["cpu"]
-            if "found" in last:
-                where = f"after {seeds} seeds"
-                name = last["scene"] if check == "scenes" else last["sentence"]
-                return MutantResult(
-                    mutant.id, last["found"], last["sentence"], where, spent, (check, name)
-                )
+    checks = {"scenes": scenes_for(mutant), "tests": targeted_tests(mutant.tests)}
+    for check, args in checks.items():
+        if not args:
+            continue
+        report = _merge_until_finding(child_reports(mutant.id, check, args))
+        spent += report["cpu"]
+        if "found" in report:
+            where = f"after {seeds} seeds"
+            name = report["scene"] if check == "scenes" else report["sentence"]
+            return MutantResult(
+                mutant.id, report["found"], report["sentence"], where, spent, (check, name)
+            )
     return MutantResult(mutant.id, "", "", f"{seeds} seeds", spent)
+
+
+def _swarm_reports(mutant: Mutant, seconds: float) -> Iterable[Report]:
+    """One report for each seed, or none if random runs cannot reach the mutant."""
+    if mutant.hint == NO_RUN:
+        return ()
+    return child_reports(mutant.id, "swarm", ("1", str(ENDLESS), "1", str(seconds), mutant.hint))
+
+
+def _merge_until_finding(reports: Iterable[Report]) -> Report:
+    merged: Report = {"cpu": 0.0}
+    for report in reports:
+        merged |= report
+        if "found" in report:
+            break
+    return merged
 
 
 def targeted_tests(paths: Iterable[str]) -> list[str]:
@@ -133,7 +149,8 @@ def repeat_on_unmodified_code(futures: Sequence[Future[MutantResult]]) -> Mutant
 
 def run_on_unmodified_code(plans: Iterable[tuple[str, ...]]) -> MutantResult:
     """Run checks on the unmodified code, stopping at the first failure."""
-    spent, tried = 0.0, Counter[str]()
+    spent = 0.0
+    tried = Counter[str]()
     for check, *args in plans:
         last: Report = {}
         for last in child_reports(UNMODIFIED, check, args):
@@ -144,9 +161,8 @@ def run_on_unmodified_code(plans: Iterable[tuple[str, ...]]) -> MutantResult:
                     UNMODIFIED, last["found"], last["sentence"], where, spent + last["cpu"]
                 )
         spent += last["cpu"]
-    return MutantResult(
-        UNMODIFIED, "", "", ", ".join(count(n, unit) for unit, n in tried.items()), spent
-    )
+    where = ", ".join(count(total, unit) for unit, total in tried.items())
+    return MutantResult(UNMODIFIED, "", "", where, spent)
 
 
 WORK_UNITS = {"swarm": "seed", "scenes": "scene", "tests": "test"}
@@ -254,7 +270,8 @@ def run_crash_points(
 
 # -- the search ----------------------------------------------------------------------------------
 
-SPREAD, RANDOM_WALK = "spread", "random_walk"
+SPREAD = "spread"
+RANDOM_WALK = "random_walk"
 """The two search strategies, each of which runs in its own child."""
 
 SHORT_S = 10.0
@@ -277,8 +294,8 @@ class SearchStatistics:
     @property
     def transitions(self) -> int:
         """The total number of moves made by both searches."""
-        made: int = self.spread.get("transitions", 0) + self.random_walk.get("transitions", 0)
-        return made
+        total: int = self.spread.get("transitions", 0) + self.random_walk.get("transitions", 0)
+        return total
 
 
 def run_model_search(
@@ -295,7 +312,8 @@ def run_model_search(
     """Run the model checker, yielding its statistics a few times per second."""
     began = time.monotonic()
     statistics = SearchStatistics()
-    limits = [rule, str(members), str(depth), str(min(seconds, SHORT_S) if on else seconds)]
+    search_s = min(seconds, SHORT_S) if on else seconds
+    limits = [rule, str(members), str(depth), str(search_s)]
     scenes = [scene] if scene else []
     if on:
         from learnetcd.verification.jobs import workers  # of the extra `dask`
@@ -313,12 +331,11 @@ def run_model_search(
             setattr(statistics, report["how"], report)
             statistics.found = report if "found" in report else None
         yield statistics
+        if statistics.found is not None:
+            break
         # Children exit on their own. Workers continue until time is up and both strategies have
         # run.
-        is_over = (
-            on and statistics.spread and statistics.random_walk and statistics.elapsed > seconds
-        )
-        if statistics.found is not None or is_over:
+        if on and statistics.spread and statistics.random_walk and statistics.elapsed > seconds:
             break
 
 

@@ -40,30 +40,32 @@ def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Repo
         starts = [replace(start, setup=with_student_code(start.setup, own)) for start in starts]
     checker = Search(depth=int(depth))
     began = reported_at = cpu_seconds()
-    for _ in checker.rounds(starts, Bounds() if strategy == SPREAD else None, int(seed)):
+    bounds = Bounds() if strategy == SPREAD else None
+    for _ in checker.rounds(starts, bounds, int(seed)):
         if cpu_seconds() > began + float(seconds):
             break
         if cpu_seconds() > reported_at + 0.5:
             reported_at = cpu_seconds()
             yield search_report(checker, strategy)
     report = search_report(checker, strategy)
-    if checker.counterexample is not None:
-        found = checker.counterexample
+    if counterexample := checker.counterexample:
+        violation = counterexample.violation
         report |= {
-            "found": f"{found.violation.invariant} {found.violation.title}",
-            "invariant": found.violation.invariant,
-            "sentence": str(found.violation),
-            "setup": found.setup.lines(),
-            "decisions": [decision.text() for decision in found.decisions],
+            "found": f"{violation.invariant} {violation.title}",
+            "invariant": violation.invariant,
+            "sentence": str(violation),
+            "setup": counterexample.setup.lines(),
+            "decisions": [decision.text() for decision in counterexample.decisions],
         }
     yield report
 
 
 def search_report(checker: Search, strategy: str) -> Report:
     """Report a search's progress."""
-    report: Report = {
+    return {
         "how": strategy,
         "states": len(checker.keys),
         "transitions": checker.transitions,
+        "complete": checker.exhaustive_depth,
+        "cpu": cpu_seconds(),
     }
-    return report | {"complete": checker.exhaustive_depth, "cpu": cpu_seconds()}

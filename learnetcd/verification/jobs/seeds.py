@@ -58,7 +58,8 @@ def run_crash_seed(seed: int, student_code: StudentCode | None = None) -> Report
 
 def run_model_seed(seed: int, limits: Sequence[str], scene: Sequence[str]) -> Report:
     """One short model checker search: breadth first for odd seeds, and random otherwise."""
-    *_, last = search([SPREAD if seed % 2 else RANDOM_WALK, *limits, str(seed), *scene])
+    strategy = SPREAD if seed % 2 else RANDOM_WALK
+    *_, last = search([strategy, *limits, str(seed), *scene])
     return last
 
 

@@ -206,13 +206,15 @@ class Search:
             skipped: frozenset[Decision] = frozenset()
             if mover and cluster_checker_state(world.judge) == ghosts:
                 skipped = frozenset(
-                    d for d, member, r in quiet if member != mover and r < move_rank
+                    earlier
+                    for earlier, member, rank in quiet
+                    if member != mover and rank < move_rank
                 )
                 quiet.append((decision, mover, move_rank))
             if self._mark_visited(key):
                 yield State(world, bounds, path, cache, state.symmetric, skipped)
 
-    # -- by chance --------------------------------------------------------------------------------
+    # -- random walks -----------------------------------------------------------------------------
 
     def random_walk(self, start_state: StartState, rng: RandomStream) -> Iterator[None]:
         """Perform runs with random moves, yielding after each run."""
@@ -220,14 +222,15 @@ class Search:
         if self._check_violation(start, before):
             return
         while self.counterexample is None:
-            world, bounds = start.fork(), random_bounds(rng)
+            world = start.fork()
+            bounds = random_bounds(rng)
             isolated = rng.pick((0, *world.member_ids))  # receives no messages; 0 means no member
             path: Path | None = None
             cache: FactsCache = {}
             for _ in range(self.depth):
-                possible = [
-                    m for m in moves(world, bounds) if not isolated or receiver_of(m) != isolated
-                ]
+                possible = moves(world, bounds)
+                if isolated:
+                    possible = [move for move in possible if receiver_of(move) != isolated]
                 if not possible:
                     break
                 decision = choose_move(possible, rng)
@@ -241,7 +244,7 @@ class Search:
                 self._mark_visited(key)
             yield
 
-    # -- both -------------------------------------------------------------------------------------
+    # -- shared by both strategies ----------------------------------------------------------------
 
     def _try_move(self, world: World, decision: Decision) -> bool:
         """Make a move, if it is possible."""
@@ -268,7 +271,8 @@ class Search:
         assert world.judge is not None, "a search is judged"
         if not world.judge.violations:
             return False
-        decisions = (*before, *(path.decisions() if path is not None else ()))
+        since_start = [] if path is None else path.decisions()
+        decisions = (*before, *since_start)
         self.counterexample = Counterexample(world.setup, decisions, world.judge.violations[0])
         return True
 
@@ -308,7 +312,7 @@ def receiver_of(decision: Decision) -> int:
     return decision.receiver if isinstance(decision, Deliver) else 0
 
 
-# -- chance --------------------------------------------------------------------------------------
+# -- random choices ------------------------------------------------------------------------------
 
 
 def choose_move(possible: list[Decision], rng: RandomStream) -> Decision:

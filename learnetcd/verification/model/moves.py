@@ -122,26 +122,26 @@ def progress_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
             yield Sync(member)
         if machine.apply is not None:
             yield ApplyCommitted(member)
-    for due in oldest_packets(world):
-        yield Deliver(*due)
+    for sender, receiver, number, copy in oldest_packets(world):
+        yield Deliver(sender, receiver, number, copy)
         if bounds.losses:
-            yield Drop(*due)
-        if bounds.duplicates and not due[3]:
-            yield Duplicate(*due)
+            yield Drop(sender, receiver, number, copy)
+        if bounds.duplicates and not copy:
+            yield Duplicate(sender, receiver, number, copy)
 
 
 def oldest_packets(world: World) -> list[tuple[int, int, int, int]]:
     """The oldest message on each link, plus all duplicates."""
-    found = []
+    keys = []
     last_sender = last_receiver = 0
     for key in sorted(world.network.packets):
         sender, receiver, _, copy = key
         if copy:
-            found.append(key)
+            keys.append(key)
         elif sender != last_sender or receiver != last_receiver:
-            found.append(key)
+            keys.append(key)
             last_sender, last_receiver = sender, receiver
-    return found
+    return keys
 
 
 def request_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
@@ -166,10 +166,11 @@ def request_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
 
 def write_request(world: World, bounds: Bounds) -> Request:
     """A put of a unique value. With file-backed disks, it is long enough for a crash to tear."""
-    value = str(world.clients.last_id + 1) * (
-        LONG_VALUE_LENGTH if world.setup.disks == FILES else 1
-    )
-    return KeyRequest(Method.PUT, "/x", value, ttl=TTL if bounds.clocks else None)
+    value = str(world.clients.last_id + 1)
+    if world.setup.disks == FILES:
+        value *= LONG_VALUE_LENGTH
+    ttl = TTL if bounds.clocks else None
+    return KeyRequest(Method.PUT, "/x", value, ttl=ttl)
 
 
 def remove_member_request(member: int) -> Request:

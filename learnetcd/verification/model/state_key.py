@@ -10,9 +10,9 @@ none; see `moves`), message and batch numbers, and the count of random timeouts 
 don't matter either, so the key sorts the members by their facts and identifies them by position
 (*symmetry reduction*).
 
-    facts of a member    plain     term, log, the content of its disk, its running tasks
-                         names     its vote, its leader: these are renamed
-                         peers     its knowledge of the others: this is reordered
+    facts of a member    anonymous   term, log, the content of its disk, its running tasks
+                         names       its vote, its leader: these are renamed
+                         peers       its knowledge of the others: this is reordered
 
 A member's facts are cached, and recomputed only after it moves.
 
@@ -83,17 +83,21 @@ def key_of(
     new_cache: FactsCache = {}
     facts_by_member: dict[int, MemberFacts] = {}
     for member in world.member_ids:
-        new_cache[member] = found = cached_facts(facts_cache, world.machine(member), world.judge)
-        facts_by_member[member] = found[2]
+        cached = cached_facts(facts_cache, world.machine(member), world.judge)
+        new_cache[member] = cached
+        _, _, facts = cached
+        facts_by_member[member] = facts
     message_hashes = hash_messages(world)
     order = canonical_order(facts_by_member, message_hashes) if symmetric else list(facts_by_member)
     # A search has start states of two profiles, whose equal states have different futures.
     parts: list[object] = [world.setup.profile, bounds, cluster_checker_state(world.judge)]
     for member in order:
-        facts, sent = facts_by_member[member], message_hashes[member]
+        facts = facts_by_member[member]
+        sent = message_hashes[member]
         parts.append(facts.anonymous)
         for name in facts.names:
-            parts.append(order.index(name) + 1 if name in facts_by_member else name)
+            renamed = order.index(name) + 1 if name in facts_by_member else name
+            parts.append(renamed)
         for other in order:
             parts.append(facts.peers.get(other))
             parts.append(sent.get(other))
@@ -107,8 +111,10 @@ def cached_facts(
     # A fork copies a machine before its first move; the later ones change it in place.
     inputs = machine.inputs if machine.member is not None else -machine.inputs
     old = facts_cache.get(machine.id)
-    if old is not None and old[0] is machine and old[1] == inputs:
-        return old
+    if old is not None:
+        old_machine, old_inputs, _ = old
+        if old_machine is machine and old_inputs == inputs:
+            return old
     return machine, inputs, compute_member_facts(machine, checker)
 
 
@@ -123,9 +129,9 @@ def canonical_order(
     facts_by_member: dict[int, MemberFacts], message_hashes: MessageHashes
 ) -> list[int]:
     """Sort members into an order that does not depend on their names."""
-    by_plain = {facts.anonymous: member for member, facts in facts_by_member.items()}
-    if len(by_plain) == len(facts_by_member):  # this is usually enough to distinguish them
-        return [by_plain[anonymous] for anonymous in sorted(by_plain)]
+    by_hash = {facts.anonymous: member for member, facts in facts_by_member.items()}
+    if len(by_hash) == len(facts_by_member):  # this is usually enough to distinguish them
+        return [by_hash[anonymous] for anonymous in sorted(by_hash)]
     ranked = [
         (name_independent_hash(member, facts, message_hashes), member)
         for member, facts in facts_by_member.items()
@@ -160,13 +166,18 @@ def compute_member_facts(machine: Machine, checker: InvariantChecker) -> MemberF
         return MemberFacts(hash(tuple(anonymous)), names, {})
     unsynced = [record for _, record in disk.last_records(disk.written - disk.synced)]
     names += [record.vote for record in unsynced if isinstance(record, HardState)]
-    sync, behind = machine.sync, disk.synced
-    raft, log = member.raft, member.raft.log
+    sync_sizes: tuple[int, ...] | None = None
+    if machine.sync is not None:
+        syncs = [machine.sync, *machine.syncs_after]
+        sync_sizes = tuple([task.written - disk.synced for task in syncs])
+    apply_through = None if machine.apply is None else machine.apply.number
+    raft = member.raft
+    log = member.raft.log
     names += [raft.vote, raft.leader]
     anonymous += [
         tuple(map(record_facts, unsynced)),
-        sync and (sync.written - behind, *(task.written - behind for task in machine.syncs_after)),
-        machine.apply and machine.apply.number,
+        sync_sizes,
+        apply_through,
         (raft.term, type(raft.role), log.first_index),
         log.entries(log.first_index, log.last_index),
         (log.commit_index, log.applied_index, log.applying_index),

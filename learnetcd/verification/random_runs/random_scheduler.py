@@ -13,6 +13,7 @@ Impossible disturbances, such as crashing a member that is already down, are ski
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import product
 
 from learnetcd.core.member.request import (
     KeyRequest,
@@ -88,9 +89,8 @@ class RandomScheduler:
 
     def _pick_disturbance(self, world: World) -> Decision | None:
         kind = next(kind for kind, due in self._due.items() if due == self._soonest)
-        self._due[kind] = max(world.now, self._due[kind]) + self._rng.below(
-            2 * self.plan.intervals_ms[kind] + 1
-        )
+        delay_ms = self._rng.below(2 * self.plan.intervals_ms[kind] + 1)
+        self._due[kind] = max(world.now, self._due[kind]) + delay_ms
         self._soonest = min(self._due.values())
         return KINDS[kind](world, self._rng)
 
@@ -100,7 +100,9 @@ class RandomScheduler:
 
 def leaders(world: World) -> list[int]:
     """The members that believe they are the leader."""
-    return [m for m in world.alive_ids if isinstance(world.member(m).raft.role, Leader)]
+    return [
+        member for member in world.alive_ids if isinstance(world.member(member).raft.role, Leader)
+    ]
 
 
 def active_members(world: World) -> list[int]:
@@ -127,7 +129,8 @@ def submit(world: World, member: int, request: Request) -> Decision | None:
 
 def put(world: World, rng: RandomStream) -> Decision | None:
     """A write, or occasionally a delete."""
-    member, key = pick_member(world, rng), rng.pick(KEYS)
+    member = pick_member(world, rng)
+    key = rng.pick(KEYS)
     if rng.one_in(10):
         return submit(world, member, KeyRequest(Method.DELETE, key))
     value = str(world.clients.last_id + 1)
@@ -145,7 +148,8 @@ def read(world: World, rng: RandomStream) -> Decision | None:
 
 def lease(world: World, rng: RandomStream) -> Decision | None:
     """A write with a short TTL, or a refresh."""
-    key, ttl = rng.pick(LEASES), rng.pick((0, 1, 2, 5))
+    key = rng.pick(LEASES)
+    ttl = rng.pick((0, 1, 2, 5))
     if rng.one_in(3):
         request = KeyRequest(Method.PUT, key, prev_exist=True, ttl=ttl, refresh=True)
     else:
@@ -155,8 +159,10 @@ def lease(world: World, rng: RandomStream) -> Decision | None:
 
 def write(world: World, rng: RandomStream) -> Decision | None:
     """A conditional write, or a directory operation."""
-    value, old = str(world.clients.last_id + 1), str(rng.between(1, world.clients.last_id + 1))
-    key, path = rng.pick(KEYS), rng.pick(TREE)
+    value = str(world.clients.last_id + 1)
+    old = str(rng.between(1, world.clients.last_id + 1))
+    key = rng.pick(KEYS)
+    path = rng.pick(TREE)
     request = rng.pick(
         (
             KeyRequest(Method.PUT, key, value, prev_exist=rng.one_in(2)),
@@ -204,9 +210,8 @@ def change(world: World, rng: RandomStream) -> Decision | None:
     if configuration.joint and not configuration.auto_leave and rng.one_in(2):
         return submit(world, member, MembershipRequest(ConfigChange(())))
     how_many = rng.pick((1, 1, 1, 2, 3))
-    changes = tuple(
-        Change(rng.pick((*ChangeKind,)[:3]), rng.between(1, 7)) for _ in range(how_many)
-    )
+    kinds = [kind for kind in ChangeKind if kind is not ChangeKind.UPDATE]
+    changes = tuple(Change(rng.pick(kinds), rng.between(1, 7)) for _ in range(how_many))
     transition = rng.pick((Transition.AUTO, Transition.AUTO, *Transition))
     return submit(world, member, MembershipRequest(ConfigChange(changes, transition)))
 
@@ -252,7 +257,8 @@ def crash(world: World, rng: RandomStream) -> Decision | None:
     running = leaders(world) if rng.one_in(2) else world.alive_ids
     if not running:
         return None
-    member, kept = rng.pick(running), rng.pick((0, 0, 1, 3))
+    member = rng.pick(running)
+    kept = rng.pick((0, 0, 1, 3))
     if world.setup.disks != FILES or rng.one_in(3):
         return Crash(member, kept)
     writing = [
@@ -271,11 +277,9 @@ def restart(world: World, rng: RandomStream) -> Decision | None:
 
 def start(world: World, rng: RandomStream) -> Decision | None:
     """A newly added member starts for the first time."""
-    known = {
-        m
-        for member_id in world.alive_ids
-        for m in world.member(member_id).raft.configuration.members
-    }
+    known: set[int] = set()
+    for member in world.alive_ids:
+        known.update(world.member(member).raft.configuration.members)
     new = sorted(known - set(world.member_ids))
     return StartMember(rng.pick(new)) if new else None
 
@@ -295,17 +299,20 @@ def cut(world: World, rng: RandomStream) -> Decision | None:
 
 def cut_leader(world: World, rng: RandomStream) -> Decision | None:
     """A leader is partitioned from the cluster, alone or with one other member."""
-    leading, members = leaders(world), world.member_ids
+    leading = leaders(world)
+    members = world.member_ids
     if not leading:
         return None
-    part = [rng.pick(leading), *([rng.pick(members)] if rng.one_in(2) else [])]
+    part = [rng.pick(leading)]
+    if rng.one_in(2):
+        part.append(rng.pick(members))
     return partition_between(part, members)
 
 
 def partition_between(part: list[int], members: tuple[int, ...]) -> Decision | None:
     """A partition between some members and the rest."""
     rest = [member for member in members if member not in part]
-    links = {link for a in part for b in rest for link in ((a, b), (b, a))}
+    links = {*product(part, rest), *product(rest, part)}
     return Cut(tuple(sorted(links))) if links else None
 
 

@@ -92,13 +92,13 @@ class SwarmRun:
                 self._execute_decision(decision)
         if problem := verdict.check_stores_equal(self.world):
             raise CheckFailedError("store convergence", problem)
-        if self.plan.features == ("healthy",) and (
-            problem := verdict.check_leader_count(self.checker)
-        ):
+        is_fault_free = self.plan.features == ("healthy",)
+        if is_fault_free and (problem := verdict.check_leader_count(self.checker)):
             raise CheckFailedError("progress", problem)
 
     def _settle(self) -> None:
-        world, election_ms = self.world, self.plan.election_ms
+        world = self.world
+        election_ms = self.plan.election_ms
         if problem := verdict.check_disks_readable(world):
             raise CheckFailedError("crash recovery", problem)
         self._execute_decisions(verdict.repair_faults(world))
@@ -158,7 +158,7 @@ class SwarmRun:
             violation = self.checker.violations[0]
             raise CheckFailedError(f"{violation.invariant} {violation.title}", violation.sentence)
 
-    # -- telling ------------------------------------------------------------------------------
+    # -- recording ----------------------------------------------------------------------------
 
     def recording(self) -> Recording:
         """The run as a recording.

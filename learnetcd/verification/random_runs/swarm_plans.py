@@ -30,8 +30,11 @@ from learnetcd.student_code.file import StudentCode
 
 Item = TypeVar("Item")
 
-PLAN_STREAM, DISTURBANCE_STREAM, DISK_KIND_STREAM, KEY_CLIENTS_STREAM = 901, 902, 903, 904
-"""IDs of random number streams. Members, links and disks use lower IDs."""
+# IDs of random number streams. Members, links and disks use lower IDs.
+PLAN_STREAM = 901
+DISTURBANCE_STREAM = 902
+DISK_KIND_STREAM = 903
+KEY_CLIENTS_STREAM = 904
 SETTINGS_STREAM = 905
 
 
@@ -81,6 +84,7 @@ class SwarmPlan:
     disk_ms: tuple[int, int] = (1, 5)
     apply_ms: tuple[int, int] = (0, 5)
     network_faults: tuple[int, int, int] = (0, 0, 0)
+    """The rates of message loss, duplication and reordering, per thousand messages."""
     intervals_ms: dict[str, int] = field(default_factory=dict)
     """The mean interval between disturbances of each kind, in milliseconds."""
     broken_rules: tuple[str, ...] = ()
@@ -154,11 +158,8 @@ def loss(plan: SwarmPlan) -> None:
 def duplicates(plan: SwarmPlan) -> None:
     """Messages arrive twice."""
     plan.members = max(plan.members, plan.rng.pick((3, 5)))
-    plan.network_faults = (
-        plan.network_faults[0],
-        plan.rng.pick((100, 300)),
-        plan.network_faults[2],
-    )
+    loss_rate, _, reordering_rate = plan.network_faults
+    plan.network_faults = (loss_rate, plan.rng.pick((100, 300)), reordering_rate)
     limit_disturbance_interval(plan, "campaign", 20)
 
 
@@ -324,14 +325,7 @@ def draw_plan(seed: int, hint: str = "any") -> SwarmPlan:
     limit_disturbance_interval(plan, "read", 20)
     if hint == "healthy" or (hint == "any" and rng.one_in(20)):
         return replace(plan, features=("healthy",), members=rng.pick((1, 3, 5)))
-    plan.features = tuple(
-        # always drawn, so that a hint changes no other draw
-        [
-            name
-            for name in FEATURES
-            if rng.one_in(4) or name == hint or (hint, name) == FILES_WITH_CRASHES
-        ]
-    ) or ("cuts",)
+    plan.features = _draw_features(rng, hint)
     for name in plan.features:
         FEATURES[name](plan)
     plan.learners = min(plan.learners, 7 - plan.members)
@@ -341,6 +335,18 @@ def draw_plan(seed: int, hint: str = "any") -> SwarmPlan:
     if hint == V3:
         v3(plan)
     return plan
+
+
+def _draw_features(rng: RandomStream, hint: str) -> tuple[str, ...]:
+    """Enable about a quarter of the features, and at least one."""
+    features = []
+    for name in FEATURES:
+        is_drawn = rng.one_in(4)  # always drawn, so that a hint changes no other draw
+        if is_drawn or name == hint or (hint, name) == FILES_WITH_CRASHES:
+            features.append(name)
+    if not features:
+        return ("cuts",)
+    return tuple(features)
 
 
 def add_shipped_settings(plan: SwarmPlan) -> None:

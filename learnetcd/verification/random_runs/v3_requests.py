@@ -35,9 +35,12 @@ LEASED = b"lease/"
 
 def single_key_request(number: int, rng: RandomStream) -> V3Request:
     """A request for a key whose history is checked. The value is derived from `number`."""
-    key, value, old = rng.pick(KEYS), b"%d" % number, b"%d" % rng.between(1, number)
+    key = rng.pick(KEYS)
+    value = b"%d" % number
+    old = b"%d" % rng.between(1, number)
     is_old = Compare(target=CompareTarget.VALUE, key=key, value=old)
-    put, read = PutRequest(key, value, prev_kv=True), RequestOp(request_range=RangeRequest(key))
+    put = PutRequest(key, value, prev_kv=True)
+    read = RequestOp(request_range=RangeRequest(key))
     messages: tuple[LoggedRequest | UnloggedRequest, ...] = (
         put,
         put,
@@ -51,7 +54,8 @@ def single_key_request(number: int, rng: RandomStream) -> V3Request:
 
 def multi_key_request(number: int, rng: RandomStream) -> V3Request:
     """A request that involves leases and their keys, multiple keys or an earlier revision."""
-    lease, value = rng.pick(LEASES), b"%d" % number
+    lease = rng.pick(LEASES)
+    value = b"%d" % number
     key = LEASED + value[-1:]
     put = PutRequest(key, value, lease=rng.pick((0, lease)))
     read = RangeRequest(LEASED, b"lease0", revision=rng.pick((0, rng.between(1, number))))

@@ -23,6 +23,8 @@ from learnetcd.verification.tiny.editions import Edition
 
 NAMES = ("m1", "m2", "m3")
 CLIENT_TIMEOUT_S = 0.7
+RAFT_INTERNAL_ERROR = 300
+"""The error code with which a member reports a timeout."""
 
 Result = TypeVar("Result")
 
@@ -50,7 +52,8 @@ class Disk:
     """Stands in for `Wal`. A crash during `save` keeps only some of its records."""
 
     def __init__(self, edition: Edition, random: Random) -> None:
-        self.types, self.random = edition.raft, random
+        self.types = edition.raft
+        self.random = random
         self.records: list[Record] = []
         self.log: Log = Log()
         """The log that the member would have after a crash."""
@@ -63,7 +66,8 @@ class Disk:
         """Append records one by one, or replace them all at once if they start with a snapshot."""
         if isinstance(records[0], self.types.Snapshot):
             await trio.sleep(self.random.uniform(0.001, 0.02))
-            self.records, self.log = [], Log()
+            self.records = []
+            self.log = Log()
             self._keep(records)
             return
         for record in records:
@@ -83,11 +87,12 @@ class Cluster:
     """The members, and the faults that can happen to them."""
 
     def __init__(self, edition: Edition, seed: int, nursery: trio.Nursery) -> None:
-        self.edition, self.nursery = edition, nursery
+        self.edition = edition
+        self.nursery = nursery
         self.random = cache(lambda purpose: Random(f"{seed} {purpose}"))
         self.disks = {name: Disk(edition, self.random(f"disk {name}")) for name in NAMES}
         self.members: dict[str, Member] = {}
-        """Those that are running."""
+        """The running members."""
         self.isolated = ""
         """The member that a network partition separates from the others, if any."""
         self.loss = 0.0
@@ -97,7 +102,9 @@ class Cluster:
 
     async def start(self, *names: str) -> None:
         """Start members from their disks: the given ones, or else all that are down."""
-        for name in names or [name for name in NAMES if name not in self.members]:
+        if not names:
+            names = tuple(name for name in NAMES if name not in self.members)
+        for name in names:
             await trio.sleep(self.random("start").uniform(0.001, 0.03))
             await self.nursery.start(self._run, name)
 
@@ -115,14 +122,15 @@ class Cluster:
 
     def heal(self) -> None:
         """End the partition."""
-        name, self.isolated = self.isolated, ""
+        name = self.isolated
+        self.isolated = ""
         if name:
             self.report(name, "is reconnected")
 
     def leader(self) -> str:
         """The running leader with the highest term, or ""."""
-        leaders = [(m.raft.term, n) for n, m in self.members.items() if m.raft.role == "leader"]
-        return max(leaders, default=(0, ""))[1]
+        leaders = [name for name, member in self.members.items() if member.raft.role == "leader"]
+        return max(leaders, key=lambda name: (self.members[name].raft.term, name), default="")
 
     async def wait_until(self, condition: Callable[[], object], timeout_s: float = 20) -> bool:
         """Let time pass until a condition holds, and return whether it did."""
@@ -138,7 +146,7 @@ class Cluster:
             try:
                 return await self.members[name].submit(request)
             except self.edition.store.EtcdError as error:
-                return None if error.code == 300 else int(error.code)
+                return None if error.code == RAFT_INTERNAL_ERROR else int(error.code)
         return None
 
     def report(self, name: str, verb: str, subject: object = "") -> None:
@@ -154,7 +162,8 @@ class Cluster:
 
         peers = [peer for peer in NAMES if peer != name]
         async with trio.open_nursery() as self._tasks[name]:
-            disk, random = self.disks[name], self.random(name)
+            disk = self.disks[name]
+            random = self.random(name)
             member = self.edition.member.Member(name, peers, disk, self._send, trace, random)
             trace(member, "starts", "")
             task_status.started()
@@ -163,10 +172,12 @@ class Cluster:
     def _send(self, message: Message) -> None:
         random = self.random(f"link {message.sender} {message.receiver}")
         is_lost = self.isolated in (message.sender, message.receiver) or random.random() < self.loss
-        if not is_lost and message.receiver in self.members:
-            delay_s = random.uniform(0.001, 0.5 if random.random() < self.loss else 0.03)
-            receiver = self.members[message.receiver]
-            self._tasks[message.receiver].start_soon(_deliver, message, receiver, delay_s)
+        if is_lost or message.receiver not in self.members:
+            return
+        max_delay_s = 0.5 if random.random() < self.loss else 0.03
+        delay_s = random.uniform(0.001, max_delay_s)
+        receiver = self.members[message.receiver]
+        self._tasks[message.receiver].start_soon(_deliver, message, receiver, delay_s)
 
 
 async def _deliver(message: Message, receiver: Member, delay_s: float) -> None:

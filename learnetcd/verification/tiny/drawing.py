@@ -72,6 +72,7 @@ class Animation:
             for message in after.messages
             if message.id not in moving
         )
+        focus_ids = (self.ids[focus],) if focus else ()
         beat = stage.Beat(
             first=max(1, after.step),
             last=after.step,
@@ -80,7 +81,7 @@ class Animation:
             why=why,
             citation="",
             label=label,
-            focus=(self.ids[focus],) if focus else (),
+            focus=focus_ids,
             waited_ms=after.now_ms - before.now_ms,
             before=before,
             ready=before,
@@ -132,9 +133,11 @@ class Animation:
 
         def tile(entry: Entry) -> stage.Tile:
             state: EntryState = "disk" if is_saved(entry) else "memory"
-            state = "committed" if entry.index <= commit_index else state
+            if entry.index <= commit_index:
+                state = "committed"
             return stage.Tile(entry.index, entry.term, command_text(entry.command), state)
 
+        last_index = log.entries[-1].index if log.entries else log.snapshot.index
         return stage.Member(
             id=self.ids[name],
             name=name,
@@ -146,25 +149,30 @@ class Animation:
             timer=None,
             timer_ms=None,
             log=tuple(map(tile, log.entries)),
-            last_index=(log.entries[-1] if log.entries else log.snapshot).index,
+            last_index=last_index,
             commit_index=commit_index,
             snapshot_index=log.snapshot.index,
         )
 
     def message(self, message: Message, key: str) -> stage.Message:
-        """Draw a message at rest. The key tells it from the others on its link."""
+        """Draw a message at rest. The key distinguishes it from the others on its link."""
         try:
             kind, label = message_kind_and_label(message)
         except (AttributeError, TypeError):  # a student has changed its fields
             kind, label = "other", type(message.body).__name__
-        ends = self.ids[message.sender], self.ids[message.receiver]
-        id_ = f"{ends[0]}-{ends[1]}-{key}"
-        return stage.Message(id_, kind, *ends, label, str(message.body), message.term, MIDWAY)
+        sender = self.ids[message.sender]
+        receiver = self.ids[message.receiver]
+        message_id = f"{sender}-{receiver}-{key}"
+        return stage.Message(
+            message_id, kind, sender, receiver, label, str(message.body), message.term, MIDWAY
+        )
 
 
 def departure(message: stage.Message, is_lost: bool, starts: float = 0) -> stage.Flight:
     """The flight from the sender onto the link, which `starts` after this share of the beat."""
-    return stage.Flight(message, starts, 1, 0, MIDWAY, "lost" if is_lost else "travels")
+    if is_lost:
+        return stage.Flight(message, starts, 1, 0, MIDWAY, "lost")
+    return stage.Flight(message, starts, 1, 0, MIDWAY, "travels")
 
 
 def arrival(message: stage.Message, ends: float = 1) -> stage.Flight:
@@ -178,14 +186,18 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
     match type(body).__name__:
         case "RequestVote":
             return "vote-request", "vote?"
+        case "RequestVoteReply" if body.granted:
+            return "ballot", message.sender
         case "RequestVoteReply":
-            return "ballot" if body.granted else "crossed-ballot", message.sender
+            return "crossed-ballot", message.sender
         case "AppendEntries" if body.entries:
             return "entry", command_text(body.entries[-1].command)
         case "AppendEntries":
             return "heartbeat", ""
+        case "AppendEntriesReply" if body.success:
+            return "ack", "ack"
         case "AppendEntriesReply":
-            return ("ack", "ack") if body.success else ("reject", "no")
+            return "reject", "no"
         case "InstallSnapshot":
             return "snapshot", "snapshot"
         case name:
@@ -202,13 +214,15 @@ def command_text(command: object) -> str:
 
 
 def _with_replaced_entries(frame: stage.Frame, earlier: stage.Frame) -> stage.Frame:
-    """Give each entry that has overwritten another the text of that one."""
+    """Annotate each entry that has overwritten another with the old entry's text."""
     old_tiles = {(member.id, tile.index): tile for member in earlier.members for tile in member.log}
     members = []
     for member in frame.members:
         log = []
         for tile in member.log:
             old = old_tiles.get((member.id, tile.index), tile)
-            log.append(tile if old.term == tile.term else replace(tile, was=old.text))
+            if old.term != tile.term:
+                tile = replace(tile, was=old.text)
+            log.append(tile)
         members.append(replace(member, log=tuple(log)))
     return replace(frame, members=tuple(members))

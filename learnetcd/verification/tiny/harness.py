@@ -41,7 +41,11 @@ class Run:
 
 def first_failure(edition: Edition, seeds: Iterable[int]) -> Run | None:
     """Run one seed after another until one fails."""
-    return next((result for seed in seeds if (result := run(edition, seed)).violation), None)
+    for seed in seeds:
+        result = run(edition, seed)
+        if result.violation:
+            return result
+    return None
 
 
 def run(edition: Edition, seed: int) -> Run:
@@ -74,10 +78,8 @@ async def inject_faults(cluster: Cluster) -> None:
     """Crash and partition members, most often the leader, over a lossy network."""
     random = cluster.random("faults")
 
-    # A leader that fails at once leaves conflicting entries.
-    def isolate_new_leader(
-        step: Step,
-    ) -> None:
+    def isolate_new_leader(step: Step) -> None:
+        """A leader that fails at once leaves conflicting entries."""
         if (step.verb, step.subject) == ("becomes", "leader") and random.random() < 0.4:
             cluster.isolate(step.name)
 
@@ -112,7 +114,8 @@ async def run_client(cluster: Cluster, result: Run, number: int) -> None:
     random = cluster.random(f"client {number}")
     while True:
         await trio.sleep(random.uniform(0.05, 0.3))
-        name, key = random.choice(NAMES), random.choice(KEYS)
+        name = random.choice(NAMES)
+        key = random.choice(KEYS)
         value = random.choice([None, str(len(result.history))])
         if name in cluster.members and cluster.members[name].raft.leader:
             await call(cluster, result, name, key, value)
@@ -120,9 +123,11 @@ async def run_client(cluster: Cluster, result: Run, number: int) -> None:
 
 async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | None) -> bool:
     """Write a value, or read if there is none. Record it, and return whether it completed."""
-    process, action = len(result.history), "read" if value is None else "write"
+    process = len(result.history)
+    action = "read" if value is None else "write"
+    method = "GET" if value is None else "PUT"
     result.history.append((process, "invoke", action, (key, value)))
-    response = await cluster.request(name, "GET" if value is None else "PUT", key, value or "")
+    response = await cluster.request(name, method, key, value or "")
     if response is None:
         return False
     if isinstance(response, int) and (response, action) != (KEY_NOT_FOUND, "read"):
@@ -145,5 +150,9 @@ async def check_recovery(cluster: Cluster, result: Run) -> None:
     if check_history(result.history, keyed=True) is Linearizable.NOT_LINEARIZABLE:
         raise ViolationError("Linearizability: a client read a stale value, or a write was lost.")
     stores = [member.store for member in cluster.members.values()]
-    if not await cluster.wait_until(lambda: all(s.nodes == stores[0].nodes for s in stores)):
+
+    def have_converged() -> bool:
+        return all(store.nodes == stores[0].nodes for store in stores)
+
+    if not await cluster.wait_until(have_converged):
         raise ViolationError("Convergence: the stores still differ after the faults ended.")

@@ -34,7 +34,9 @@ class ScriptedCluster:
     def __init__(
         self, directory: Path, seed: int, nursery: trio.Nursery, calls: list[Call]
     ) -> None:
-        self.directory, self.seed, self.nursery = directory, seed, nursery
+        self.directory = directory
+        self.seed = seed
+        self.nursery = nursery
         self.all_calls = calls
         """The tracer's list, which `calls` divides among the members."""
         self.calls: dict[str, list[Call]] = {name: [] for name in NAMES}
@@ -50,7 +52,7 @@ class ScriptedCluster:
         """By member: the write to its WAL that waits for `sync`."""
         self.synced_index = dict.fromkeys(NAMES, 0)
         self.messages: dict[int, Message] = {}
-        """Those on the network, by their numbers."""
+        """The messages in flight, by number."""
         self.numbers = count()
         self.cut_links: list[set[str]] = []
         self.clients: list[stage.Client] = []
@@ -62,7 +64,8 @@ class ScriptedCluster:
         """Start a member from its data directory."""
 
         async def run() -> None:
-            peers, wal = sorted({*NAMES} - {name}), self.code.wal.Wal(self.directory / name)
+            peers = sorted({*NAMES} - {name})
+            wal = self.code.wal.Wal(self.directory / name)
             random = Random(f"{self.seed} {name}")
             try:
                 member = self.code.member.Member(name, peers, wal, self._send, _ignore, random)
@@ -122,14 +125,17 @@ class ScriptedCluster:
         await self.connection.send_all(f"{head}\r\n\r\n{body}".encode())
         handler = partial(self.code.server.handle_client, self.members[name], "")
         self.running[name].start_soon(self.code.server.serve_connection, handler, far_end)
-        id_, member = next(self.numbers), NAMES.index(name) + 1
-        self.clients = [stage.Client(id_, member, f"put {assignment}", "waiting", "")]
+        client_id = next(self.numbers)
+        member = NAMES.index(name) + 1
+        self.clients = [stage.Client(client_id, member, f"put {assignment}", "waiting", "")]
         await self._run(name)
 
     async def respond(self) -> None:
         """Let the client read its response."""
-        status_line = (await self.connection.receive_some()).partition(b"\r\n")[0].decode()
-        self.clients = [replace(self.clients[0], state="ok", response=status_line.split(" ", 1)[1])]
+        response = await self.connection.receive_some()
+        status_line, _, _ = response.partition(b"\r\n")
+        _, status = status_line.decode().split(" ", 1)
+        self.clients = [replace(self.clients[0], state="ok", response=status)]
 
     async def settle(self) -> None:
         """Sync and deliver until nothing is left to do."""
@@ -144,9 +150,10 @@ class ScriptedCluster:
         await self._run(name)
 
     async def _run(self, name: str) -> None:
-        self.active, known = name, len(self.all_calls)
+        self.active = name
+        earlier_calls = len(self.all_calls)
         await wait_all_tasks_blocked()
-        self.calls[name] += self.all_calls[known:]
+        self.calls[name] += self.all_calls[earlier_calls:]
 
     def _send(self, message: Message) -> None:
         ends = {message.sender, message.receiver}
@@ -155,8 +162,9 @@ class ScriptedCluster:
 
     async def _write(self, write: Callable[[bytes], None], data: bytes) -> None:
         """Stands in for trio's worker thread."""
-        self.writes[self.active] = turn = trio.Event()
-        await turn.wait()
+        may_write = trio.Event()
+        self.writes[self.active] = may_write
+        await may_write.wait()
         write(data)
 
 

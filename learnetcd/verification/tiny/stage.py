@@ -36,9 +36,8 @@ def record(edition: Edition, seed: int) -> list[stage.Beat]:
     try:
         simulate(edition, seed, scenario)
     except ViolationError as violation:
-        frame = replace(
-            beats[-1].after, violation=str(violation).partition(":")[0] + " is violated"
-        )
+        invariant, _, _ = str(violation).partition(":")
+        frame = replace(beats[-1].after, violation=f"{invariant} is violated")
         beats[-1] = replace(beats[-1], why=str(violation), after=frame)
     return beats
 
@@ -47,7 +46,9 @@ class Recorder:
     """An observer of a cluster that adds beats to an animation."""
 
     def __init__(self, cluster: Cluster, animation: Animation) -> None:
-        self.cluster, self.animation, self.beats = cluster, animation, animation.beats
+        self.cluster = cluster
+        self.animation = animation
+        self.beats = animation.beats
         self.rafts = {name: member.raft for name, member in cluster.members.items()}
         self.in_flight: list[tuple[Message, stage.Message]] = []
         self.got_heartbeat: dict[str, bool] = {}
@@ -58,7 +59,8 @@ class Recorder:
         """Add a beat, unless the step is routine."""
         if len(self.beats) >= MAX_BEATS:
             return
-        name, subject = step.name, step.subject
+        name = step.name
+        subject = step.subject
         term = self.rafts[name].term
         match step.verb, type(subject).__name__:
             case "sends", _:
@@ -69,7 +71,9 @@ class Recorder:
                 label = f"{name} leads" if subject == "leader" else ""
                 self.add(step, f"{name} becomes a {subject} in term {term}.", label=label)
             case "crashes", _:
-                self.in_flight = [pair for pair in self.in_flight if pair[0].receiver != name]
+                self.in_flight = [
+                    (sent, drawn) for sent, drawn in self.in_flight if sent.receiver != name
+                ]
                 self.add(step, f"{name} crashes. Only its disk survives.", label=f"{name} crashes")
             case "proposes", _:
                 text = command_text(subject)
@@ -122,13 +126,17 @@ class Recorder:
         why = f"The trace hook reported: {str(step).strip()}" if step.name else ""
         frame = self.frame()
         self.animation.add(kind, caption, frame, *flights, why=why, label=label, focus=step.name)
-        if is_timeout:  # the timers run down first
-            beat = self.beats[-1]
-            members = tuple(
-                replace(old, timer=0.0 if old.name == step.name else new.timer)
-                for old, new in zip(beat.before.members, frame.members, strict=True)
-            )
-            self.beats[-1] = replace(beat, ready=replace(beat.before, members=members))
+        if is_timeout:
+            self._run_down_timers(step.name)
+
+    def _run_down_timers(self, expired: str) -> None:
+        """Start the last beat with the timers running down, until this member's expires."""
+        beat = self.beats[-1]
+        members = []
+        for old, new in zip(beat.before.members, beat.after.members, strict=True):
+            timer = 0.0 if old.name == expired else new.timer
+            members.append(replace(old, timer=timer))
+        self.beats[-1] = replace(beat, ready=replace(beat.before, members=tuple(members)))
 
     def frame(self) -> stage.Frame:
         """The cluster as it is now."""

@@ -38,7 +38,9 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
 
 def add_beat(animation: Animation, cluster: ScriptedCluster, step: Mapping[str, str]) -> None:
     """Show the cluster as it is now, beside the last call in which a member ran the step's line."""
-    name, line, frame = step["member"], step["line"], draw(animation, cluster)
+    name = step["member"]
+    line = step["line"]
+    frame = draw(animation, cluster)
     calls = [call for call in cluster.calls[name] if call.has_run(line)]
     assert calls, f"{name} has not run `{line}`"
     moves = flights(animation.beats[-1].after, frame) if animation.beats else ()
@@ -50,35 +52,44 @@ def add_beat(animation: Animation, cluster: ScriptedCluster, step: Mapping[str, 
 
 def draw(animation: Animation, cluster: ScriptedCluster) -> stage.Frame:
     """The cluster as it is now."""
-    members = []
-    for name in NAMES:
-        raft, synced = cluster.members[name].raft, cluster.synced_index[name]
-        role = raft.role if name in cluster.running else "down"
-        member = animation.member(
-            name,
-            role,
-            raft.term,
-            raft.voted_for,
-            raft.log,
-            raft.commit_index,
-            is_saved=lambda entry, synced=synced: entry.index <= synced,  # type: ignore[misc]
-        )
-        members.append(with_timer(member, raft, TICK_SECONDS))
-    messages = [animation.message(one, str(number)) for number, one in cluster.messages.items()]
+    members = [_draw_member(animation, cluster, name) for name in NAMES]
+    messages = [
+        animation.message(message, str(number)) for number, message in cluster.messages.items()
+    ]
     frame = animation.frame(members, messages, now_ms=cluster.now_ms)
-    links = tuple(
-        stage.Link(link.a, link.b, False, False)
-        if {frame.name(link.a), frame.name(link.b)} in cluster.cut_links
-        else link
-        for link in frame.links
+    links = []
+    for link in frame.links:
+        is_up = {frame.name(link.a), frame.name(link.b)} not in cluster.cut_links
+        links.append(stage.Link(link.a, link.b, is_up, is_up))
+    return replace(frame, links=tuple(links), clients=tuple(cluster.clients))
+
+
+def _draw_member(animation: Animation, cluster: ScriptedCluster, name: str) -> stage.Member:
+    raft = cluster.members[name].raft
+    role = raft.role if name in cluster.running else "down"
+    member = animation.member(
+        name,
+        role,
+        raft.term,
+        raft.voted_for,
+        raft.log,
+        raft.commit_index,
+        is_saved=lambda entry: entry.index <= cluster.synced_index[name],
     )
-    return replace(frame, links=links, clients=tuple(cluster.clients))
+    return with_timer(member, raft, TICK_SECONDS)
 
 
 def flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
     """The messages that arrive between two frames, and then those that leave."""
-    yield from (arrival(one, 0.5) for one in before.messages if one not in after.messages)
-    yield from (departure(one, False, 0.5) for one in after.messages if one not in before.messages)
-    for client in {*after.clients} - {*before.clients}:
-        message = client_message(client, "request" if client.state == "waiting" else "response")
+    for message in before.messages:
+        if message not in after.messages:
+            yield arrival(message, ends=0.5)
+    for message in after.messages:
+        if message not in before.messages:
+            yield departure(message, is_lost=False, starts=0.5)
+    for client in set(after.clients) - set(before.clients):
+        if client.state == "waiting":
+            message = client_message(client, "request")
+        else:
+            message = client_message(client, "response")
         yield stage.Flight(message, 0, 1, 0, 1, "arrives")

@@ -12,6 +12,7 @@ already out of date when it was sent.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import zip_longest
 
 from learnetcd.client.v3.results import Change, to_bytes
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest
@@ -27,7 +28,7 @@ from learnetcd.verification.fault_injection.v3.watchers import EVERYTHING
 
 
 def check_v3_history(history: V3History) -> Iterator[str]:
-    """All errors."""
+    """Run all v3 checks, and yield a message for each error."""
     changes = history.watched.get(EVERYTHING, [])
     states: list[Keys] = [{}, {}]  # an empty store has revision 1
     yield from replay(changes, states)
@@ -48,7 +49,8 @@ def check_v3_history(history: V3History) -> Iterator[str]:
 def replay(changes: Sequence[Change], states: list[Keys]) -> Iterator[str]:
     """Compute the state at each revision, and report any errors in the order of events."""
     for change in changes:
-        pair, key = change.pair, to_bytes(change.pair.key)
+        pair = change.pair
+        key = to_bytes(change.pair.key)
         if not len(states) - 1 <= pair.mod_revision <= len(states):
             yield f"a v3 watcher saw revision {pair.mod_revision} after {len(states) - 1}"
         while len(states) <= pair.mod_revision:
@@ -59,10 +61,13 @@ def replay(changes: Sequence[Change], states: list[Keys]) -> Iterator[str]:
                 yield f"revision {pair.mod_revision} deletes {pair.key}, which does not exist"
             continue
         request = PutRequest(key, to_bytes(pair.value), pair.lease)
-        keys[key] = put(keys.get(key), request, pair.mod_revision)
-        versions = keys[key].create_revision, keys[key].version
-        if versions != (pair.create_revision, pair.version):
-            yield f"{pair} was created at revision {versions[0]}, and this is version {versions[1]}"
+        expected = put(keys.get(key), request, pair.mod_revision)
+        keys[key] = expected
+        if (expected.create_revision, expected.version) != (pair.create_revision, pair.version):
+            yield (
+                f"{pair} was created at revision {expected.create_revision}, and this is version "
+                f"{expected.version}"
+            )
 
 
 def check_watcher(
@@ -70,10 +75,10 @@ def check_watcher(
 ) -> Iterator[str]:
     """A watcher must see all events of its keys, once and in order."""
     expected = [change for change in changes if change.pair.key.startswith(prefix)]
-    if list(observed) != expected:
-        pairs = zip([*observed, None], [*expected, None], strict=False)
-        actual, wanted = next(pair for pair in pairs if pair[0] != pair[1])
-        yield f"the v3 watcher of {prefix!r} saw {actual} instead of {wanted}"
+    for actual, wanted in zip_longest(observed, expected):
+        if actual != wanted:
+            yield f"the v3 watcher of {prefix!r} saw {actual} instead of {wanted}"
+            return
 
 
 def check_duplicate_writes(changes: Sequence[Change]) -> Iterator[str]:
@@ -97,7 +102,8 @@ def check_unexplained_deletes(
     requested_revisions = {response.index for response in deletes if response.done}
     unknown_deletes = history.unknown_deletes.copy()
     for change in changes:
-        revision, key = change.pair.mod_revision, to_bytes(change.pair.key)
+        revision = change.pair.mod_revision
+        key = to_bytes(change.pair.key)
         before = states[revision - 1].get(key)
         is_unrequested = change.is_removal and revision not in requested_revisions
         if is_unrequested and before and not before.lease:

@@ -77,7 +77,8 @@ class V3Client(TestClient):
 
     def random_request(self, key: str) -> Request:
         """A random request."""
-        known, value = self.last_changed.get(key, 0), self.new_value()
+        known = self.last_changed.get(key, 0)
+        value = self.new_value()
         roll = self.rng.random()
         if roll < 0.2:
             return get("", prefix=True)
@@ -87,11 +88,11 @@ class V3Client(TestClient):
             return delete(key, previous=True)
         if roll < 0.6:
             return put(key, value, previous=True)
-        both = put(key, value), put(self.rng.choice(KEYS.replace(key, "")), value)
+        other_key = self.rng.choice(KEYS.replace(key, ""))
         return TxnRequest(
-            (Key(key).mod_revision == known,),
-            tuple(map(operation, both)),
-            (operation(get(key)),),
+            compare=(Key(key).mod_revision == known,),
+            success=(operation(put(key, value)), operation(put(other_key, value))),
+            failure=(operation(get(key)),),
         )
 
     def remember_revision(self, key: str, result: V3Exchange) -> None:
@@ -111,12 +112,14 @@ class V3Client(TestClient):
     ) -> V3Exchange | None:
         """Send a key-value request to a random member. Record and return any response."""
         path, kind = CALLS[type(request)]
-        server, called = server or self.rng.choice(self.urls), trio.current_time()
+        server = server or self.rng.choice(self.urls)
+        called = trio.current_time()
         response = await self.call(client, server, path, request, kind)
         if response is None:
             return None
         if response.header is None:
             raise GuaranteeViolatedError(f"{server} responded without a header: {response}")
+        write = response if has_changed_keys(response) else None
         result = V3Exchange(
             self.name,
             server,
@@ -125,7 +128,7 @@ class V3Client(TestClient):
             request,
             response.header.revision,
             response.header.raft_term,
-            response if has_changed_keys(response) else None,
+            write,
             without_headers(response),
         )
         self.history.v3.record_response(result)
@@ -145,7 +148,8 @@ class V3Client(TestClient):
         except LeaseNotFoundError:
             pass
         except (NoResponseError, OutcomeUnknownError):
-            self.history.v3.unknown_outcomes += not isinstance(request, RangeRequest)
+            if not isinstance(request, RangeRequest):
+                self.history.v3.unknown_outcomes += 1
             if isinstance(request, DeleteRangeRequest):
                 self.history.v3.unknown_deletes[request.key] += 1
         except ClientError as error:

@@ -45,7 +45,8 @@ class LeaseClient(V3Client):
 
     async def hold(self, client: HttpClient, key: str) -> None:
         """Put a key with a lease, renew it a few times, and read it until it should be gone."""
-        server, called = self.rng.choice(self.urls), trio.current_time()
+        server = self.rng.choice(self.urls)
+        called = trio.current_time()
         request = LeaseGrantRequest(TTL_S)
         granted = await self.call(client, server, "lease/grant", request, LeaseGrantResponse)
         if granted is None:
@@ -66,7 +67,8 @@ class LeaseClient(V3Client):
 
     async def renew(self, client: HttpClient, lease: int, record: LeaseRecord) -> None:
         """Reset the lease to its full TTL."""
-        server, called = self.rng.choice(self.urls), trio.current_time()
+        server = self.rng.choice(self.urls)
+        called = trio.current_time()
         request = LeaseKeepAliveRequest(lease)
         response = await self.call(
             client, server, "lease/keepalive", request, LeaseKeepAliveResponse
@@ -81,7 +83,8 @@ class LeaseClient(V3Client):
     async def revoke(self, client: HttpClient, lease: int, record: LeaseRecord) -> None:
         """Revoke the lease, which deletes its key."""
         record.revoke_attempted = True
-        server, request = self.rng.choice(self.urls), LeaseRevokeRequest(lease)
+        server = self.rng.choice(self.urls)
+        request = LeaseRevokeRequest(lease)
         response = await self.call(client, server, "lease/revoke", request, LeaseRevokeResponse)
         if response is not None and response.header is not None:
             record.revoked_at = response.header.revision

@@ -38,7 +38,8 @@ def check_leases(history: V3History, changes: Sequence[Change]) -> Iterator[str]
     """Report all keys that disappeared too early or too late."""
     gone = {change.pair.key: change.pair.mod_revision for change in changes if change.is_removal}
     last_write_times = {write.term: write.called for write in leader_writes(history.responses)}
-    earliest_expiries, latest_expiries = [], []
+    earliest_expiries = []
+    latest_expiries = []
     for key, lease in history.leases.items():
         end = earliest_expiry(lease, last_write_times)
         is_safe = not history.has_etcds or had_one_leader(history.responses, lease.renewals[0], end)
@@ -46,7 +47,8 @@ def check_leases(history: V3History, changes: Sequence[Change]) -> Iterator[str]
             yield from check_not_expired_early(key, lease, end)
         yield from check_revoked_key(key, lease, gone)
         if key in gone and not lease.revoke_attempted:
-            revision, seen = gone[key], history.first_seen[gone[key]]
+            revision = gone[key]
+            seen = history.first_seen[revision]
             if is_safe:
                 earliest_expiries.append(Expiration(key, revision, 0, end, seen))
             if not lease.is_uncertain:

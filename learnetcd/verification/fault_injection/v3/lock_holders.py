@@ -61,7 +61,8 @@ class LockHolder(TestClient):
     async def hold(self, held: Presence) -> None:
         """Record for how long this client believes that it holds the lock."""
         began = trio.current_time()
-        hold, end = LockHold(self.name, began, began), began + self.rng.uniform(0, MAX_HOLD_S)
+        hold = LockHold(self.name, began, began)
+        end = began + self.rng.uniform(0, MAX_HOLD_S)
         while (moment := trio.current_time()) <= end and held.is_valid:
             hold.until = moment
             await trio.sleep(CHECK_S)

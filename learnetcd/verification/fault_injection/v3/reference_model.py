@@ -39,19 +39,19 @@ def execute_request(keys: Keys, request: Request, revision: int) -> Response:
     """Execute a request, using this revision for any changes. The response has no header."""
     match request:
         case RangeRequest():
-            found = keys_in_range(keys, request)
-            return RangeResponse(kvs=found, count=len(found))
+            pairs = keys_in_range(keys, request)
+            return RangeResponse(kvs=pairs, count=len(pairs))
         case PutRequest():
             old = keys.get(request.key)
             keys[request.key] = put(old, request, revision)
-            return PutResponse(prev_kv=old if request.prev_kv else None)
+            previous = old if request.prev_kv else None
+            return PutResponse(prev_kv=previous)
         case DeleteRangeRequest():
-            found = keys_in_range(keys, request)
-            for pair in found:
+            pairs = keys_in_range(keys, request)
+            for pair in pairs:
                 del keys[pair.key]
-            return DeleteRangeResponse(
-                deleted=len(found), prev_kvs=found if request.prev_kv else ()
-            )
+            previous_pairs = pairs if request.prev_kv else ()
+            return DeleteRangeResponse(deleted=len(pairs), prev_kvs=previous_pairs)
         case TxnRequest():
             succeeded = all(comparison_holds(keys, comparison) for comparison in request.compare)
             branch = request.success if succeeded else request.failure
@@ -70,8 +70,9 @@ def keys_in_range(keys: Keys, request: RangeRequest | DeleteRangeRequest) -> tup
 
 def put(old: KeyValue | None, request: PutRequest, revision: int) -> KeyValue:
     """The key after a put."""
-    created, version = (old.create_revision, old.version) if old else (revision, 0)
-    return KeyValue(request.key, created, revision, version + 1, request.value, request.lease)
+    created = old.create_revision if old else revision
+    version = old.version + 1 if old else 1
+    return KeyValue(request.key, created, revision, version, request.value, request.lease)
 
 
 def comparison_holds(keys: Keys, comparison: Compare) -> bool:
@@ -79,7 +80,8 @@ def comparison_holds(keys: Keys, comparison: Compare) -> bool:
     pair = keys.get(comparison.key)
     if comparison.target is CompareTarget.VALUE:
         return pair is not None and pair.value == comparison.value
-    return (pair.mod_revision if pair else 0) == comparison.mod_revision
+    mod_revision = pair.mod_revision if pair else 0
+    return mod_revision == comparison.mod_revision
 
 
 # --- the parts of a transaction -----------------------------------------------------------------
@@ -106,11 +108,11 @@ def wrap_response(response: Response) -> ResponseOp:
 
 def unwrap_responses(response: TxnResponse) -> list[Response]:
     """Extract the individual responses from a transaction response."""
-    found = (
+    parts = (
         operation.response_range or operation.response_put or operation.response_delete_range
         for operation in response.responses
     )
-    return [part for part in found if part is not None]
+    return [part for part in parts if part is not None]
 
 
 def without_headers(response: Response) -> Response:
