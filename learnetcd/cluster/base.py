@@ -84,13 +84,13 @@ class BaseCluster(ClientMethods):
     def step(self) -> list[Event]:
         """Take the smallest step, such as one delivery, timer or fsync, and return its events."""
         runner = self._runner
-        with runner.move(), runner.collect(ALL_EVENTS) as found:
+        with runner.move(), runner.collect(ALL_EVENTS) as events:
             runner.forbid_in_hook()
             decision = runner.stepper.next_decision()
             if decision is None:
                 raise UserError(f"Nothing can happen. {leaders.describe_leadership(runner.world)}")
             runner.stepper.execute(decision)
-        return found
+        return events
 
     def run(self, ms: int | None = None, *, seconds: float | None = None) -> None:
         """Run for exactly this long."""
@@ -142,8 +142,8 @@ class BaseCluster(ClientMethods):
         failure = f"There was no new {names}"
         if where is not None:
             failure += " that satisfies where="
-        with self._runner.move(), self._runner.collect(types, where) as found:
-            return self._runner.run_until(lambda: found, limit_ms, failure)[0]
+        with self._runner.move(), self._runner.collect(types, where) as events:
+            return self._runner.run_until(lambda: events, limit_ms, failure)[0]
 
     def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> Member:
         """Run until there is a leader, and return it.
@@ -189,7 +189,8 @@ class BaseCluster(ClientMethods):
 
     def cut(self, sender: Member | str, receiver: Member | str, *, one_way: bool = False) -> None:
         """Cut the link between two members, in addition to those that are already cut."""
-        first, second = self[sender]._id, self[receiver]._id
+        first = self[sender]._id
+        second = self[receiver]._id
         if first == second:
             raise UserError(f"A link needs two members, but both are {sender}.")
         links = {(first, second)}
@@ -339,10 +340,10 @@ class BaseCluster(ClientMethods):
         """
         _check_filter(where)
         first_step = self._first_step(since)
-        found = self._runner.past_events(
+        events = self._runner.past_events(
             parse_event_types(types), first_step, self._runner.world.step
         )
-        return [event for event in found if where is None or where(event)]
+        return [event for event in events if where is None or where(event)]
 
     def _first_step(self, since: Event | None) -> int:
         if since is None:
@@ -367,10 +368,10 @@ class BaseCluster(ClientMethods):
     def violations(self) -> list[InvariantViolated]:
         """The first violation of each invariant that this run has broken."""
         steps = {violation.at for violation in world_queries.violations(self._runner.world)}
-        found: list[Any] = []
+        events: list[Any] = []
         for step in sorted(steps):
-            found += self._runner.past_events(frozenset([InvariantViolated]), step, step)
-        return found
+            events += self._runner.past_events(frozenset([InvariantViolated]), step, step)
+        return events
 
     # -- showing ----------------------------------------------------------------------------------
 

@@ -55,18 +55,18 @@ def events_of(runner: Runner, step: ObservedStep, types: EventTypes) -> list[Eve
     if not (causes or wanted or effects):
         return []
     builder = EventBuilder(runner, step)
-    found: list[Event] = []
+    derived: list[Event] = []
     for derive in causes:
-        found += derive(builder)
+        derived += derive(builder)
     for member, traced in wanted:
         builder.member_id = member
         for row in rows[type(traced)]:
             for fields in row.convert(builder, traced):
                 origin = fields.pop("origin", traced)
-                found.append(builder.event(row.event_type, member, origin, **fields))
+                derived.append(builder.event(row.event_type, member, origin, **fields))
     for derive in effects:
-        found += derive(builder)
-    return [event for event in found if type(event) in types]
+        derived += derive(builder)
+    return [event for event in derived if type(event) in types]
 
 
 class EventBuilder:

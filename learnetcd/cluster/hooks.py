@@ -126,7 +126,7 @@ def check_function(purpose: str, function: object, *parameters: str) -> None:
     """Reject a function that cannot be called with these parameters, before anything runs."""
     example = " ".join(["lambda", *parameters])
     expected = f"{purpose} must be a function like `{example}: ...`"
-    if any(is_kind(function) for is_kind in (iscoroutinefunction, isgeneratorfunction)):
+    if iscoroutinefunction(function) or isgeneratorfunction(function):
         raise UserError(f"{expected}. It cannot use `async` or `yield`.")
     if isfunction(function):
         try:

@@ -201,7 +201,8 @@ def _changes_of(record: ClientRecord) -> list[Change]:
 
 def _result_of(record: ClientRecord) -> object:
     """Reduce a response to the value that its client wants. Rare ones stay etcd's messages."""
-    request, answer = record.request, record.answer
+    request = record.request
+    answer = record.answer
     assert answer is not None, "a pending request has no result"
     if not isinstance(request, V3Request) or not isinstance(answer, V3MemberResponse):
         return answer.event

@@ -198,24 +198,24 @@ class Runner:
         self, types: EventTypes, where: Callable[[Any], object] | None = None
     ) -> Iterator[list[Event]]:
         """Collect the events that occur during the block."""
-        found: list[Event] = []
-        hook = Hook(found.append, types, where, is_internal=True)
+        events: list[Event] = []
+        hook = Hook(events.append, types, where, is_internal=True)
         self.hooks.add(hook)
         try:
-            yield found
+            yield events
         finally:
             self.hooks.remove(hook)
 
     def past_events(self, types: EventTypes, first_step: int, last_step: int) -> list[Event]:
         """Replay some steps on a copy, and return their events."""
-        found: list[Event] = []
+        events: list[Event] = []
         with self.session.lock:
             timeline = self.cursor.timeline
             world = timeline.world_at(first_step - 1)
             for decision in timeline.decisions_between(first_step - 1, last_step):
                 step = self._observer.observe(world, decision, world.decide)
-                found += events_of(self, step, types)
-        return found
+                events += events_of(self, step, types)
+        return events
 
     def decide(self, timeline: Timeline, decision: Decision) -> None:
         """Execute a decision, and queue the events that a hook wants."""

@@ -111,7 +111,9 @@ def name_clients(beat: Beat, names: Mapping[int, str]) -> Beat:
     """Give each client the name that it has in every picture. The keys are request IDs."""
 
     def named(frame: Frame) -> Frame:
-        clients = (replace(one, name=names.get(one.id, one.name)) for one in frame.clients)
+        clients = (
+            replace(client, name=names.get(client.id, client.name)) for client in frame.clients
+        )
         return replace(frame, clients=tuple(clients))
 
     return map_frames(beat, named)
@@ -182,7 +184,7 @@ def _frame_at_cause(span: Span, before: Frame) -> Frame:
 
 def _responses(span: Span) -> list[tuple[int, ClientRecord]]:
     """The clients that received something during a span, each with the step in which it did."""
-    found = []
+    responses = []
     for record in client_records(span.after):
         earlier = span.before.clients.get(record.request_id)
         client = client_from_record(record)
@@ -190,8 +192,8 @@ def _responses(span: Span) -> list[tuple[int, ClientRecord]]:
             earlier is None or client_from_record(earlier).response != client.response
         ):
             step = record.answered_in if not record.notices else span.steps[-1].number
-            found.append((max(step, span.steps[0].number), record))
-    return found
+            responses.append((max(step, span.steps[0].number), record))
+    return responses
 
 
 def _build_flights(span: Span, before: Frame, after: Frame) -> tuple[Flight, ...]:

@@ -198,7 +198,9 @@ class Board:
 
     def is_present(self, column: int) -> bool:
         """Whether a column is in a tinted band."""
-        return any(b.style == "tinted" and b.first <= column <= b.last for b in self.bands)
+        return any(
+            band.style == "tinted" and band.first <= column <= band.last for band in self.bands
+        )
 
     def ends_at_cursor(self, arrow: Arrow) -> bool:
         """Whether an arrow brings an event from a tile to the cursor of a row."""

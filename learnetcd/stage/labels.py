@@ -111,7 +111,7 @@ def abbreviate(text: str) -> str:
 
 def label_members(frame: Frame, labels: Labels) -> Frame:
     """Give the members the notes that the scene's author wrote."""
-    members = (replace(one, notes=_texts(labels, one.name)) for one in frame.members)
+    members = (replace(member, notes=_texts(labels, member.name)) for member in frame.members)
     return replace(frame, members=tuple(members))
 
 

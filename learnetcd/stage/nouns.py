@@ -100,9 +100,9 @@ def colored(sentence: Sentence, looks: Mapping[str, Look]) -> Sentence:
         elements = tuple(element for element in part.elements if element in looks)
         if not elements:
             return part.text
-        found = [looks[element] for element in elements]
+        own_looks = [looks[element] for element in elements]
         # An entry is green as soon as one member knows that it is committed.
-        look = "committed" if "committed" in found else found[0]
+        look = "committed" if "committed" in own_looks else own_looks[0]
         return replace(part, look=look, elements=elements)
 
     return Sentence(*map(color, sentence.parts))

@@ -273,9 +273,14 @@ class Outline:
     def update(self) -> None:
         """Follow the timeline to its current branch and step."""
         timeline = self.history.timeline
-        step = timeline.step
         if (timeline.branch, timeline.played_to) != (self._branch, self._length):
             self._follow_branch()
+        self._move_window(timeline.step)
+        self._add_parts(timeline.step)
+
+    def _move_window(self, step: int) -> None:
+        """Start again if a step is outside the known parts, or drop those far before it."""
+        timeline = self.history.timeline
         first = self.opening if step >= self.opening else 0
         origin = self._origin
         if (
@@ -289,6 +294,10 @@ class Outline:
         elif len(self.parts) > WINDOW and self.parts[WINDOW // 2].last < step:
             self.parts = self.parts[WINDOW // 2 :]
             self._origin = self.parts[0].span.before
+
+    def _add_parts(self, step: int) -> None:
+        """Divide the recorded run into parts, up to one window past a step."""
+        timeline = self.history.timeline
         while (world := self.end).step < min(timeline.played_to, step + WINDOW):
             memory = self.parts[-1].memory_after if self.parts else Memory()
             part = self._build_part(world, timeline.played_to, memory)
@@ -336,9 +345,15 @@ class Outline:
         if not known:
             self._client_names = {}
         self._client_names |= {
-            one.request_id: one.client for one in added if isinstance(one, Submit) and one.client
+            decision.request_id: decision.client
+            for decision in added
+            if isinstance(decision, Submit) and decision.client
         }
-        scripted = [one.request_id for one in self.storyboard.decisions if isinstance(one, Submit)]
+        scripted = [
+            decision.request_id
+            for decision in self.storyboard.decisions
+            if isinstance(decision, Submit)
+        ]
         last_named = max(self.history.storyboard.client_names, default=0)
         self._background_until = min(last_named, max(scripted, default=0))
         if self._typed_lines or TypeLine in map(type, added):
@@ -388,7 +403,7 @@ class Outline:
         is_scene = origin.scene is not None
         if named or is_scene or V3 not in (origin.api, self.end.setup.api):
             return named or default_picture(self.end, is_scene=is_scene)
-        latest = self.end.clients.latest(20)
+        latest = self.end.clients.latest(MAX_TYPED_REQUESTS)
         typed = [record for record in latest if self._typed_line_at(record.asked_in)]
         return picture_of_new_cluster(self.end, typed)
 
@@ -443,20 +458,27 @@ class Outline:
         for (caption, line), parts in groupby(self.parts, caption_and_line):
             if caption:
                 yield list(parts), caption
-                continue
-            groups: list[list[BeatPart]] = [[]]
-            for part in parts:
-                groups[-1].append(part)
-                if self.ends_beat(picture, part.span):
-                    groups.append([])
-            # The rest of a commit, such as the followers learning of it, needs no beat of its own.
-            if len(groups) > 1:
-                groups[-2:] = [groups[-2] + groups[-1]]
-            # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
-            is_wait = not any(step.cause for part in groups[-1] for step in part.span.steps)
-            if line and is_wait and len(groups) > 1 and picture != RAFT:
-                groups[-2:] = [groups[-2] + groups[-1]]
-            yield from ((group, None) for group in groups if group)
+            else:
+                for group in self._split_at_news(picture, parts, is_typed=bool(line)):
+                    yield group, None
+
+    def _split_at_news(
+        self, picture: str, parts: Iterator[BeatPart], *, is_typed: bool
+    ) -> list[list[BeatPart]]:
+        """Divide consecutive parts that have no written caption into beats."""
+        groups: list[list[BeatPart]] = [[]]
+        for part in parts:
+            groups[-1].append(part)
+            if self.ends_beat(picture, part.span):
+                groups.append([])
+        # The rest of a commit, such as the followers learning of it, needs no beat of its own.
+        if len(groups) > 1:
+            groups[-2:] = [groups[-2] + groups[-1]]
+        # A `sleep` ends on its last news, such as an expiry, and not on the wait after it.
+        is_wait = not any(step.cause for part in groups[-1] for step in part.span.steps)
+        if is_typed and is_wait and len(groups) > 1 and picture != RAFT:
+            groups[-2:] = [groups[-2] + groups[-1]]
+        return [group for group in groups if group]
 
     def _build_lazy_beat(
         self,
@@ -485,7 +507,9 @@ class Outline:
             member=self._member,
             decision_at=self.history.timeline.decision,
             background_until=self._background_until,
-            typed_requests=frozenset(one.request_id for one in recent if one.asked_in in line),
+            typed_requests=frozenset(
+                record.request_id for record in recent if record.asked_in in line
+            ),
             typed_since=line.start,
             furthest=memory_after.furthest,
             furthest_before=memory.furthest,

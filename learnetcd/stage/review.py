@@ -100,7 +100,7 @@ def review_commands(history: History, incident: Incident) -> list[ReviewedComman
     review: list[ReviewedCommand] = []
     credited = set[Goal]()
     for line in _observe_lines(history, incident):
-        helps = tuple(one for one in line.helps if one not in credited)
+        helps = tuple(finding for finding in line.helps if finding not in credited)
         credited.update(helps)
         command = replace(line, helps=helps)
         # No time passes while the shell waits for the rest of a command, or for its input.
@@ -121,11 +121,11 @@ def find_lasting(
     for decision in decisions:
         world.decide(decision)
         if world.now >= sampled_ms + SAMPLE_MS:
-            sample = {one for one in conditions if holds(one, world)}
+            sample = {goal for goal in conditions if holds(goal, world)}
             lasting |= previous & sample
             previous = sample
             sampled_ms = world.now
-    return tuple(one for one in conditions if one in lasting or holds(one, world))
+    return tuple(goal for goal in conditions if goal in lasting or holds(goal, world))
 
 
 def _observe_lines(history: History, incident: Incident) -> Iterator[ReviewedCommand]:
@@ -149,13 +149,13 @@ def _observe(
 ) -> ReviewedCommand:
     world = timeline.world_at(step)
     at_ms = world.now
-    possible_harms = [one for one in incident.harms if not holds(one, world)]
-    possible_helps = [one for one in incident.helps if not holds(one, world)]
+    possible_harms = [goal for goal in incident.harms if not holds(goal, world)]
+    possible_helps = [goal for goal in incident.helps if not holds(goal, world)]
     decisions = timeline.decisions_between(step, last_step)
     harms = find_lasting(world, decisions, possible_harms)
-    changes = [one for one in decisions if _is_change(one)]
+    changes = [decision for decision in decisions if _is_change(decision)]
     if world.node:  # what the kubelet does is the late effect of an edit
-        changes = [one for one in changes if not isinstance(one, BY_KUBELET)]
+        changes = [change for change in changes if not isinstance(change, BY_KUBELET)]
     return ReviewedCommand(
         step=step,
         last_step=last_step,
@@ -163,9 +163,9 @@ def _observe(
         duration_ms=world.now - at_ms,
         typed=line,
         is_change=bool(changes),
-        is_operation=any(_is_operation(one) for one in changes),
+        is_operation=any(_is_operation(change) for change in changes),
         harms=harms,
-        helps=tuple(one for one in possible_helps if holds(one, world)),
+        helps=tuple(goal for goal in possible_helps if holds(goal, world)),
     )
 
 

@@ -50,6 +50,9 @@ from learnetcd.stage.spans import next_decisions, recorded_span
 MAX_PARTS = 30
 """How many of Raft's beats one press of Next can play in another picture."""
 
+RECENT_STEPS = 20
+"""How far back the caption of attached servers looks for an event."""
+
 
 class Stage:
     """A session, seen as beats."""
@@ -265,15 +268,17 @@ class Stage:
         ):  # background steps get no beats
             self._outline = Outline(history, background.last, hides_watchers=True)
         if self._outline is None or self._outline.history is not history:
-            if history.origin.commands and not history.is_incident:
-                opening = start_history(history.timeline.setup, history.origin).timeline.length
-            elif session.is_live:
-                opening = history.timeline.step
-            else:
-                opening = min(self._opening or history.setup_steps, history.timeline.length)
-            self._outline = Outline(history, opening)
+            self._outline = Outline(history, self._find_opening(session))
         self._outline.update()
         return self._outline
+
+    def _find_opening(self, session: Session) -> int:
+        history = session.history
+        if history.origin.commands and not history.is_incident:
+            return start_history(history.timeline.setup, history.origin).timeline.length
+        if session.is_live:
+            return history.timeline.step
+        return min(self._opening or history.setup_steps, history.timeline.length)
 
 
 def _queued_clients(requests: list[ClientView], frame: Frame) -> list[Client]:
@@ -338,10 +343,10 @@ def _view_of_servers(session: ReadableSession) -> StageView:
     view = session.view()
     frame = frame_from_view(view)
     beat_text = opening_text(frame)
-    narration = session.narration(max(1, view.step - 20), view.step)
+    narration = session.narration(max(1, view.step - RECENT_STEPS), view.step)
     if events := [event for event in narration if event.landmark]:
         event = events[-1]
-        text = events[-1].text
+        text = event.text
         for member in frame.members:
             text = text.replace(member_name(member.id), member.name)
         beat_text = BeatText("event", shorten(text), "", text, event.citation, (event.member,))

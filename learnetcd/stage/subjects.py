@@ -98,7 +98,7 @@ def jargon_in(caption: str) -> set[str]:
 
 
 def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Beat:
-    """Link a beat's caption to its picture, and leave out what the text has not earned.
+    """Link a beat's caption to its picture, and leave out details that no caption mentions.
 
     `listed` has the names in the author's `*` line, and `jargon` is that of all captions so far.
     """
@@ -123,20 +123,22 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
             subjects = [subject for subject in subjects if subject not in counting]
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [_link_id(message.sender, message.receiver) for message in lost]
-    drawn = {*element_looks(after), *(f"message-{one.message.id}" for one in beat.flights)}
+    drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
     return replace(
         beat,
         caption=colored(caption, looks),
         subjects=tuple(subject for subject in dict.fromkeys(subjects) if subject in drawn),
-        before=_earned(beat.before, subjects, jargon),
-        ready=_earned(beat.ready, subjects, jargon),
-        after=replace(_earned(after, subjects, jargon), lost=lost, arrived=arrived),
+        before=_declutter(beat.before, subjects, jargon),
+        ready=_declutter(beat.ready, subjects, jargon),
+        after=replace(_declutter(after, subjects, jargon), lost=lost, arrived=arrived),
     )
 
 
 def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
     """The last message that each member has received from each other one, with a label."""
-    deposed = {one.id: f"term {one.term}" for one in members if one.was_leader and one.up}
+    deposed = {
+        member.id: f"term {member.term}" for member in members if member.was_leader and member.up
+    }
     last = {}
     for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
         link = message.sender, message.receiver
@@ -168,7 +170,7 @@ def _with_changes(member: Member, before: Frame) -> Member:
     return replace(member, log=tuple(tiles), was_term=was_term, was_leader=was_leader)
 
 
-def _earned(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
+def _declutter(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
     """The frame without the terms and finished commits that nothing refers to."""
     meters = [m for m in frame.meters if not m.reached or m.kind != "commit" or m.id in subjects]
     if len(meters) > 2:  # a view may have room for only two

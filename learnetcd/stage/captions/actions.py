@@ -5,15 +5,8 @@ from __future__ import annotations
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import (
-    Caption,
-    messages_noun,
-    say,
-)
-from learnetcd.stage.frames import (
-    frame_from_world,
-    message_from_packet,
-)
+from learnetcd.stage.captions.phrases import Caption, messages_noun, say
+from learnetcd.stage.frames import frame_from_world, message_from_packet
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.sentence import Actor, compose
 from learnetcd.stage.spans import Span

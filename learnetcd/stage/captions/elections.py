@@ -2,23 +2,11 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import (
-    TraceEvent,
-    elections,
-    membership,
-)
+from learnetcd.core.tracing import TraceEvent, elections, membership
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import (
-    BOTH_MAJORITIES,
-    Caption,
-    is_joint,
-    messages_noun,
-    say,
-)
-from learnetcd.stage.frames import (
-    frame_from_world,
-)
+from learnetcd.stage.captions.phrases import BOTH_MAJORITIES, Caption, is_joint, messages_noun, say
+from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.sentence import Noun, compose
@@ -169,7 +157,9 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
 def _other_leaders(world: World, leader: int) -> list[int]:
     origin = world.machine(leader).origin  # a restored member forms a cluster of its own
     peers = [
-        one for one in world.alive_ids if one != leader and world.machine(one).origin == origin
+        member
+        for member in world.alive_ids
+        if member != leader and world.machine(member).origin == origin
     ]
     return [peer for peer in peers if world_queries.role_name(world, peer) == "leader"]
 

@@ -12,17 +12,11 @@ from learnetcd.core.raft.messages import (
     RequestVote,
     RequestVoteReply,
 )
-from learnetcd.core.tracing import (
-    elections,
-    member_name,
-)
+from learnetcd.core.tracing import elections, member_name
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import (
-    Caption,
-    say,
-)
+from learnetcd.stage.captions.phrases import Caption, say
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.spans import Span
 from learnetcd.stage.steps import Step, Tracer

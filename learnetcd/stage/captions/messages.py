@@ -3,24 +3,14 @@
 from __future__ import annotations
 
 from learnetcd.core.raft.entry import Entry
-from learnetcd.core.raft.messages import (
-    AppendEntries,
-)
-from learnetcd.core.tracing import (
-    replication,
-)
+from learnetcd.core.raft.messages import AppendEntries
+from learnetcd.core.tracing import replication
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator import decisions
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import (
-    Caption,
-    messages_noun,
-    say,
-)
-from learnetcd.stage.frames import (
-    message_from_packet,
-)
+from learnetcd.stage.captions.phrases import Caption, messages_noun, say
+from learnetcd.stage.frames import message_from_packet
 from learnetcd.stage.labels import clip, entry_text
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.sentence import Noun, compose

@@ -7,9 +7,7 @@ from typing import NamedTuple
 
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
-from learnetcd.stage.frames import (
-    message_id,
-)
+from learnetcd.stage.frames import message_id
 from learnetcd.stage.labels import OBJECT_VERBS, OBJECT_WRITE, clip, entry_text
 from learnetcd.stage.meters import voters_in
 from learnetcd.stage.sentence import Actor, Noun, compose

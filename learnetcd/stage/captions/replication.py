@@ -2,12 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import (
-    TraceEvent,
-    elections,
-    replication,
-    storage,
-)
+from learnetcd.core.tracing import TraceEvent, elections, replication, storage
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.stage.captions.phrases import (

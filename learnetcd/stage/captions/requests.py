@@ -2,27 +2,15 @@
 
 from __future__ import annotations
 
-from learnetcd.core.tracing import (
-    TraceEvent,
-    clients,
-    membership,
-    replication,
-    storage,
-    v3,
-)
+from learnetcd.core.tracing import TraceEvent, clients, membership, replication, storage, v3
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes, is_read
 from learnetcd.session.ground_truth import EntryStatus, GroundTruth
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.world import World
-from learnetcd.stage.captions.phrases import (
-    Caption,
-    say,
-)
-from learnetcd.stage.frames import (
-    client_from_record,
-)
+from learnetcd.stage.captions.phrases import Caption, say
+from learnetcd.stage.frames import client_from_record
 from learnetcd.stage.labels import clip, short_request
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import request_kind
@@ -138,8 +126,8 @@ def _request_template(step: Step, record: ClientRecord, world: World) -> str:
 def _timeout_template(record: ClientRecord, world: World) -> str:
     if is_read(record.request):
         return "The request {request} times out without a result."
-    found = RequestOutcomes(world).find_entry(record)
-    if found and found.status is EntryStatus.COMMITTED:
+    entry = RequestOutcomes(world).find_entry(record)
+    if entry and entry.status is EntryStatus.COMMITTED:
         return "The request {request} times out, although it is committed."
     return "The request {request} times out, so {client} cannot know its outcome."
 

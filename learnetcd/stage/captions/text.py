@@ -12,14 +12,10 @@ from learnetcd.simulator.sentences import event_sentence
 from learnetcd.stage.captions.actions import action_caption, failed_write_caption
 from learnetcd.stage.captions.elections import election_caption
 from learnetcd.stage.captions.messages import idle_caption, loss_caption
-from learnetcd.stage.captions.phrases import (
-    Caption,
-)
+from learnetcd.stage.captions.phrases import Caption
 from learnetcd.stage.captions.replication import overwrite_caption, replication_caption
 from learnetcd.stage.captions.requests import request_caption, response_caption, store_caption
-from learnetcd.stage.frames import (
-    frame_from_world,
-)
+from learnetcd.stage.frames import frame_from_world
 from learnetcd.stage.model import MAX_CAPTION_WORDS, Frame
 from learnetcd.stage.nouns import CaptionSubject
 from learnetcd.stage.reasons import REASONS

@@ -98,7 +98,11 @@ class Judge:
         if not is_solved:
             return Debrief(tuple(findings))
         judged_steps = {finding.command.step for finding in findings}
-        others = [one for one in review if _may_matter(one) and one.step not in judged_steps]
+        others = [
+            command
+            for command in review
+            if _may_matter(command) and command.step not in judged_steps
+        ]
         findings += self._judge_necessity(trials, review, others)
         findings.sort(key=lambda finding: finding.command.step)
         world = self._history.timeline.world
@@ -132,12 +136,12 @@ class Judge:
         omitted: list[ReviewedCommand] = []
         needed: list[ReviewedCommand] = []
         # A detour, such as replacing a healthy member, can be omitted only as a whole.
-        operations = [one for one in others if one.is_operation]
+        operations = [command for command in others if command.is_operation]
         for group in (others, operations):
             if len(group) > 1 and self._try_without(trials, review, group) == "works":
                 omitted += group
                 break
-        remaining = [one for one in others if one not in omitted]
+        remaining = [command for command in others if command not in omitted]
         for command in remaining[:MAX_TRIALS]:
             outcome = self._try_without(trials, review, [*omitted, command])
             if outcome == "works":
@@ -155,14 +159,16 @@ class Judge:
     def _try_without(
         self, trials: Trials, review: Sequence[ReviewedCommand], omitted: Sequence[ReviewedCommand]
     ) -> Literal["works", "costs more", "fails"]:
-        first = min((review.index(one) for one in omitted), default=0)
+        first = min((review.index(command) for command in omitted), default=0)
         timeline = trials.run(review[first:], omitted).timeline
         if not all(holds(goal, timeline.world) for goal in self._goals):
             return "fails"
         step = review[first].step
         world = timeline.world_at(step)
         done = {harm for command in review for harm in command.harms}
-        avoided = [one for one in self._incident.harms if one not in done and not holds(one, world)]
+        avoided = [
+            harm for harm in self._incident.harms if harm not in done and not holds(harm, world)
+        ]
         new_harms = find_lasting(world, timeline.decisions_between(step, timeline.step), avoided)
         if any(harm in goal.never for goal in self._goals for harm in new_harms):
             return "fails"
@@ -172,7 +178,7 @@ class Judge:
         return "works"
 
     def _prices(self, world: World) -> tuple[str, ...]:
-        """What was already so at the alert is not the price of the repair."""
+        """The drawbacks of a repair, without the general ones that existed at the alert."""
         alert = self._history.timeline.world_at(self._history.setup_steps)
         prices = [price for price in PRICES if not holds(price, alert)]
         prices += self._incident.prices

@@ -10,6 +10,7 @@ from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
+from learnetcd.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stage.pictures.database import DATABASE
 from learnetcd.stage.pictures.disk import DISK
 from learnetcd.stage.pictures.history import HISTORY
@@ -35,7 +36,7 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
         return KUBERNETES.name
     if is_scene or world.setup.api == V3:
         return RAFT
-    requests = [record.request for record in world.clients.latest(20)]
+    requests = [record.request for record in world.clients.latest(RECENT_REQUESTS)]
     return STORE.name if any(isinstance(request, V3Request) for request in requests) else RAFT
 
 

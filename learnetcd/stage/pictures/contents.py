@@ -33,6 +33,9 @@ LINE_LENGTH = 22
 MAX_LISTED_KEYS = 30
 """A larger store is only counted."""
 
+MAX_DECODED_BYTES = 80
+"""Only the start of a key or a value can be shown."""
+
 RECENT_REQUESTS = 20
 
 
@@ -82,8 +85,8 @@ def v3_contents(store: object) -> list[str]:
 
 def record_text(record: Record) -> str:
     """One version in a v3 store: `x=1`, `x deleted`."""
-    key = record.kv.key[:80].decode(errors="replace")
-    value = record.kv.value[:80].decode(errors="replace")
+    key = record.kv.key[:MAX_DECODED_BYTES].decode(errors="replace")
+    value = record.kv.value[:MAX_DECODED_BYTES].decode(errors="replace")
     return f"{key} deleted" if record.is_tombstone else _format_key_value(key, value)
 
 
@@ -109,7 +112,9 @@ def format_contents(contents: Sequence[str], length: int) -> str:
 
 def store_line(member: Member) -> Text:
     """A card's line about a member's store."""
-    return Text(f"store: {format_contents(store_contents(member), LINE_LENGTH - 7)}", style="code")
+    prefix = "store: "
+    keys = format_contents(store_contents(member), LINE_LENGTH - len(prefix))
+    return Text(prefix + keys, style="code")
 
 
 def shown_member(situation: BeatContext, default: int = 0) -> int:
@@ -140,7 +145,9 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
     def relevance(record: ClientRecord) -> tuple[bool, bool, bool, int]:
         step = max(record.asked_in, record.answered_in)
         is_typed = record.request_id in situation.typed_requests
-        return is_typed, step > start, step <= start and record.answer is None, step
+        is_new = step > start
+        is_still_waiting = not is_new and record.answer is None
+        return is_typed, is_new, is_still_waiting, step
 
     return max(reversed(records), key=relevance, default=None)
 

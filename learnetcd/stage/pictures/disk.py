@@ -36,6 +36,7 @@ from learnetcd.stage.pictures.wal import WalContents, has_torn_record, read_wal
 
 MIN_COLUMNS = 4
 MAX_COLUMNS = 7
+CHARACTERS_PER_COLUMN = 7
 
 FREQUENT_SNAPSHOTS = 20
 """With at most this many entries between snapshots, their row is there from the start."""
@@ -202,6 +203,15 @@ class DiskDrawing:
                 note = Text("the fsync was a lie", "bad")
             if index >= self.first:
                 self.parts.append(tile)
+        note = self._draw_lost_entries() or note
+        self._disk_row("WAL", note)
+        if wal.synced_index >= self.first:
+            column = wal.synced_index - self.first
+            self.parts.append(Marker("fsync", "WAL", column, "divider", "synced"))
+
+    def _draw_lost_entries(self) -> Text | None:
+        """Draw what a crash has removed from the WAL, and return a note that explains it."""
+        note = None
         lost = [self._entry_tile("WAL", entry) for entry in self.lost if entry.index >= self.first]
         lost = [replace(tile, tone="bad", style="dashed") for tile in lost]
         if lost and self.old_wal:
@@ -209,17 +219,14 @@ class DiskDrawing:
                 half = (len(lost[0].text) + 1) // 2
                 lost[0] = replace(lost[0], text=lost[0].text[:half])
                 note = Text("torn", "bad")
-            elif self.old_wal.reported_index > wal.last_index:
+            elif self.old_wal.reported_index > self.wal.last_index:
                 note = Text("lost despite fsync", "bad")
             else:
                 note = Text("never synced", "bad")
         elif self.has_restarted and has_torn_record(self.situation.before, self.id):
             note = Text("tear removed", "active")
         self.parts += lost
-        self._disk_row("WAL", note)
-        if wal.synced_index >= self.first:
-            column = wal.synced_index - self.first
-            self.parts.append(Marker("fsync", "WAL", column, "divider", "synced"))
+        return note
 
     def _draw_snapshot(self) -> None:
         snapshot = self.wal.snapshot
@@ -251,10 +258,10 @@ class DiskDrawing:
             label += " (cut off)"
         notes: tuple[Text, ...] = ()
         if sent := self._snapshot_in_transit(peer.id):
-            kinds = {type(event) for event in member_events(self.situation, sent.receiver)}
-            notes = (next((TRANSFER[k] for k in TRANSFER if k in kinds), ON_ITS_WAY),)
+            status = self._transfer_status(sent.receiver)
+            notes = (status,)
             tile = self._prefix_tile("peer", sent.snapshot.index, "snapshot")
-            self.parts.append(replace(tile, tone=notes[0].tone))
+            self.parts.append(replace(tile, tone=status.tone))
             if sent.sender == self.id:
                 self.parts.append(Arrow("send", "snapshot prefix", tile.id))
         elif index >= self.first:
@@ -262,6 +269,13 @@ class DiskDrawing:
             self.parts.append(Line("peer log", "peer", -1, column, note.tone, is_cursor=True))
         card = contents.build_card(contents.store_line(peer), note)
         self.parts.append(Row("peer", label, card, notes=notes))
+
+    def _transfer_status(self, receiver: int) -> Text:
+        kinds = {type(event) for event in member_events(self.situation, receiver)}
+        for kind, status in TRANSFER.items():
+            if kind in kinds:
+                return status
+        return ON_ITS_WAY
 
     def _leader_note(self, match_index: int) -> Text:
         if match_index > self.wal.synced_index:
@@ -297,11 +311,13 @@ class DiskDrawing:
 
     def _is_lost(self, record: ClientRecord) -> bool:
         """Whether a request's entry was committed, but the current leader lacks it."""
-        worlds = (self.world, *reversed(self.situation.earlier))
-        wals = (read_wal(world, self.id) for world in worlds if self.id in world.member_ids)
-        entries = (entry for wal in wals for entry in wal.entries.values())
-        entry = next((one for one in entries if entry_request_id(one) == record.request_id), None)
-        return entry is not None and self.truth.status(entry, self.id) is EntryStatus.LOST
+        for world in (self.world, *reversed(self.situation.earlier)):
+            if self.id not in world.member_ids:
+                continue
+            for entry in read_wal(world, self.id).entries.values():
+                if entry_request_id(entry) == record.request_id:
+                    return self.truth.status(entry, self.id) is EntryStatus.LOST
+        return False
 
     # -- tiles ----------------------------------------------------------------------------------
 
@@ -320,7 +336,8 @@ class DiskDrawing:
 
     def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
         """A tile that represents all entries up to an index, with as many words as fit."""
-        text = format_contents(words, max(contents.TILE_LENGTH, 7 * (index - self.first + 1)))
+        width = CHARACTERS_PER_COLUMN * (index - self.first + 1)
+        text = format_contents(words, max(contents.TILE_LENGTH, width))
         return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
 
 
@@ -337,7 +354,8 @@ def _peer_of(world: World, member: int) -> Member | None:
     followers = role.progress if isinstance(role, Leader) else {}
     if leader != member:
         return world.member(leader) if member in followers else None
-    others = (world.member(id_) for id_ in world.alive_ids[::-1] if id_ in {*followers} - {member})
+    running = [id_ for id_ in reversed(world.alive_ids) if id_ in followers]
+    others = (world.member(id_) for id_ in running if id_ != member)
     return min(others, key=lambda other: other.raft.log.last_index, default=None)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from learnetcd.core.tracing import member_name, replication, storage
 from learnetcd.stage.pictures import contents
 from learnetcd.stage.pictures.picture import BeatContext
-from learnetcd.stage.pictures.wal import has_torn_record, read_wal
+from learnetcd.stage.pictures.wal import WalContents, has_torn_record, read_wal
 from learnetcd.stage.sentence import Look, Noun, compose
 
 WAL = Noun("WAL", "plain", ("WAL",))
@@ -25,17 +25,29 @@ def describe(situation: BeatContext) -> str:
         return ""
     old = read_wal(before, member)
     new = read_wal(world, member)
-    if not world.alive(member):
-        if not before.alive(member):
-            return ""
-        if has_torn_record(world, member):
-            template = "{member} loses power, which leaves a torn record in its {wal}."
-            return compose(template, member=name, wal=WAL)
-        if new.last_index < old.last_index:
-            lost = _entries(new.last_index + 1, old.last_index, "fault")
-            template = "{member} crashes. It loses its memory, and {lost} from its WAL."
-            return compose(template, member=name, lost=lost)
-        return f"{name} crashes. It loses its memory, but its disk keeps every entry."
+    if world.alive(member):
+        return _describe_progress(situation, member, old, new)
+    if before.alive(member):
+        return _describe_crash(situation, member, old, new)
+    return ""
+
+
+def _describe_crash(situation: BeatContext, member: int, old: WalContents, new: WalContents) -> str:
+    name = member_name(member)
+    if has_torn_record(situation.world, member):
+        template = "{member} loses power, which leaves a torn record in its {wal}."
+        return compose(template, member=name, wal=WAL)
+    if new.last_index < old.last_index:
+        lost = _entries(new.last_index + 1, old.last_index, "fault")
+        template = "{member} crashes. It loses its memory, and {lost} from its WAL."
+        return compose(template, member=name, lost=lost)
+    return f"{name} crashes. It loses its memory, but its disk keeps every entry."
+
+
+def _describe_progress(
+    situation: BeatContext, member: int, old: WalContents, new: WalContents
+) -> str:
+    name = member_name(member)
     events = contents.member_events(situation, member)
     kinds = {type(event) for event in events}
     if storage.MemberStarted in kinds:

@@ -30,17 +30,33 @@ def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
 
 def with_context(board: Board, ids: Iterable[str]) -> tuple[str, ...]:
     """These parts, their arrows' ends, their rows, the rows' evidence, and what joins them."""
-    found = set(ids)
-    on_rows = [p for p in board.parts if isinstance(p, Tile | Line | Marker)]
-    found |= {end for a in board.arrows if a.id in found for end in (a.source, a.target)}
-    found |= {part.row for part in on_rows if part.id in found}
-    found |= {part for row in board.rows if row.id in found for part in row.evidence}
-    found |= {line.id for line in board.lines if line.is_cursor and line.row in found}
-    found |= {arrow.id for arrow in board.arrows if {arrow.source, arrow.target} <= found}
-    spots = {(t.row, at) for t in board.tiles if t.id in found for at in range(t.first, t.last + 1)}
-    found |= {m.id for m in board.markers if m.style != "divider" and (m.row, m.column) in spots}
-    found |= {part.row for part in on_rows if part.id in found}
-    return tuple(part.id for part in board.parts if part.id in found)
+    subjects = set(ids)
+    for arrow in [arrow for arrow in board.arrows if arrow.id in subjects]:
+        subjects |= {arrow.source, arrow.target}
+    subjects |= _rows_of(board, subjects)
+    for row in [row for row in board.rows if row.id in subjects]:
+        subjects.update(row.evidence)
+    subjects |= {line.id for line in board.lines if line.is_cursor and line.row in subjects}
+    subjects |= {arrow.id for arrow in board.arrows if {arrow.source, arrow.target} <= subjects}
+    subjects |= _markers_on_tiles(board, subjects)
+    subjects |= _rows_of(board, subjects)
+    return tuple(part.id for part in board.parts if part.id in subjects)
+
+
+def _rows_of(board: Board, ids: set[str]) -> set[str]:
+    """The rows that hold any of these parts."""
+    on_rows = [part for part in board.parts if isinstance(part, Tile | Line | Marker)]
+    return {part.row for part in on_rows if part.id in ids}
+
+
+def _markers_on_tiles(board: Board, ids: set[str]) -> set[str]:
+    """The dots and crosses that lie on any of these tiles."""
+    cells: set[tuple[str, int]] = set()
+    for tile in board.tiles:
+        if tile.id in ids:
+            cells |= {(tile.row, column) for column in range(tile.first, tile.last + 1)}
+    markers = [marker for marker in board.markers if marker.style != "divider"]
+    return {marker.id for marker in markers if (marker.row, marker.column) in cells}
 
 
 def _facts(part: Part, board: Board) -> set[Hashable]:
@@ -61,7 +77,9 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
 
 def _with_refill(row: Row, before: Board) -> Row:
     """Leave a trace of the old countdown, if the row's has gone up."""
-    old = next((one.card.ring for one in before.rows if one.id == row.id and one.card), None)
+    old = next(
+        (other.card.ring for other in before.rows if other.id == row.id and other.card), None
+    )
     if old and row.card and (ring := row.card.ring) and old.fraction < ring.fraction:
         return replace(row, card=replace(row.card, ring=replace(ring, was=old.fraction)))
     return row

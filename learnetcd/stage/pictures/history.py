@@ -28,6 +28,7 @@ from learnetcd.stage.sentence import Actor, Noun, compose
 MAX_COLUMNS = 7
 MAX_CLIENTS = 4
 MAX_KEYS = 2
+MAX_NOTES = 3
 BY_START = attrgetter("start")
 
 
@@ -68,17 +69,22 @@ class Chart:
         shown = {point for own in self.changes.values() for point in own}
         points = [point for point in self.points if point in shown or point.call in self.calls]
         self.columns = Columns(self.calls, points)
-        self.lanes: dict[str, list[Call]] = {}
+        self.lanes = self._assign_lanes()
+        fits = self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
+        return fits or len(self.calls) <= 1
+
+    def _assign_lanes(self) -> dict[str, list[Call]]:
+        """Put each call on its client's first free row: `Ann`, `Ann 2`, and so on."""
+        lanes: dict[str, list[Call]] = {}
         for call in sorted(self.calls, key=BY_START):
             name = self.names.get(call.id)
             for number in count_from(1):
                 label = name if name and number == 1 else f"{name or 'Client'} {number}"
-                lane = self.lanes.setdefault(label, [])
+                lane = lanes.setdefault(label, [])
                 if not lane or self._can_share_row(lane[-1], call, is_named=bool(name)):
                     lane.append(call)
                     break
-        fits = self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
-        return fits or len(self.calls) <= 1
+        return lanes
 
     def _can_share_row(self, earlier: Call, call: Call, *, is_named: bool) -> bool:
         """Whether a call can follow another on one row. An open write needs the rest of its row."""
@@ -116,7 +122,8 @@ def draw(situation: BeatContext) -> Board:
     world = situation.world
     parts: list[Part] = []
     for key in sorted(chart.changes):
-        parts.append(Row(f"key {key}", fit(key[1]), is_code=True))
+        _, key_name = key
+        parts.append(Row(f"key {key}", fit(key_name), is_code=True))
         parts += _value_tiles(chart, key)
     names = list(dict.fromkeys([*chart.names.values(), *chart.lanes]))
     if len(names) > MAX_CLIENTS:
@@ -128,9 +135,9 @@ def draw(situation: BeatContext) -> Board:
         for call in lane:
             parts.append(_call_bar(chart, row, call))
             parts += _marks(chart, row, call)
-    faults = {m: wording.describe_member_fault(world, m) for m in world.member_ids}
+    faults = {id_: wording.describe_member_fault(world, id_) for id_ in world.member_ids}
     if notes := tuple(Text(f"S{member}: {fault}") for member, fault in faults.items() if fault):
-        parts.append(Row("cluster", "cluster", notes=notes[:3]))
+        parts.append(Row("cluster", "cluster", notes=notes[:MAX_NOTES]))
     columns = [""] * chart.columns.now + ["now"]
     if chart.has_hidden_calls:
         columns[0] = f"{len(world.clients) - len(chart.calls)} earlier"
@@ -140,13 +147,14 @@ def draw(situation: BeatContext) -> Board:
 
 
 def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
+    _, key_name = key
     changes = chart.changes[key]
     now = chart.columns.now
     starts = [chart.columns.points[point] for point in changes]
     for number, (point, end) in enumerate(zip(changes, [*starts[1:], now + 1], strict=True)):
         copy = sum(other.call is point.call for other in changes[:number])
         place = f"value {point.call.id} {copy}", f"key {key}", starts[number], end - 1
-        text = wording.state_text(key[1], point.value)
+        text = wording.state_text(key_name, point.value)
         tone: Tone = "good" if end > now else "muted"
         yield Tile(*place, text, tone)
 
@@ -163,7 +171,8 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
     evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
     if latest.is_read and (point := chart.point_of.get(latest)):  # the value that it had to return
         changes = chart.changes.get((latest.is_v3, latest.key), [])
-        evidence += [f"value {c.call.id} 0" for c in changes if c.time <= point.time][-1:]
+        if earlier := [change for change in changes if change.time <= point.time]:
+            evidence.append(f"value {earlier[-1].call.id} 0")
     return Row(row, name, card, notes=notes, evidence=tuple(evidence))
 
 
@@ -174,7 +183,7 @@ def _open_write_notes(chart: Chart, lane: Sequence[Call]) -> tuple[Text, ...]:
         return ()
     outcomes = RequestOutcomes(chart.situation.world)
     entries = [outcomes.find_entry(call.record) for call in writes]
-    if all(found and found.status is EntryStatus.RULED_OUT for found in entries):
+    if all(entry and entry.status is EntryStatus.RULED_OUT for entry in entries):
         return (Text("never commits", "bad"),)
     return (Text("may take effect", "active"),)
 

@@ -41,6 +41,6 @@ def _member(world: World) -> Layer:
         return Layer("stopped", "etcd is not running.")
     prefix = key_of("Deployment")
     keys = world.member(MEMBER).v3.store.keys
-    found = len([*keys.in_range(key_range(prefix, end_of_prefix(prefix)))])
-    problem = "" if found else "etcd has no Deployments."
-    return Layer(count(found, "Deployment"), problem)
+    deployments = len([*keys.in_range(key_range(prefix, end_of_prefix(prefix)))])
+    problem = "" if deployments else "etcd has no Deployments."
+    return Layer(count(deployments, "Deployment"), problem)

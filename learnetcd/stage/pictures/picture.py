@@ -62,17 +62,17 @@ def build_board(axis: str, columns: Iterable[str], parts: Iterable[Part], state:
     A later part replaces one with the same ID. An arrow is left out unless both of its ends exist.
     """
     by_id = {part.id: part for part in parts}
-    found = by_id.values()
-    labels = tuple(columns)
+    unique = by_id.values()
+    arrows = [part for part in unique if isinstance(part, Arrow)]
     board = Board(
-        axis,
-        labels,
-        tuple(part for part in found if isinstance(part, Row)),
-        tuple(part for part in found if isinstance(part, Tile)),
-        tuple(part for part in found if isinstance(part, Line)),
-        tuple(part for part in found if isinstance(part, ColumnBand)),
-        tuple(part for part in found if isinstance(part, Marker)),
-        tuple(a for a in found if isinstance(a, Arrow) and {a.source, a.target} <= by_id.keys()),
+        axis=axis,
+        columns=tuple(columns),
+        rows=tuple(part for part in unique if isinstance(part, Row)),
+        tiles=tuple(part for part in unique if isinstance(part, Tile)),
+        lines=tuple(part for part in unique if isinstance(part, Line)),
+        bands=tuple(part for part in unique if isinstance(part, ColumnBand)),
+        markers=tuple(part for part in unique if isinstance(part, Marker)),
+        arrows=tuple(arrow for arrow in arrows if arrow.source in by_id and arrow.target in by_id),
     )
     return replace(board, description=f"{state} {describe_rows(board)}".lstrip())
 

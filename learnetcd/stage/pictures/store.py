@@ -12,6 +12,7 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import reaches_a_quorum
 from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text
+from learnetcd.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
 from learnetcd.stage.pictures.keys.clients import Client, Run, build_store_situation
@@ -91,7 +92,7 @@ def describe(situation: BeatContext) -> str:
 def progress(world: World, member: int) -> Hashable:
     """Summarize what clients have sent and received, and what has expired."""
     members = [world.member(alive) for alive in world.alive_ids]
-    records = world.clients.latest(20)
+    records = world.clients.latest(RECENT_REQUESTS)
     # A client's write is news when its response arrives, but an expiry has no response.
     is_idle = not any(record.answer is None for record in records)
     stores = [(m.v3.store.revision, m.store.etcd_index) for m in members] if is_idle else []

@@ -38,7 +38,7 @@ def measure(world: World, id_: int) -> dict[str, tuple[str, bool]]:
     keys = member.v3.store.keys
     size, in_use = database_sizes(member)
     limit = FULL * config.quota_bytes or float("inf")
-    deleted = sum(one.is_tombstone and not keys.get(one.kv.key) for one in keys.changes(0))
+    deleted = sum(record.is_tombstone and not keys.get(record.kv.key) for record in keys.changes(0))
     has_alarm = bool(member.v3.store.alarms)
     alarm = "NOSPACE" if has_alarm else "none"
     return {

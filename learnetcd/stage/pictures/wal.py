@@ -40,18 +40,23 @@ def read_wal(world: World, member: int) -> WalContents:
     true_disk = machine.disk_after_crash
     stored = _stored_state(true_disk)
     entries: dict[int, Entry] = {}
-    unsynced: list[tuple[int, int]] = []
+    unsynced: list[tuple[int, int]] = []  # (record number, log index)
     recent = disk.last_records(RECENT_RECORDS)
+
+    # Recovery skips the entries that the snapshot replaces, so those come from the records.
     for number, record in recent:
         if isinstance(record, Entry) and number <= true_disk.synced:
             entries[record.index] = record
     entries = {index: entry for index, entry in entries.items() if index <= stored.snapshot.index}
     entries |= {entry.index: entry for entry in stored.entries[-RECENT_RECORDS:]}
+
+    # An unsynced entry overwrites the one at its index, and all later ones.
     for number, record in recent:
         if isinstance(record, Entry) and number > true_disk.synced:
             entries = {index: entry for index, entry in entries.items() if index < record.index}
             entries[record.index] = record
             unsynced.append((number, record.index))
+
     last_stored = stored.snapshot.index + len(stored.entries)
     synced = min([last_stored, *(index - 1 for _, index in unsynced)])
     reported = max([synced, *(index for number, index in unsynced if number <= disk.synced)])

@@ -128,7 +128,7 @@ def _effective_entries(world: World) -> Sequence[Entry]:
     truth = GroundTruth(world)
     if truth.is_intact:
         return truth.latest_committed(RECENT)
-    member = max(running_members(world), key=lambda one: one.applied_index, default=None)
+    member = max(running_members(world), key=lambda other: other.applied_index, default=None)
     if member is None:
         return ()
     first = max(member.raft.log.first_index, member.applied_index - RECENT + 1)

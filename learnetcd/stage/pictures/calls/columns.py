@@ -22,18 +22,18 @@ class Columns:
         events = [(call.start, REQUEST, number) for number, call in enumerate(calls)]
         events += [(point.time, POINT, number) for number, point in enumerate(points)]
         events += [(call.end, RESPONSE, n) for n, call in enumerate(calls) if not call.is_pending]
-        found: dict[tuple[int, int], int] = {}
+        column_of: dict[tuple[int, int], int] = {}
         column = -1
         previous = RESPONSE + 1
         for _, kind, number in sorted(events):
             if kind < previous or kind == previous == POINT:
                 column += 1
-            found[kind, number] = column
+            column_of[kind, number] = column
             previous = kind
         self.now = column + 1
         self.bars = {
-            call: (found[REQUEST, number], found.get((RESPONSE, number), self.now))
+            call: (column_of[REQUEST, number], column_of.get((RESPONSE, number), self.now))
             for number, call in enumerate(calls)
         }
         """The first and last column of each call."""
-        self.points = {point: found[POINT, number] for number, point in enumerate(points)}
+        self.points = {point: column_of[POINT, number] for number, point in enumerate(points)}

@@ -60,12 +60,10 @@ def linearization_points(calls: Sequence[Call], *, is_complete: bool) -> list[Po
     for call in calls:
         if call.request:
             by_key.setdefault((call.is_v3, call.key), []).append(call)
-    points = [
-        point
-        for own in by_key.values()
-        if not any(may_change_key(other, own[0]) for other in calls)
-        for point in _linearize_calls(own, is_complete=is_complete)
-    ]
+    points: list[Point] = []
+    for key_calls in by_key.values():
+        if not any(may_change_key(other, key_calls[0]) for other in calls):
+            points += _linearize_calls(key_calls, is_complete=is_complete)
     return sorted(points, key=lambda point: point.time)
 
 

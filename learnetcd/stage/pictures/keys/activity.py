@@ -18,6 +18,7 @@ from learnetcd.stage.pictures.keys.versions import Version, latest_version, revi
 from learnetcd.text import shorten, text_to_bytes
 
 MAX_ARROWS = 3
+MAX_NOTES = 3
 
 
 class ClientActivityDrawing:
@@ -39,7 +40,8 @@ class ClientActivityDrawing:
         card = build_client_card(run, client)
         if card.tone == "bad":
             self._point_at_truth()
-        notes = tuple(replace(n, text=shorten(n.text, NOTE_WIDTH)) for n in self._notes[-3:])
+        latest = self._notes[-MAX_NOTES:]
+        notes = tuple(replace(note, text=shorten(note.text, NOTE_WIDTH)) for note in latest)
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
 
@@ -54,10 +56,12 @@ class ClientActivityDrawing:
         self, versions: Iterable[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
     ) -> None:
         """Draw arrows between the client and some tiles: one for each revision, and one label."""
-        found = {
-            v.revision: id_ for v in versions for id_ in (v.id, v.event_id) if id_ in self._tiles
-        }
-        tiles = list(found.values())
+        by_revision = {}
+        for version in versions:
+            for tile in (version.id, version.event_id):
+                if tile in self._tiles:
+                    by_revision[version.revision] = tile
+        tiles = list(by_revision.values())
         row = self._client.row_id
         for tile in tiles[-MAX_ARROWS:]:
             source, target = (row, tile) if is_outgoing else (tile, row)
@@ -172,7 +176,9 @@ class ClientActivityDrawing:
                 status = Text(f"S{record.member} is behind")
         if not self._notes and watch is self._client.exchanges[-1]:
             self._notes.append(status)
-        self.parts.append(Line(f"{row} watch", row, -1, axis.column(position), tone, True))
+        self.parts.append(
+            Line(f"{row} watch", row, -1, axis.column(position), tone, is_cursor=True)
+        )
         self._draw_events(watch, position, tone)
 
     def _draw_events(self, watch: Exchange, position: int, tone: Tone) -> None:

@@ -35,6 +35,8 @@ from learnetcd.stage.pictures.keys.versions import (
 )
 
 LOCK_WORDS = (b"lock", b"leader", b"election")
+RECENT_REVISIONS = 10
+"""How far back to search for a change that a client has missed."""
 
 
 def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
@@ -65,7 +67,8 @@ def superseding_revision(store: Versions, version: Version) -> int:
     newer = [other.revision for other in history if other.revision > version.revision]
     if not newer:
         return 0
-    for revision in range(max(version.revision + 1, store.revision - 10), newer[-1]):
+    first = max(version.revision + 1, store.revision - RECENT_REVISIONS)
+    for revision in range(first, newer[-1]):
         if any(change.key == version.key for change in store.changes_at(revision)):
             return revision  # compaction has discarded it
     return newer[-1]
@@ -126,9 +129,11 @@ def find_rolled_back_revision(run: Run, client: Client) -> int:
 
 def first_unreported_revision(store: Versions, watch: Exchange) -> int:
     """The first recent revision that changed a watched key without an event so far, or 0."""
-    first = max(last_seen_revision(watch) + 1, store.revision - 10)
-    changes = changes_since(store, first)
-    return next((c.revision for c in changes if watch.keys and c.key in watch.keys), 0)
+    first = max(last_seen_revision(watch) + 1, store.revision - RECENT_REVISIONS)
+    for change in changes_since(store, first):
+        if watch.keys and change.key in watch.keys:
+            return change.revision
+    return 0
 
 
 def missed_events(store: Versions, client: Client, first: int) -> list[Version]:
@@ -171,30 +176,41 @@ def last_acquired_lock(store: Versions, client: Client) -> Lock | None:
     """The lock that a named client last acquired, unless it has released it."""
     if not client.is_named:
         return None
-    mine: Version | None = None
+    lock: Version | None = None
     was_rejected = False
     for exchange in client.exchanges:
         if acquired := _acquired_lock(exchange):
-            mine = acquired
+            lock = acquired
             was_rejected = False
-        elif mine and _releases_lock(exchange, mine):
-            mine = None
-        elif mine and isinstance(exchange.message, TxnRequest):
-            failed = isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded
-            if failed and any(compare.key == mine.key for compare in exchange.message.compare):
-                was_rejected = True
-    if mine is None:
+        elif lock and _releases_lock(exchange, lock):
+            lock = None
+        elif lock and _fails_comparison(exchange, lock.key):
+            was_rejected = True
+    if lock is None:
         return None
-    now = latest_version(store, mine.key)
-    is_held = now is not None and now.created == mine.revision
-    directory = mine.key.rpartition(b"/")[0]
-    is_etcdctl_lock = mine.key.endswith(b"/%x" % mine.lease)
-    is_queue = is_etcdctl_lock or any(directory.endswith(word) for word in LOCK_WORDS)
-    rivals = store.current(key_range(directory + b"/", directory + b"0")) if is_queue else ()
-    is_waiting = any(rival.created < mine.revision for rival in rivals)
-    heard = knowledge(client.exchanges)[mine.key]
-    knows = was_rejected or heard.value != mine.value or assumed_lease_id(client) != mine.lease
-    return Lock(mine, is_held, is_waiting, knows)
+    current = latest_version(store, lock.key)
+    is_held = current is not None and current.created == lock.revision
+    has_seen_change = knowledge(client.exchanges)[lock.key].value != lock.value
+    knows_of_loss = was_rejected or has_seen_change or assumed_lease_id(client) != lock.lease
+    return Lock(lock, is_held, _is_queued(store, lock), knows_of_loss)
+
+
+def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
+    """Whether an exchange is a failed transaction that compared this key."""
+    match exchange.message, exchange.response:
+        case TxnRequest(compare=compares), TxnResponse(succeeded=False):
+            return any(compare.key == key for compare in compares)
+    return False
+
+
+def _is_queued(store: Versions, lock: Version) -> bool:
+    """Whether a lock's directory is a queue of contenders, and holds an older key."""
+    directory, _, _ = lock.key.rpartition(b"/")
+    is_etcdctl_lock = lock.key.endswith(b"/%x" % lock.lease)
+    if not is_etcdctl_lock and not directory.endswith(LOCK_WORDS):
+        return False
+    rivals = store.current(key_range(directory + b"/", directory + b"0"))
+    return any(rival.created < lock.revision for rival in rivals)
 
 
 def _acquired_lock(exchange: Exchange) -> Version | None:
@@ -206,7 +222,8 @@ def _acquired_lock(exchange: Exchange) -> Version | None:
     elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
         absent = [compare.key for compare in message.compare if tests_absence(compare)]
     for version in exchange.written:
-        if version.key in absent and (version.lease or any(w in version.key for w in LOCK_WORDS)):
+        has_lock_name = any(word in version.key for word in LOCK_WORDS)
+        if version.key in absent and (version.lease or has_lock_name):
             return version
     return None
 

@@ -110,8 +110,8 @@ def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
 
 
 def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
-    found = [version for version in read.seen if version.value is not None]
-    total = getattr(read.response, "count", len(found))
+    existing = [version for version in read.seen if version.value is not None]
+    total = getattr(read.response, "count", len(existing))
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
     elif any(beliefs.superseding_revision(run.store, version) for version in read.seen[:4]):
@@ -120,7 +120,7 @@ def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
         ending = "."
     if not total:
         return compose("There is no key {key}{ending}", key=range_text(read.keys), ending=ending)
-    what = _versions(found) if len(found) == total else count(total, "key")
+    what = _versions(existing) if len(existing) == total else count(total, "key")
     return compose("{who} {who:read} {what}{ending}", who=who, what=what, ending=ending)
 
 

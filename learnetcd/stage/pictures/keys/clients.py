@@ -8,6 +8,7 @@ sends with a key, a click or a typed line belongs to "You".
 from __future__ import annotations
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, WatchRequest
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.build_views.keyspace import client_nodes
@@ -27,8 +28,10 @@ from learnetcd.stage.pictures.keys.versions import (
 from learnetcd.stage.pictures.picture import BeatContext
 
 UNNAMED = "Client"
+MAX_WATCHES = 4
+"""This many open watches are included, however old they are."""
 LEADING_CLIENTS = 2
-"""So many clients have a card from the start. The others get theirs with their first request."""
+"""This many clients have a card from the start. The others get theirs with their first request."""
 
 
 def last_step(record: ClientRecord) -> int:
@@ -97,24 +100,34 @@ def build_store_situation(situation: BeatContext) -> Run | None:
         return None
     requests = situation.world.clients
     records = {record.request_id: record for record in requests.latest(SCAN_LIMIT)}
-    records |= {id_: requests[id_] for id_ in requests.watching[-4:] if id_ not in records}
+    records |= {
+        id_: requests[id_] for id_ in requests.watching[-MAX_WATCHES:] if id_ not in records
+    }
     ordered = sorted(records.values(), key=last_step)
     v3 = [record for record in ordered if isinstance(record.request, V3Request)]
     v2 = [record for record in ordered if isinstance(record.request, KeyRequest | WatchRequest)]
-    # A real member's v2 store also holds the membership, so its index is never 0.
-    is_v2 = member.v3.store.revision == 1 and next(client_nodes(member.store), None) is not None
-    if v2 or v3:
-        is_v2 = not v3 or (bool(v2) and last_step(v2[-1]) > last_step(v3[-1]))
-    if typed := [record for record in (*v2, *v3) if record.request_id in situation.typed_requests]:
-        is_v2 = not isinstance(max(typed, key=last_step).request, V3Request)
     store: Versions
-    if is_v2:
+    if _shows_v2(situation, member, v2, v3):
         store = V2Versions(member)
         exchanges = tuple(map(exchange_from_record, v2))
     else:
         store = v3_versions(situation, member)
         exchanges = tuple(map(exchange_from_record, v3))
     return Run(situation, store, exchanges, _clients(situation, exchanges))
+
+
+def _shows_v2(
+    situation: BeatContext, member: Member, v2: list[ClientRecord], v3: list[ClientRecord]
+) -> bool:
+    """Choose the API of the typed line, or of the latest request, or else the store with keys."""
+    if typed := [record for record in (*v2, *v3) if record.request_id in situation.typed_requests]:
+        return not isinstance(max(typed, key=last_step).request, V3Request)
+    if v2 and v3:
+        return last_step(v2[-1]) > last_step(v3[-1])
+    if v2 or v3:
+        return bool(v2)
+    # A real member's v2 store also holds the membership, so its index is never 0.
+    return member.v3.store.revision == 1 and next(client_nodes(member.store), None) is not None
 
 
 def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:

@@ -68,7 +68,8 @@ class Axis(NamedTuple):
 def recent_axis(run: Run, first_write: int) -> Axis:
     """As many revisions as fit. The empty store has a column only while something is in it."""
     now = run.store.revision
-    cursors = [c.watch.revision for c in run.clients if c.watch and c.watch.revision]
+    watches = [client.watch for client in run.clients if client.watch]
+    cursors = [watch.revision for watch in watches if watch.revision]
     oldest = min(first_write, now, *cursors)
     if now - oldest < MAX_COLUMNS:
         return Axis(oldest, now)
@@ -78,7 +79,8 @@ def recent_axis(run: Run, first_write: int) -> Axis:
 def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
     """The keys that get a row, and how many do not: first those just read, then those changed."""
     store = run.store
-    read = [v for last in run.exchanges[-1:] for v in last.seen if latest_version(store, v.key)]
+    seen = run.exchanges[-1].seen if run.exchanges else ()
+    read = [version for version in seen if latest_version(store, version.key)]
     candidates = (*read[:2], *reversed(changes), *store.current(KeyRange(b"", None)))
     keys = list(dict.fromkeys(version.key for version in candidates))
     if len(keys) <= room:
@@ -163,9 +165,9 @@ def _draw_restore(run: Run, axis: Axis) -> tuple[Axis, list[Part]]:
     tiles = []
     for revision in range(axis.first, end + 1):
         if (lost := old.changes_at(revision)) and lost != run.store.changes_at(revision):
-            at = revision - axis.first + axis.first_column
+            column = revision - axis.first + axis.first_column
             text = str(lost[0])
-            tiles.append(Tile(f"lost {revision}", RESTORE, at, at, text, "bad", "dashed"))
+            tiles.append(Tile(f"lost {revision}", RESTORE, column, column, text, "bad", "dashed"))
     notes = (Text("lost in the restore", "bad"),)
     evidence = tuple(tile.id for tile in tiles)
     return axis, [Row(RESTORE, "before", notes=notes, evidence=evidence), *tiles]
@@ -202,7 +204,7 @@ def _draw_values(run: Run, axis: Axis, room: int) -> Iterator[Part]:
 def _draw_events(run: Run, axis: Axis) -> Iterator[Part]:
     yield Row("events", "events")
     for event in changes_since(run.store, axis.first):
-        at = axis.column(event.revision)
+        column = axis.column(event.revision)
         text = str(replace(event, key=event.key.split(b"/")[-1]))
-        yield Tile(event.event_id, "events", at, at, fit(text), "plain")
+        yield Tile(event.event_id, "events", column, column, fit(text), "plain")
     yield from draw_discarded(run, axis, "events dropped")

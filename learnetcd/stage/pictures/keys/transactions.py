@@ -21,6 +21,8 @@ from learnetcd.text import shorten
 
 NOTE_WIDTH = 44
 MAX_COMPARES = 3
+MAX_OPERATIONS = 4
+RECENT_REVISIONS = 1_000
 FIELDS = {"mod_revision": "'s revision", "create_revision": "'s create revision", "value": ""}
 RELATIONS = {CompareResult.GREATER: ">", CompareResult.LESS: "<", CompareResult.NOT_EQUAL: "is not"}
 
@@ -49,11 +51,18 @@ def failed_on(run: Run, exchange: Exchange) -> list[Version]:
     """The versions that the comparisons of a failed transaction found."""
     match exchange.message, exchange.response:
         case TxnRequest(compare=compares), TxnResponse(succeeded=False):
-            at = _compared_revision(exchange)
-            histories = (run.store.history(compare.key) for compare in compares[:MAX_COMPARES])
-            found = (next((v for v in history if v.revision <= at), None) for history in histories)
-            return [version for version in found if version]
+            revision = _compared_revision(exchange)
+            keys = [compare.key for compare in compares[:MAX_COMPARES]]
+            versions = (_version_at(run, key, revision) for key in keys)
+            return [version for version in versions if version]
     return []
+
+
+def _version_at(run: Run, key: bytes, revision: int) -> Version | None:
+    for version in run.store.history(key):
+        if version.revision <= revision:
+            return version
+    return None
 
 
 def _with_verdict(condition: str, verdict: str) -> str:
@@ -61,7 +70,7 @@ def _with_verdict(condition: str, verdict: str) -> str:
 
 
 def _branch_note(keyword: str, branch: Sequence[RequestOp], *, is_skipped: bool) -> Text:
-    requests = ", ".join(request_text(op.request) for op in branch[:4]) or "nothing"
+    requests = ", ".join(request_text(op.request) for op in branch[:MAX_OPERATIONS]) or "nothing"
     if is_skipped:
         return Text(f"{keyword} {requests}", "muted", "struck")
     return Text(f"{keyword} {requests}", "active", "code")
@@ -87,7 +96,8 @@ def _finding(run: Run, exchange: Exchange, txn: TxnRequest) -> str:
     compare = txn.compare[0]
     keys = run.store.member.v3.store.keys
     revision = _compared_revision(exchange)
-    is_known = max(keys.compact_revision, keys.revision - 1000) <= revision <= keys.revision
+    oldest = max(keys.compact_revision, keys.revision - RECENT_REVISIONS)
+    is_known = oldest <= revision <= keys.revision
     if len(txn.compare) > 1 or compare.range_end or not is_known:
         return ""
     if (found := keys.get(compare.key, revision)) is None:
@@ -98,7 +108,8 @@ def _finding(run: Run, exchange: Exchange, txn: TxnRequest) -> str:
 
 
 def _field(compare: Compare) -> str:
-    return TARGETS.get(compare.target, ("", "version"))[1]
+    _, field = TARGETS.get(compare.target, ("", "version"))
+    return field
 
 
 def _operand(message: object, field: str) -> str:

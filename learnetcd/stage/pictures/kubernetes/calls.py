@@ -131,56 +131,82 @@ class Call:
 
 def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
     """Return the latest calls, oldest first."""
-    calls: list[Call] = []
-    open_calls: dict[str, Call] = {}  # by client
-    typed_list: Call | None = None
-    listed_kinds: set[str] = set()
-    next_id = situation.world.clients.last_id + 1
-    last_sent = max((record.asked_in for record in situation.world.clients.latest(1)), default=0)
+    collector = _CallCollector(situation, keys)
     for step, event in _events(situation):
         match event:
             case TypeLine():
-                open_calls.clear()
-                typed_list = None
-            case Note(verb="list", kind=kind) if (
-                typed_list and typed_list.actor == event.client and kind not in listed_kinds
-            ):
-                typed_list.intent = typed_list.intent._replace(kind=ANY_KIND)
-                open_calls[event.client] = typed_list
-                listed_kinds.add(kind)
-            case Note(verb=verb, kind=kind) if verb:
-                intent = Intent(program_of(verb, kind), verb, kind, event.resource_version)
-                actor = event.client or intent.program
-                # The scene names requests, and the call's first one may not have been sent yet.
-                if actor == KUBECTL and step > last_sent:
-                    actor = situation.client_names.get(next_id, actor)
-                calls.append(Call(actor, intent, step))
-                open_calls[event.client] = calls[-1]
-                typed_list = calls[-1] if verb == "list" and event.is_quiet else None
-                listed_kinds = {kind}
-            case Note(outcome=outcome) if outcome and event.client in open_calls:
-                ended = open_calls.pop(event.client)
-                ended.error = "" if outcome == OK else outcome
-                ended.last_step = step
+                collector.start_line()
+            case Note() if event.verb:
+                collector.start_call(step, event)
+            case Note() if event.outcome:
+                collector.end_call(step, event)
             case ClientRecord():
-                access = etcd_request_from_record(event)
-                name = situation.client_names.get(event.request_id)
-                if access and event.client in open_calls:
-                    call = open_calls[event.client]
-                elif access and access.write:
-                    program = _writer_name(access.key, access.write, keys)
-                    call = Call(program, Intent(program, access.write.verb), step)
-                    call.error = access.error
-                    calls.append(call)
-                elif name and not (event.client and event.client in open_calls):
-                    call = Call(name, DIRECT, step)
-                    calls.append(call)
-                else:
-                    continue
-                call.accesses.append(access or Access(event, b""))
-                call.actor = name or call.actor
-                call.last_step = max(step, event.answered_in)
-    return calls
+                collector.add_request(step, event)
+    return collector.calls
+
+
+class _CallCollector:
+    """Groups requests into calls. In a simulated run, one note starts a call and one ends it."""
+
+    def __init__(self, situation: BeatContext, keys: KeySpace) -> None:
+        self.calls: list[Call] = []
+        self._keys = keys
+        self._names = situation.client_names
+        self._open_calls: dict[str, Call] = {}  # by client
+        self._typed_list: Call | None = None
+        self._listed_kinds: set[str] = set()
+        requests = situation.world.clients
+        self._next_id = requests.last_id + 1
+        self._last_sent = max((record.asked_in for record in requests.latest(1)), default=0)
+
+    def start_line(self) -> None:
+        self._open_calls.clear()
+        self._typed_list = None
+
+    def start_call(self, step: int, note: Note) -> None:
+        call = self._typed_list
+        lists_new_kind = note.verb == "list" and note.kind not in self._listed_kinds
+        if call and call.actor == note.client and lists_new_kind:  # as in `kubectl get all`
+            call.intent = call.intent._replace(kind=ANY_KIND)
+            self._listed_kinds.add(note.kind)
+        else:
+            call = self._call_from_note(step, note)
+            self.calls.append(call)
+            self._typed_list = call if note.verb == "list" and note.is_quiet else None
+            self._listed_kinds = {note.kind}
+        self._open_calls[note.client] = call
+
+    def end_call(self, step: int, note: Note) -> None:
+        if call := self._open_calls.pop(note.client, None):
+            call.error = "" if note.outcome == OK else note.outcome
+            call.last_step = step
+
+    def add_request(self, step: int, record: ClientRecord) -> None:
+        access = etcd_request_from_record(record)
+        name = self._names.get(record.request_id)
+        open_call = self._open_calls.get(record.client)
+        if access and open_call:
+            call = open_call
+        elif access and access.write:
+            program = _writer_name(access.key, access.write, self._keys)
+            call = Call(program, Intent(program, access.write.verb), step, error=access.error)
+            self.calls.append(call)
+        elif name and not (record.client and open_call):
+            call = Call(name, DIRECT, step)
+            self.calls.append(call)
+        else:
+            return
+        call.accesses.append(access or Access(record, b""))
+        call.actor = name or call.actor
+        call.last_step = max(step, record.answered_in)
+
+    def _call_from_note(self, step: int, note: Note) -> Call:
+        program = program_of(note.verb, note.kind)
+        actor = note.client or program
+        # The scene names requests, and the call's first one may not have been sent yet.
+        if actor == KUBECTL and step > self._last_sent:
+            actor = self._names.get(self._next_id, actor)
+        return Call(actor, Intent(program, note.verb, note.kind, note.resource_version), step)
 
 
 def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | TypeLine]]:

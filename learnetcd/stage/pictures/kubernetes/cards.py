@@ -17,7 +17,7 @@ from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Card, CountdownRing, Row, Text, Tone
-from learnetcd.stage.pictures.contents import LINE_LENGTH, build_card, fit, response_label
+from learnetcd.stage.pictures.contents import LINE_LENGTH, as_notes, build_card, fit, response_label
 from learnetcd.stage.pictures.keys.exchanges import exchange_from_record, range_text
 from learnetcd.stage.pictures.kubernetes import texts
 from learnetcd.stage.pictures.kubernetes.calls import DIRECT, Access, Call
@@ -70,6 +70,11 @@ def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Seque
         return Card((Text(request), Text(f"✕ {call.error}", style="refusal")))
     if call.is_waiting or not call.accesses:
         return card(request, "waiting…", "active")
+    return _result_card(call, request, keys, overwritten)
+
+
+def _result_card(call: Call, request: str, keys: KeySpace, overwritten: Sequence[str]) -> Card:
+    """The result of a successful call, and whether it still holds."""
     last = call.accesses[-1]
     if last.write and last.write_revision:
         if tile_id(last.key, last.write_revision) in overwritten:
@@ -184,16 +189,7 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     has = f"has {noun} {names}"
     if not names or len(has) > LINE_LENGTH:
         has = f"has {texts.count(len(cache.kvs), kind)}"
-    watch = world.clients[cache.watch_id]
-    notes: tuple[Text, ...] = ()
-    if error.endswith("Gone"):
-        notes = (Text(f"✕ {error}: too old", style="refusal"),)
-    elif error:
-        notes = (Text(f"✕ {error}", style="refusal"),)
-    elif not watch.watches:
-        notes = (Text("✕ disconnected", "bad"),)
-    elif cache.resource_version > keys.revision:
-        notes = (Text(f"waits for revision {cache.resource_version + 1}", "bad"),)
+    notes = as_notes(_watch_problem(cache, keys, world, error))
     if stored == cache.kvs:
         same = Card((Text(has), Text("same as etcd", "muted")))
         return Row(CACHE_ROW, "Watch cache", same, notes=notes)
@@ -204,6 +200,19 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     theirs = {tile_id(key, kv.mod_revision) for key, kv in stored.items()}
     evidence = ("compacted", *sorted(ours ^ theirs), *(f"lost {id_}" for id_ in sorted(ours)))
     return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence)
+
+
+def _watch_problem(cache: WatchCache, keys: KeySpace, world: World, error: str) -> Text | None:
+    """Why a watch cache receives no events, if anything prevents it."""
+    if error.endswith("Gone"):
+        return Text(f"✕ {error}: too old", style="refusal")
+    if error:
+        return Text(f"✕ {error}", style="refusal")
+    if not world.clients[cache.watch_id].watches:
+        return Text("✕ disconnected", "bad")
+    if cache.resource_version > keys.revision:
+        return Text(f"waits for revision {cache.resource_version + 1}", "bad")
+    return None
 
 
 def etcd_row(world: World) -> Row | None:
@@ -221,8 +230,8 @@ def etcd_row(world: World) -> Row | None:
             if isinstance(record.request, MembershipRequest) and record.outcome != "done":
                 notes.append(Text("cannot commit the change", "bad"))
         return Row("etcd", "etcd", card(up, "no majority", "bad"), notes=tuple(notes))
-    found = _slow_disk_card(world) or _database_card(newest, world)
-    return Row("etcd", "etcd", found) if found else None
+    status = _slow_disk_card(world) or _database_card(newest, world)
+    return Row("etcd", "etcd", status) if status else None
 
 
 def _slow_disk_card(world: World) -> Card | None:

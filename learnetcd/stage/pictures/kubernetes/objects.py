@@ -119,13 +119,13 @@ class ObjectGrid:
             is_before_compaction = earlier.compact_revision < later.compact_revision
             if world.alive_ids and (is_before_compaction or earlier.revision > later.revision):
                 stores.append(earlier)
-        found = {
+        by_position = {
             (record.revision.main, record.kv.key): record
             for keys in reversed(stores)
             for record in keys.changes(max(0, keys.revision - RECENT_REVISIONS))
         }
-        versions: dict[bytes, list[Record]] = {key: [] for _, key in found if parse_key(key)}
-        for (_, key), record in sorted(found.items(), key=lambda item: item[0]):
+        versions: dict[bytes, list[Record]] = {key: [] for _, key in by_position if parse_key(key)}
+        for (_, key), record in sorted(by_position.items(), key=lambda item: item[0]):
             if key in versions:
                 versions[key].append(record)
         return versions
@@ -167,7 +167,7 @@ class ObjectGrid:
         if replica_sets is None or None in pods:
             return ()
         desired = texts.summarize(kv.value).replicas
-        actual = sum(len(p or ()) for p in pods)
+        actual = sum(len(owned or ()) for owned in pods)
         text = f"wants {texts.count(desired, 'Pod')}, has {actual}"
         tone: Tone = "plain" if actual == desired else "active"
         return (Text(text, tone),)
@@ -214,7 +214,9 @@ class ObjectGrid:
     def lines(self) -> Iterator[Line]:
         """The life of each object, up to its deletion or its latest version."""
         for key, records in self.versions.items():
-            shown = [r.revision.main for r in records if r.revision.main in self.revisions]
+            shown = [
+                record.revision.main for record in records if record.revision.main in self.revisions
+            ]
             if len(shown) > 1:
                 first = self.column(shown[0])
                 last = self.column(shown[-1])

@@ -15,7 +15,7 @@ from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, 
 from learnetcd.simulator.language.scene_commands import YOU
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Line, Part, Row
-from learnetcd.stage.pictures.contents import LINE_LENGTH, fit
+from learnetcd.stage.pictures.contents import LINE_LENGTH, RECENT_REQUESTS, fit
 from learnetcd.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.stage.pictures.kubernetes import cards, texts
 from learnetcd.stage.pictures.kubernetes.calls import (
@@ -39,6 +39,8 @@ from learnetcd.stage.sentence import Actor, Noun, compose
 
 MAX_CARDS = 3
 MAX_ARROWS = 3
+SAMPLED_KEYS = 20
+"""How many keys are decoded to find out whether a store holds Kubernetes objects."""
 
 
 def draw(situation: BeatContext) -> Board:
@@ -51,10 +53,7 @@ def draw(situation: BeatContext) -> Board:
     cursors = [cache.resource_version for cache in caches.values()]
     objects = ObjectGrid(situation, keys, current, cursors)
     overwritten = cards.lost_updates(calls)
-    errors = ["", *(call.error for call in calls if call.intent.program == WATCH_CACHE)]
-    fixed = [cards.cache_row(kind, one, keys, world, errors[-1]) for kind, one in caches.items()]
-    if etcd_row := cards.etcd_row(world):
-        fixed.append(etcd_row)
+    fixed = _status_rows(world, keys, calls, caches)
     counts_pods = "Pod" in caches or any(call.intent.verb == "reconcile" for call in calls)
     parts: list[Part] = [*objects.rows(counts_pods=counts_pods or bool(world.setup.beginnings))]
     # A real cluster needs room for its other keys and for the progress of the commit.
@@ -67,7 +66,8 @@ def draw(situation: BeatContext) -> Board:
     parts += objects.lines()
     parts += objects.bands()
     for cursor in cursors:
-        parts.append(Line("cursor", cards.CACHE_ROW, -1, objects.column(cursor), "active", True))
+        column = objects.column(cursor)
+        parts.append(Line("cursor", cards.CACHE_ROW, -1, column, "active", is_cursor=True))
     parts += _call_arrows(current, objects)
     parts += _event_arrows(situation, caches)
     state = f"etcd is at revision {keys.revision}."
@@ -134,17 +134,17 @@ def _describe_access(call: Call, access: Access) -> str:
 
 def progress(world: World, member: int) -> Hashable:
     """Summarize the responses that the apiserver has received."""
-    records = world.clients.latest(20)
+    records = world.clients.latest(RECENT_REQUESTS)
     return tuple(record.request_id for record in records if record.answer is not None)
 
 
 def has_objects(world: World) -> bool:
     """Whether the store has Kubernetes objects, or an apiserver has just tried to write one."""
     keys = newest_key_store(world)
-    records = islice(keys.newest.items(PREFIX, end_of_prefix(PREFIX)), 20)
+    records = islice(keys.newest.items(PREFIX, end_of_prefix(PREFIX)), SAMPLED_KEYS)
     if any(format_object_name(key, record.kv.value) for key, record in records):
         return True
-    accesses = map(etcd_request_from_record, world.clients.latest(20))
+    accesses = map(etcd_request_from_record, world.clients.latest(RECENT_REQUESTS))
     return any(access and access.write for access in accesses)
 
 
@@ -157,21 +157,28 @@ def _caches(world: World) -> dict[str, WatchCache]:
     """The watch cache that was connected last. The real apiserver runs without one."""
     if world.setup.beginnings:
         return {}
-    caches = [(kind, cache) for kind in API_VERSIONS if (cache := watch_cache(world, kind))]
-    return dict(sorted(caches, key=lambda pair: pair[1].watch_id)[-1:])
+    caches = {kind: cache for kind in API_VERSIONS if (cache := watch_cache(world, kind))}
+    if not caches:
+        return {}
+    latest = max(reversed(caches), key=lambda kind: caches[kind].watch_id)
+    return {latest: caches[latest]}
+
+
+def _status_rows(
+    world: World, keys: KeySpace, calls: Sequence[Call], caches: dict[str, WatchCache]
+) -> list[Row]:
+    """The cards of the watch cache and of etcd, which take priority over those of programs."""
+    watches = [call for call in calls if call.intent.program == WATCH_CACHE]
+    error = watches[-1].error if watches else ""
+    rows = [cards.cache_row(kind, cache, keys, world, error) for kind, cache in caches.items()]
+    if etcd_row := cards.etcd_row(world):
+        rows.append(etcd_row)
+    return rows
 
 
 def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> list[Call]:
     """The last call of each of the most recent actors, in the order of their first appearance."""
-    latest = {
-        call.actor: call
-        for call in calls
-        if call.intent.program != WATCH_CACHE
-        if call in current
-        or call.intent.kind
-        or (call.intent == DIRECT and call.accesses[0].record.outcome != "ended")
-        or not all(is_system_object(access.key) for access in call.accesses)
-    }
+    latest = {call.actor: call for call in calls if _needs_card(call, current)}
     yours = latest.get(YOU)
     unnamed = latest.get(KUBECTL)
     is_superseded = yours and unnamed and unnamed.last_step < yours.last_step
@@ -179,6 +186,16 @@ def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> 
         del latest[KUBECTL]  # the user has taken over kubectl, which needs only one card
     shown = sorted(latest.values(), key=lambda call: call.last_step)[-room:]
     return [call for call in latest.values() if call in shown]
+
+
+def _needs_card(call: Call, current: Sequence[Call]) -> bool:
+    if call.intent.program == WATCH_CACHE:
+        return False  # it has a row of its own
+    if call in current or call.intent.kind:
+        return True
+    if call.intent == DIRECT and call.accesses[0].record.outcome != "ended":
+        return True
+    return not all(is_system_object(access.key) for access in call.accesses)
 
 
 def _row_id(call: Call) -> str:
@@ -197,9 +214,11 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
         verb = write.verb if call.intent.verb == "reconcile" else call.intent.verb
         target = tile_id(access.key, access.write_revision or objects.keys.revision + 1)
         yield Arrow(f"write {access.record.request_id}", _row_id(call), target, verb, access.tone)
-    if writes or not calls or not calls[-1].accesses:
-        return
-    call = calls[-1]
+    if not writes and calls and calls[-1].accesses:
+        yield from _read_arrows(calls[-1])
+
+
+def _read_arrows(call: Call) -> Iterator[Arrow]:
     is_list = call.intent.verb in ("list", "watch")
     row = cards.CACHE_ROW if call.intent.program == WATCH_CACHE else _row_id(call)
     for kv in (call.accesses[0].found or ())[-MAX_ARROWS:]:
