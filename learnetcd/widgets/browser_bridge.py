@@ -28,13 +28,30 @@ from learnetcd.widgets.stage_bridge import StageBridge, parse_click_target
 from learnetcd.widgets.transcript import Transcript
 
 BROWSER_NAMES = {
-    "full_stop": ".", "comma": ",", "question_mark": "?", "exclamation_mark": "!", "colon": ":",
-    "plus": "+", "equals_sign": "=", "minus": "-", "left_square_bracket": "[",
-    "right_square_bracket": "]", "space": " ", "pageup": "PageUp", "pagedown": "PageDown",
-    "home": "Home", "end": "End", "up": "ArrowUp", "down": "ArrowDown", "enter": "Enter",
-    "escape": "Escape", "f1": "F1", "less_than_sign": "<", "greater_than_sign": ">",
+    "full_stop": ".",
+    "comma": ",",
+    "question_mark": "?",
+    "exclamation_mark": "!",
+    "colon": ":",
+    "plus": "+",
+    "equals_sign": "=",
+    "minus": "-",
+    "left_square_bracket": "[",
+    "right_square_bracket": "]",
+    "space": " ",
+    "pageup": "PageUp",
+    "pagedown": "PageDown",
+    "home": "Home",
+    "end": "End",
+    "up": "ArrowUp",
+    "down": "ArrowDown",
+    "enter": "Enter",
+    "escape": "Escape",
+    "f1": "F1",
+    "less_than_sign": "<",
+    "greater_than_sign": ">",
     "dollar_sign": "$",
-}  # fmt: skip
+}
 """The browser's names for keys other than letters."""
 
 BROWSER_HANDLED_ACTIONS = ("pane_after", "pane_before", "jump", "light", "command_palette", "quit")
@@ -44,13 +61,14 @@ WIDGET_KEYS = tuple(key for key in KEYS if key.action not in BROWSER_HANDLED_ACT
 
 def build_key_index() -> dict[str, Key]:
     """Index the keys by their browser names and their button labels."""
-    named = {key.label: key for key in WIDGET_KEYS}
+    index = {key.label: key for key in WIDGET_KEYS}
     for key in WIDGET_KEYS:
         for name in key.keys.split(","):
-            called = BROWSER_NAMES.get(name, name if len(name) == 1 else "")
-            if called:
-                named[called] = key
-    return named
+            if name in BROWSER_NAMES:
+                index[BROWSER_NAMES[name]] = key
+            elif len(name) == 1:
+                index[name] = key
+    return index
 
 
 KEYS_BY_BROWSER_NAME = build_key_index()
@@ -93,7 +111,7 @@ class BrowserBridge:
         self.responds_to = message.get("id", self.responds_to)
         match message:
             case {"stage": dict(command)}:
-                self.open, self.expanded_pane = None, ""
+                self._dismiss()
                 self.stage.execute(command)
             case {"key": str(name)}:
                 self.press(name)
@@ -115,10 +133,13 @@ class BrowserBridge:
         key = KEYS_BY_BROWSER_NAME.get(name)
         if key is None:
             return
-        was_open, was_unfolded = self.open, self.expanded_pane
-        self.open, self.expanded_pane = None, ""
-        if name in ("ArrowUp", "ArrowDown"):
-            self.controller.cursor += 1 if name == "ArrowDown" else -1
+        was_open = self.open
+        was_expanded = self.expanded_pane
+        self._dismiss()
+        if name == "ArrowUp":
+            self.controller.cursor -= 1
+        elif name == "ArrowDown":
+            self.controller.cursor += 1
         elif key.prompt or key.action == "help":
             self.open = None if was_open is key else key
         elif key.action in LISTS:
@@ -127,7 +148,7 @@ class BrowserBridge:
             self.expanded_pane = "safety"
         elif key.action == "show":
             names = panes_of(key.argument, self.controller.session.view().api)
-            self.expanded_pane = next_expanded_pane(names, was_unfolded)
+            self.expanded_pane = next_expanded_pane(names, was_expanded)
         elif key.action == "escape":
             self.controller.card = None
         elif key.action == "enter":
@@ -161,33 +182,42 @@ class BrowserBridge:
 
     def submit(self, action: str, text: str) -> None:
         """Handle an argument that the user typed or picked from a list."""
-        self.open, self.expanded_pane = None, ""
+        self._dismiss()
         if action in ACTIONS:
             self.controller.do(action, text)
 
     def pulse(self) -> bool:
         """Advance time if the cluster is running; return whether the display needs updating."""
         now = monotonic()
-        elapsed, self.pulsed_at = min(now - self.pulsed_at, MAX_PULSE_S), now
-        is_opening = self.controller.is_loading
+        elapsed_s = min(now - self.pulsed_at, MAX_PULSE_S)
+        self.pulsed_at = now
+        was_loading = self.controller.is_loading
         while self.controller.is_loading and monotonic() < now + MAX_LOADING_S:
             self.controller.continue_loading()
         if self.controller.running:
-            self.controller.pass_time(elapsed)
+            self.controller.pass_time(elapsed_s)
             return True
-        if is_opening:
+        if was_loading:
             return True
         return self.controller.poll_updates()
+
+    def _dismiss(self) -> None:
+        """Close the open prompt, and stop asking the page to expand a pane."""
+        self.open = None
+        self.expanded_pane = ""
 
     # -- what the browser shows ------------------------------------------------------------------
 
     def display_state(self) -> dict[str, object]:
         """Return everything that the browser needs to display this step."""
-        if self.controller.on_call:  # it has no view Inspect, whose panes would take long to render
+        if self.controller.on_call:  # an incident has no Inspect view, which is slow to render
             step = self.controller.session.view().step
             return {"stage": self.stage.script(), "responds_to": self.responds_to, "step": step}
         state = self.controller.view_state()
         bodies = panes.render_panes(state, self.render_prompt())
+        code = None
+        if self.shows_code and state.source:
+            code = to_json(state.source.code())
         return {
             "stage": self.stage.script(),
             "responds_to": self.responds_to,
@@ -197,7 +227,7 @@ class BrowserBridge:
             "said": panes.screen_reader_text(state),
             "running": state.running or bool(state.loading_progress),
             "live": self.controller.session.is_live,
-            "code": to_json(state.source.code()) if self.shows_code and state.source else None,
+            "code": code,
             "opened": self.expanded_pane,
             "greyed": "",  # the disabled controls; in the book, that is most of them
             "keys": [*KEYS_BY_BROWSER_NAME, *map(str.lower, self.answer_letters())],
@@ -229,5 +259,9 @@ EXPANDABLE_PANES = {"disk": "disk", "keys": "keyspace", "v3": "v3"}
 
 def next_expanded_pane(names: list[str], last: str) -> str:
     """Return the pane after `last` in a key's cycle, or the first one; empty if there are none."""
-    panes = [EXPANDABLE_PANES[name] for name in names if name in EXPANDABLE_PANES]
-    return "" if not panes else panes[(panes.index(last) + 1) % len(panes) if last in panes else 0]
+    cycle = [EXPANDABLE_PANES[name] for name in names if name in EXPANDABLE_PANES]
+    if not cycle:
+        return ""
+    if last not in cycle:
+        return cycle[0]
+    return cycle[(cycle.index(last) + 1) % len(cycle)]

@@ -100,23 +100,29 @@ class Cluster(ClusterMethods, HasStill, Widget):
     def still(self) -> list[Markup]:
         """The beat that the stage shows, with its goals and the last lines of its prompt."""
         with self.lock:
-            script, stage = self.shown["stage"], self.bridge.stage.stage
+            script = self.shown["stage"]
             if script.get("incident"):  # a picture would show the cause
                 title = "On call: repaired" if script["incident"]["is_solved"] else "On call"
                 blocks = [sentence(title), sentence(repr(self))]
             else:
-                poster = script["poster"] and stage.beats(*[script["poster"]["number"]] * 2)[0]
-                beat = poster or stage.view().beat
-                blocks = [sentence(script["title"])]
-                blocks += [
-                    sentence(f"{goal.text}. {goal.note}", "right" if goal.is_reached else None)
-                    for goal in stage.goals()
-                ]
-                blocks.append(picture(captioned_frame(beat, WIDE), beat.caption))
-        prompt = script["prompt"] or {"lines": [], "commands": []}
-        lines = [line["text"] for line in prompt["lines"][-STILL_PROMPT_LINES:]]
-        text = "\n".join(lines or prompt["commands"])
-        return [*blocks, element("pre", text)] if text else blocks
+                blocks = self._stage_still(script)
+        if text := _prompt_excerpt(script["prompt"]):
+            blocks.append(element("pre", text))
+        return blocks
+
+    def _stage_still(self, script: dict[str, Any]) -> list[Markup]:
+        stage = self.bridge.stage.stage
+        if script["poster"]:
+            number = script["poster"]["number"]
+            beat = stage.beats(first=number, last=number)[0]
+        else:
+            beat = stage.view().beat
+        blocks = [sentence(script["title"])]
+        for goal in stage.goals():
+            css_class = "right" if goal.is_reached else None
+            blocks.append(sentence(f"{goal.text}. {goal.note}", css_class))
+        blocks.append(picture(captioned_frame(beat, WIDE), beat.caption))
+        return blocks
 
     def __dir__(self) -> list[str]:
         """Keep Jupyter's own names, such as `log` and `keys`, out of tab completion."""
@@ -125,9 +131,19 @@ class Cluster(ClusterMethods, HasStill, Widget):
 
     def __repr__(self) -> str:
         """Describe the cluster's state as text."""
-        if (scene := self.session.history.origin.scene) and scene.incident:
+        scene = self.session.history.origin.scene
+        if scene and scene.incident:
             return scene.summary
         return draw_current_step(self.session).text
+
+
+def _prompt_excerpt(prompt: dict[str, Any] | None) -> str:
+    """Return a prompt's last lines or, if it has none, the commands that it offers."""
+    if not prompt:
+        return ""
+    if not prompt["lines"]:
+        return "\n".join(prompt["commands"])
+    return "\n".join(line["text"] for line in prompt["lines"][-STILL_PROMPT_LINES:])
 
 
 def handle_clicks_during_execution(comm: object) -> None:

@@ -41,9 +41,9 @@ With Cluster(api="v3"), they share a store."""
 
 def parse_member_id(name: int | str) -> int:
     """Return the ID of a member given as `2` or `"S2"`."""
-    return (
-        name if isinstance(name, int) else parse_number(require_str(name, "A member"), "A member")
-    )
+    if isinstance(name, int):
+        return name
+    return parse_number(require_str(name, "A member"), "A member")
 
 
 def require_str(given: object, what: str) -> str:
@@ -62,9 +62,10 @@ def require_int(given: object, what: str) -> int:
 
 def check_members_and_seed(members: object, seed: object) -> None:
     """Check the number of members and the seed, if they are given."""
-    for given, what in ((members, "The number of members"), (seed, "A seed")):
-        if given is not None:
-            require_int(given, what)
+    if members is not None:
+        require_int(members, "The number of members")
+    if seed is not None:
+        require_int(seed, "A seed")
 
 
 class ClusterMethods:
@@ -200,8 +201,10 @@ class ClusterMethods:
         self, member: int | str, key: str, value: str = "", ttl: int | None = None
     ) -> ActionResult:
         """Send a member a request to set a key."""
-        key, value = require_str(key, "A key"), require_str(value, "A value")
-        ttl = None if ttl is None else require_int(ttl, "A TTL")
+        require_str(key, "A key")
+        require_str(value, "A value")
+        if ttl is not None:
+            require_int(ttl, "A TTL")
         return self._perform_action(self.session.put, parse_member_id(member), key, value, ttl)
 
     def get(self, member: int | str, key: str, read: str = "local") -> ActionResult:
@@ -244,9 +247,11 @@ class ClusterMethods:
     def why(self, what: int | str, index: int | None = None) -> WhyResult:
         """Explain a member `"S1"`, an entry `("S1", 5)`, a request `"c2"` or `"term 3"`."""
         with self.lock:
-            self.bridge.controller.select(parse_target(what, index))
-            self.bridge.controller.do("why")
-            explanation, notice = self.bridge.controller.explanation, self.bridge.controller.notice
+            controller = self.bridge.controller
+            controller.select(parse_target(what, index))
+            controller.do("why")
+            explanation = controller.explanation
+            notice = controller.notice
             self.show()
         if explanation is None or notice:
             raise UserError(notice)
@@ -255,8 +260,8 @@ class ClusterMethods:
     def compare_reads(self, member: int | str, key: str) -> WhyResult:
         """Read a key from a member in each mode, and compare their costs."""
         with self.lock:
-            found = self.session.compare_reads(parse_member_id(member), require_str(key, "A key"))
-        return WhyResult(found.title, tuple(found.lines))
+            reads = self.session.compare_reads(parse_member_id(member), require_str(key, "A key"))
+        return WhyResult(reads.title, tuple(reads.lines))
 
     def evaluate(self, expression: str) -> str:
         """Evaluate an expression or a condition: `"max(members.term)"`, `"S2 leads"`."""
@@ -302,13 +307,16 @@ class ClusterMethods:
             before = self.view()
             result = action(*arguments)
             self._refresh(before)
+            request_id = 0
             if isinstance(result, int):
-                self._print_note([self.session.other_store_note(result)])
-            after, sentences = self.view(), tuple[Narration, ...]()
+                request_id = result
+                self._print_note([self.session.other_store_note(request_id)])
+            after = self.view()
+            sentences: tuple[Narration, ...] = ()
             if after.step > before.step and after.branch == before.branch:
                 sentences = self.session.narration(before.step + 1, after.step)
-            where = f"At step {after.step} of branch {after.branch}."
-            return ActionResult(sentences, where, result if isinstance(result, int) else 0)
+            position = f"At step {after.step} of branch {after.branch}."
+            return ActionResult(sentences, position, request_id)
 
     def _print_note(self, notes: Iterable[str]) -> None:
         """Explain a read that looked in the wrong store. Its result stays as it is."""

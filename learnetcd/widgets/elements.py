@@ -32,7 +32,11 @@ def line_marker(text: str) -> Markup:
 
 def join_markup(*parts: str) -> Markup:
     """Join parts with spaces, escaping any that aren't already markup."""
-    return Markup(" ".join(part if isinstance(part, Markup) else span(part, "") for part in parts))
+    return Markup(" ".join(map(_as_markup, parts)))
+
+
+def _as_markup(text: str) -> Markup:
+    return text if isinstance(text, Markup) else span(text, "")
 
 
 def html_list(items: Sequence[Markup], name: str = "ul") -> Markup:

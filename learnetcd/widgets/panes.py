@@ -64,6 +64,9 @@ MAX_SENTENCES = 14
 MAX_CHOICES = 9
 MAX_CLIENTS = 6
 MAX_RECORDS = 8
+MAX_KEYS = 12
+MAX_ANNOUNCED = 4
+"""The maximum number of sentences that a screen reader announces per action."""
 
 INTRO_LINES = (
     "Nothing has happened yet: the cluster is paused.",
@@ -91,9 +94,7 @@ def render_panes(state: ViewState, prompt: Markup) -> dict[str, str]:
         "disk": render_disk(member),
         "keyspace": render_keyspace(member),
         "v3": v3_store(member, state.selected),
-        "safety": render_invariants(state.invariants)
-        if state.invariants
-        else paragraph(unchecked_reason(state.view), "dim"),
+        "safety": _render_safety(state),
         "source": render_source(state.source),
     }
 
@@ -101,9 +102,15 @@ def render_panes(state: ViewState, prompt: Markup) -> dict[str, str]:
 def screen_reader_text(state: ViewState) -> str:
     """Return the screen reader's text: the last action's result, or else the current position."""
     new = [event for event in state.narration if event.step > state.since]
-    texts = [event.text for event in new if not event.aside] or [event.text for event in new]
-    announced = [*texts[-MAX_ANNOUNCED:], *([state.notice] if state.notice else [])]
-    return for_screen_reader(" ".join(announced)) if announced else position_text(state)
+    main_events = [event for event in new if not event.aside]
+    if not main_events:
+        main_events = new
+    announced = [event.text for event in main_events[-MAX_ANNOUNCED:]]
+    if state.notice:
+        announced.append(state.notice)
+    if not announced:
+        return position_text(state)
+    return for_screen_reader(" ".join(announced))
 
 
 def position_text(state: ViewState) -> str:
@@ -112,25 +119,25 @@ def position_text(state: ViewState) -> str:
     return f"Step {view.step} of {view.length}, at {format_ms(view.now_ms)}."
 
 
-MAX_ANNOUNCED = 4
-"""The maximum number of sentences that a screen reader announces per action."""
-
-
 # --- above the picture ----------------------------------------------------------------------------
 
 
 def render_header(state: ViewState) -> Markup:
     """Render the scene, the position in the run, the invariants' status and the last notice."""
     view = state.view
-    where = f"step {view.step}" + (f" of {view.length}" if view.length > view.step else "")
+    position = f"step {view.step}"
+    if view.length > view.step:
+        position += f" of {view.length}"
+    activity = span("RUNNING", "running") if state.running else span("paused", "dim")
+    safety_class = "bad" if view.violated else "commit"
     parts = [
         element("strong", view.scene or "a cluster"),
         span(f"{view.profile}, seed {view.seed}, branch {view.branch}", "dim"),
         element("strong", f"t = {format_ms(view.now_ms)}"),
-        span("RUNNING" if state.running else "paused", "running" if state.running else "dim"),
+        activity,
         span(state.speed, "dim"),
-        span(where, "here"),
-        span(safety_status(view), "bad" if view.violated else "commit"),
+        span(position, "here"),
+        span(safety_status(view), safety_class),
     ]
     if view.broken_rules:
         parts.append(span(f"off: {', '.join(view.broken_rules)}", "fault"))
@@ -149,26 +156,30 @@ PRIMARY_ACTIONS = ("back", "step", "next_change", "run")
 def render_keys(state: ViewState) -> Markup:
     """Render the most useful keys as groups of buttons."""
     useful = {key.action: key for key in KEYS if key.short}
-    first = [useful.pop(action) for action in PRIMARY_ACTIONS]
-    groups = [first, *([key for key in useful.values() if key.group == name] for name in GROUPS)]
+    primary = [useful.pop(action) for action in PRIMARY_ACTIONS]
+    groups = [primary]
+    for name in GROUPS:
+        if group := [key for key in useful.values() if key.group == name]:
+            groups.append(group)
     selected = member_name(state.member)
-    return Markup("".join(
-        element("div", *(key_button(key, state.running, selected) for key in group), class_="keys")
-        for group in groups
-        if group
-    ))  # fmt: skip
+    rows = []
+    for group in groups:
+        buttons = [key_button(key, state.running, selected) for key in group]
+        rows.append(element("div", *buttons, class_="keys"))
+    return Markup("".join(rows))
 
 
 def key_button(key: Key, is_running: bool, selected: str) -> Markup:
     """Render a key's button; a screen reader announces its name and then its help text."""
     label = "pause" if key.action == "run" and is_running else key.short
     help_text = key.help.replace("the selected member", selected)
+    shortcut = key.label.capitalize() if len(key.label) > 1 else key.label
     return button(
         Markup(element("kbd", key.label) + span(label, "")),
         data_key=key.label,
         title=help_text,
         aria_label=label,
-        aria_keyshortcuts=key.label.capitalize() if len(key.label) > 1 else key.label,
+        aria_keyshortcuts=shortcut,
     )
 
 
@@ -187,14 +198,23 @@ def render_narration(state: ViewState) -> Markup:
 
 def render_sentence(event: Narration, is_new: bool) -> Markup:
     """Render a sentence, which the user can click for an explanation, and its citation."""
-    css_class = "bad" if event.text.startswith("VIOLATED") else "strong" if event.landmark else ""
+    marker = "*" if is_new else " "
+    button_class = "sentence new" if is_new else "sentence"
     number = " ".join(map(str, (*event.event_id, event.step)))
     label = button(
-        Markup(line_marker("*" if is_new else " ") + span(event.text, css_class)),
-        class_=f"sentence{' new' if is_new else ''}",
+        Markup(line_marker(marker) + span(event.text, _sentence_class(event))),
+        class_=button_class,
         data_target=f"event {number}",
     )
     return join_markup(label, span(event.citation, "cite")) if event.citation else label
+
+
+def _sentence_class(event: Narration) -> str:
+    if event.text.startswith("VIOLATED"):
+        return "bad"
+    if event.landmark:
+        return "strong"
+    return ""
 
 
 def render_choices(state: ViewState) -> Markup:
@@ -203,17 +223,15 @@ def render_choices(state: ViewState) -> Markup:
         return paragraph("nothing: no timer is running and no message is in flight", "dim")
     items = []
     for index, choice in enumerate(state.choices[:MAX_CHOICES]):
-        is_here = index == state.cursor
+        text = choice.text.replace("->", "→")
+        if index == state.cursor:
+            label = line_marker("▸") + span(text, "strong")
+        else:
+            label = line_marker(" ") + span(text, "")
         when = "now" if choice.in_ms == 0 else format_ms(choice.in_ms)
-        label = Markup(
-            line_marker("▸" if is_here else " ")
-            + span(choice.text.replace("->", "→"), "strong" if is_here else "")
-            + span(when, "when")
-        )
-        items.append(button(label, class_="choice", data_target=f"choice {index}"))
-    more = len(state.choices) - len(items)
-    rest = paragraph(f"and {more} more", "dim") if more > 0 else Markup()
-    return Markup(html_list(items, "ol") + rest)
+        label += span(when, "when")
+        items.append(button(Markup(label), class_="choice", data_target=f"choice {index}"))
+    return Markup(html_list(items, "ol") + _omission_note(len(state.choices) - len(items)))
 
 
 def render_messages(state: ViewState) -> Markup:
@@ -223,17 +241,24 @@ def render_messages(state: ViewState) -> Markup:
         return paragraph("no messages in flight", "dim")
     items = []
     for packet in packets[:MAX_CHOICES]:
-        sender, receiver = map(member_name, packet.link)
+        sender, receiver = packet.link
         text = f"copy of {packet.text}" if packet.copy else packet.text
+        marker = "*" if packet.new else " "
         label = Markup(
-            line_marker("*" if packet.new else " ")
-            + span(f"{sender} → {receiver} {text}", "")
+            line_marker(marker)
+            + span(f"{member_name(sender)} → {member_name(receiver)} {text}", "")
             + span(arrival_text(packet), "when")
         )
-        target = f"message {packet.link[0]} {packet.link[1]} {packet.number}"
+        target = f"message {sender} {receiver} {packet.number}"
         items.append(button(label, class_="choice", data_target=target))
-    more = len(packets) - len(items)
-    return Markup(html_list(items) + (paragraph(f"and {more} more", "dim") if more > 0 else ""))
+    return Markup(html_list(items) + _omission_note(len(packets) - len(items)))
+
+
+def _omission_note(count: int) -> Markup:
+    """Say how many items a list leaves out, if any."""
+    if not count:
+        return Markup()
+    return paragraph(f"and {count} more", "dim")
 
 
 OUTCOME_CLASSES = {
@@ -254,8 +279,8 @@ def render_clients(requests: Sequence[ClientView]) -> Markup:
         response = span(
             client_response_text(client), OUTCOME_CLASSES.get(client.outcome, "candidate")
         )
-        truth = span(f"actually: {client.truth}" if client.truth else "", "dim")
-        label = join_markup(request, response, truth)
+        truth = f"actually: {client.truth}" if client.truth else ""
+        label = join_markup(request, response, span(truth, "dim"))
         items.append(button(label, class_="choice", data_target=f"client {client.id}"))
     return html_list(items)
 
@@ -270,15 +295,20 @@ def render_explanation(explanation: Explanation | None) -> Markup:
     """Render an explanation: + marks a condition met, - one unmet, and ~ a misconception."""
     if explanation is None:
         return paragraph(WHY_HINT, "dim")
-    reasons, cited = [], ""
+    title = paragraph(explanation.title, "strong")
+    if not explanation.lines:
+        return title
+    reasons = []
+    last_citation = ""
     for symbol, text, citation in explanation.lines:
+        symbol_class = "commit" if symbol == "+" else "fault"
         body = element("s", text) if symbol == "~" else span(text, "")
-        parts = [span(symbol, "commit" if symbol == "+" else "fault"), body]
-        if citation and citation != cited:
+        parts = [span(symbol, symbol_class), body]
+        if citation and citation != last_citation:
             parts.append(span(citation, "cite"))
-            cited = citation
+            last_citation = citation
         reasons.append(join_markup(*parts))
-    return Markup(paragraph(explanation.title, "strong") + (html_list(reasons) if reasons else ""))
+    return Markup(title + html_list(reasons))
 
 
 def render_disk(member: MemberView) -> Markup:
@@ -295,35 +325,44 @@ def render_keyspace(member: MemberView) -> Markup:
     """The keys that clients can read at a member, its watchers, and its last events."""
     if not member.alive:
         return paragraph(f"{member.name} is down, so it serves no reads", "dim")
-    view = member.keyspace(12)
+    view = member.keyspace(MAX_KEYS)
     lines = [paragraph(f"{member.name}: etcd index {view.etcd_index}", "strong")]
     for key in view.keys:
-        what = f"{key.path}/" if key.is_dir else f"{key.path} = {key.value}"
-        lives = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
-        lines.append(element("p", join_markup(what, span(f"{key.modified_index}{lives}", "when"))))
+        label = f"{key.path}/" if key.is_dir else f"{key.path} = {key.value}"
+        ttl = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
+        lines.append(element("p", join_markup(label, span(f"{key.modified_index}{ttl}", "when"))))
     lines += [paragraph(watcher, "candidate") for watcher in view.watchers]
-    lines += [paragraph(" · ".join(view.events), "dim")] if view.events else []
+    if view.events:
+        lines.append(paragraph(" · ".join(view.events), "dim"))
     return Markup("".join(lines))
+
+
+def _render_safety(state: ViewState) -> Markup:
+    """Render the invariants, or the reason why they are not checked."""
+    if not state.invariants:
+        return paragraph(unchecked_reason(state.view), "dim")
+    return render_invariants(state.invariants)
 
 
 def render_invariants(invariants: Sequence[InvariantView]) -> Markup:
     """Render the invariants, with the violated ones first."""
-    broken = [invariant for invariant in invariants if invariant.violation]
-    lines = [
-        element("p", join_markup(
-            span(f"VIOLATED {invariant.title}", "bad"), invariant.violation,
-            button(f"at step {invariant.violated_at}", data_target=f"step {invariant.violated_at}"),
-        ))
-        for invariant in broken
-    ]  # fmt: skip
-    if not broken:
+    lines = [_render_violated(invariant) for invariant in invariants if invariant.violation]
+    if not lines:
         lines.append(paragraph(f"All {len(invariants)} have held after every step.", "commit"))
-    held = [invariant for invariant in invariants if not invariant.violation]
-    return Markup("".join(lines) + html_list([
-        join_markup(span("✓", "commit"), element("strong", invariant.title),
-            span(invariant.sentence, "dim"))
-        for invariant in held
-    ]))  # fmt: skip
+    held = [_render_held(invariant) for invariant in invariants if not invariant.violation]
+    return Markup("".join(lines) + html_list(held))
+
+
+def _render_violated(invariant: InvariantView) -> Markup:
+    title = span(f"VIOLATED {invariant.title}", "bad")
+    step = f"step {invariant.violated_at}"
+    link = button(f"at {step}", data_target=step)
+    return element("p", join_markup(title, invariant.violation, link))
+
+
+def _render_held(invariant: InvariantView) -> Markup:
+    title = element("strong", invariant.title)
+    return join_markup(span("✓", "commit"), title, span(invariant.sentence, "dim"))
 
 
 def render_source(source: Source | None) -> Markup:

@@ -26,6 +26,10 @@ from learnetcd.stage.model import to_json
 from learnetcd.widgets.prompt_bridge import MAX_LINES, line_state
 
 GRAPH_MS = 10_000
+WARM_UP_MS = 3000
+"""How long a new sandbox runs before it is shown, so that its graph is not empty."""
+END_OF_RUN = 2**62
+"""A step that no run reaches."""
 OLD_LINK = "In this older link, members keep working during an fsync. Start over to change that."
 
 
@@ -35,23 +39,26 @@ class PlaygroundBridge:
     def __init__(self, sandbox: Sandbox, code: str = "") -> None:
         """Show a sandbox. `code` is the share code that it was opened from."""
         self.sandbox = sandbox
-        self._shared = (sandbox.settings, code)
+        self._share_code = code
+        self._shared_settings = sandbox.settings
+        """The settings for which the share code was computed."""
         self._history: list[str] = []
         self._completions: tuple[str, ...] = ()
         if not code:
-            sandbox.advance(3000)  # so that the graph has a past
+            sandbox.advance(WARM_UP_MS)
 
     def execute(self, command: dict[str, Any]) -> dict[str, Any]:
         """Execute a command, and return the new state."""
-        sandbox, notice = self.sandbox, ""
+        sandbox = self.sandbox
+        notice = ""
         try:
             match command:
                 case {"do": "advance", "value": int(ms)}:
                     sandbox.advance(ms)
                 case {"do": "crash" | "restart" as verb, "member": int(member)}:
                     sandbox.act(f"{verb} S{member}")
-                case {"do": "toggle", "member": int(a), "value": int(b)}:
-                    sandbox.toggle_link(a, b)
+                case {"do": "toggle", "member": int(member), "value": int(peer)}:
+                    sandbox.toggle_link(member, peer)
                 case {"do": "run", "words": str(line)}:
                     self._history = [*self._history[-MAX_LINES:], line]
                     sandbox.type(line)
@@ -68,24 +75,27 @@ class PlaygroundBridge:
 
     def state(self) -> dict[str, Any]:
         """What the browser draws (`SandboxState` in `stage/types.d.ts`)."""
-        sandbox, world, settings = self.sandbox, self.sandbox.world, self.sandbox.settings
-        if settings != self._shared[0]:
-            self._shared = (settings, sandbox.share_code())
+        sandbox = self.sandbox
+        world = sandbox.world
+        settings = sandbox.settings
+        if settings != self._shared_settings:
+            self._share_code = sandbox.share_code()
+            self._shared_settings = settings
         frame = frame_from_world(world)
         members = tuple(replace(member, log=()) for member in frame.members)
-        flights, shell = list(sandbox.flights), sandbox.shell
+        flights = list(sandbox.flights)
         sandbox.flights.clear()
-        lines = shell.transcript.up_to(2**62)[-MAX_LINES:]
+        warning = "" if world.config(members[0].id).wait_for_disk else OLD_LINK
         return {
             "title": title(world),
-            "code": self._shared[1],
+            "code": self._share_code,
             "frame": to_json(replace(frame, members=members, messages=(), clients=())),
             "machines": [self._machine(member) for member in settings.members],
             "flights": to_json(flights),
             "timing": to_json(sandbox.timings.latest),
             "trouble": self._trouble(),
             "graph": to_json(client_graph(world, GRAPH_MS, sandbox.marks)),
-            "goals": [{"text": one.text, "is_reached": one in sandbox.reached} for one in GOALS],
+            "goals": [{"text": goal.text, "is_reached": goal in sandbox.reached} for goal in GOALS],
             "explanation": sandbox.explanation,
             "values": VALUES,
             "sliders": {
@@ -94,14 +104,19 @@ class PlaygroundBridge:
                 "members": len(members),
             },
             "can_undo": bool(sandbox.undo_stack),
-            "warning": "" if world.config(members[0].id).wait_for_disk else OLD_LINK,
-            "prompt": {
-                "lines": [line_state(line) for line in fit_tables(lines)],
-                "ps1": shell.ps1_at(2**62),
-                "history": self._history,
-                "received": sandbox.lines_run,
-                "completions": self._completions,
-            },
+            "warning": warning,
+            "prompt": self._prompt_state(),
+        }
+
+    def _prompt_state(self) -> dict[str, Any]:
+        shell = self.sandbox.shell
+        lines = shell.transcript.up_to(END_OF_RUN)[-MAX_LINES:]
+        return {
+            "lines": [line_state(line) for line in fit_tables(lines)],
+            "ps1": shell.ps1_at(END_OF_RUN),
+            "history": self._history,
+            "received": self.sandbox.lines_run,
+            "completions": self._completions,
         }
 
     def _machine(self, member: MemberSettings) -> dict[str, Any]:
@@ -110,10 +125,11 @@ class PlaygroundBridge:
         log = world.member(member.id).raft.log if member.is_up else None
         sync = world.machine(member.id).sync
         queue = max(0, log.last_index - log.durable_index) if log else 0
-        return {**to_json(member), "queue": queue, "busy_until_ms": sync.due if sync else 0}
+        busy_until_ms = sync.due if sync else 0
+        return {**to_json(member), "queue": queue, "busy_until_ms": busy_until_ms}
 
     def _trouble(self) -> str:
-        """Why no write can succeed now, if that is so."""
+        """Explain why no write can succeed now; empty if one can."""
         world = self.sandbox.world
         if world_queries.can_commit(world):
             return ""

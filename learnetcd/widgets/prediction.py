@@ -40,7 +40,9 @@ class Predictions(HasStill, Widget):
         It returns a warning if it could not save the answer. `answers` has the letters that were
         chosen earlier, and whether they are correct. `picture_of` draws a question as SVG.
         """
-        self._question_of, self._on_answer, self._picture_of = question_of, on_answer, picture_of
+        self._question_of = question_of
+        self._on_answer = on_answer
+        self._picture_of = picture_of
         self._answers = answers
         super().__init__(question=self._question(first))
         self.on_msg(self._receive)
@@ -49,16 +51,21 @@ class Predictions(HasStill, Widget):
         return self._question_of(number) | {"earlier": self._summary()}
 
     def _summary(self) -> str:
-        answers = sorted(self._answers.items())
-        marks = [f"{n}: {letter} {'✓' if is_right else '✕'}" for n, (letter, is_right) in answers]
-        return f"Your answers   {'   '.join(marks)}" if marks else ""
+        if not self._answers:
+            return ""
+        parts = ["Your answers"]
+        for number, (letter, is_correct) in sorted(self._answers.items()):
+            mark = "✓" if is_correct else "✕"
+            parts.append(f"{number}: {letter} {mark}")
+        return "   ".join(parts)
 
     def _receive(self, _widget: object, message: dict[str, Any], _buffers: object) -> None:
         match message:
             case {"number": int(number), "letter": str(letter)}:
                 warning = self._on_answer(number, letter)
                 self.warning = warning if isinstance(warning, str) else ""
-                self._answers[number] = letter, letter == ascii_uppercase[self.question["right"]]
+                is_correct = letter == ascii_uppercase[self.question["right"]]
+                self._answers[number] = (letter, is_correct)
             case {"number": int(number)}:
                 self.question = self._question(number)
             case {"resend": True}:

@@ -37,19 +37,21 @@ class PromptBridge:
         self._completions: tuple[str, ...] = ()
 
     def offer_transcript(self, transcript: Transcript) -> None:
-        """Run the commands that a transcript continues, and make its own ready."""
+        """Run a transcript's earlier commands, and offer the rest at the prompt."""
         controller = self._controller
-        self.is_open, self._transcript = True, transcript
+        self.is_open = True
+        self._transcript = transcript
         for line in transcript.earlier:
-            self._history.append(with_real_ids(line.removeprefix(INPUT), self._progress()[1]))
-            controller.prompt.run(self._history[-1])
+            command = self._with_real_ids(line.removeprefix(INPUT))
+            self._history.append(command)
+            controller.prompt.run(command)
         if transcript.earlier:  # the page shows those commands already
             controller.prompt.run("clear")
         controller.stage = Stage(controller.session, self._step)
 
     def run(self, line: str) -> None:
-        """Run a line, in which the IDs of the transcript's text stand for the real ones."""
-        line = with_real_ids(line, self._progress()[1])
+        """Run a line, replacing the transcript's example IDs with the real ones."""
+        line = self._with_real_ids(line)
         self._received += 1
         self._typed_at = self._step
         self.is_open = True
@@ -58,9 +60,12 @@ class PromptBridge:
         self._controller.prompt.enter(line)
 
     def save(self, text: str) -> None:
-        """Give the open file a new text."""
+        """Replace the contents of the open file."""
         prompt = self._controller.prompt
-        if (file := prompt.open_file) and (line := file.command(text)):
+        file = prompt.open_file
+        if not file:
+            return
+        if line := file.command(text):
             prompt.enter(line)
 
     def run_next_command(self) -> bool:
@@ -81,7 +86,7 @@ class PromptBridge:
         lines = prompt.lines()
         position, ids = self._progress()
         script = self._transcript.commands
-        return {
+        state: dict[str, Any] = {
             "is_open": self.is_open,
             "lines": [line_state(line) for line in fit_tables(lines[-MAX_LINES:])],
             "ps1": prompt.ps1,
@@ -90,16 +95,22 @@ class PromptBridge:
             "received": self._received,
             "typed_at": self._typed_at,
             "commands": [with_real_ids(line.removeprefix(INPUT), ids) for line in script],
-            "inputs": [at for at, line in enumerate(script) if line.startswith(INPUT)],
+            "inputs": [index for index, line in enumerate(script) if line.startswith(INPUT)],
             "position": position,
             "is_next_ready": self._can_run_command(position),
             "completions": list(self._completions),
-            **({"open_file": file._asdict()} if (file := prompt.open_file) else {}),
         }
+        if file := prompt.open_file:
+            state["open_file"] = file._asdict()
+        return state
 
     @property
     def _step(self) -> int:
         return self._controller.session.full().history.timeline.step
+
+    def _with_real_ids(self, line: str) -> str:
+        _, ids = self._progress()
+        return with_real_ids(line, ids)
 
     def _progress(self) -> tuple[int, dict[str, str]]:
         if not self._transcript.commands:
@@ -110,9 +121,11 @@ class PromptBridge:
         """Whether the transcript has a next command, and it is what the prompt waits for."""
         if position >= len(self._transcript.commands):
             return False
-        line, is_reading = self._transcript.commands[position], self._controller.prompt.ps1 != PS1
+        line = self._transcript.commands[position]
+        is_reading = self._controller.prompt.ps1 != PS1
         if is_reading and COMMAND.match(line):
-            return self._is_within_transaction(position)  # else Enter belongs to the reader's own
+            # If the reader began the transaction, Enter is input for that transaction.
+            return self._is_within_transaction(position)
         return line.startswith(INPUT) == is_reading
 
     def _is_within_transaction(self, position: int) -> bool:
@@ -127,5 +140,7 @@ class PromptBridge:
 
 def line_state(line: PromptLine) -> dict[str, str]:
     """One line, as `stage/prompt.js` takes it."""
-    label = {"label": line.label} if line.label else {}
-    return {"kind": line.kind, "text": line.ps1 + line.text, **label}
+    state = {"kind": line.kind, "text": line.ps1 + line.text}
+    if line.label:
+        state["label"] = line.label
+    return state

@@ -1,6 +1,6 @@
 """Prompts: questions shown above the figure. Esc closes them.
 
-question(P)               put at S2: x=1   [          ] put
+render_input(P)           put at S2: x=1   [          ] put
 render_prediction(A)      what comes next? A S1, B S2, ...
 render_selection_list(S)  a list: scenes, rules, profiles, branches, conditions
 render_key_help()         F1
@@ -27,26 +27,32 @@ def text_form(prompt: str, action: str, submit: str, *others: Markup) -> Markup:
     """A field whose text becomes the argument of an action, and the button that submits it."""
     field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
     label = element("label", join_markup(prompt, field))
-    buttons = element("button", submit, type="submit"), *others
-    return element("form", label, *buttons, data_act=action, class_="question")
+    submit_button = element("button", submit, type="submit")
+    return element("form", label, submit_button, *others, data_act=action, class_="question")
 
 
 def render_selection_list(selection: SelectionList, rows: Sequence[Row]) -> Markup:
     """Render a selection list, with an input field if free text is allowed."""
-    line = Markup()
+    form = Markup()
     if selection.allows_free_text:
-        line = text_form("or type a command:", selection.action, "go")
+        form = text_form("or type a command:", selection.action, "go")
     items: list[Markup] = []
     group = ""
     for row in rows:
         if row.group != group:
             group = row.group
             items.append(element("strong", group))
-        text = join_markup(span(row.name, "strong"), *([row.status] if row.status else []),
-                      span(row.text, "dim"))  # fmt: skip
-        items.append(button(text, class_="choice", data_act=selection.action, data_words=row.name))
+        items.append(_row_button(row, selection.action))
     heading = element("p", join_markup(element("strong", selection.title), close_button()))
-    return element("div", heading, line, html_list(items), class_="choosable")
+    return element("div", heading, form, html_list(items), class_="choosable")
+
+
+def _row_button(row: Row, action: str) -> Markup:
+    parts: list[str] = [span(row.name, "strong")]
+    if row.status:
+        parts.append(row.status)
+    parts.append(span(row.text, "dim"))
+    return button(join_markup(*parts), class_="choice", data_act=action, data_words=row.name)
 
 
 def render_prediction(card: PredictionCard) -> Markup:
@@ -61,11 +67,10 @@ def render_prediction(card: PredictionCard) -> Markup:
             span(card.verdict, css_class), span("n continues, A stops the questions", "dim")
         )
         return element("div", question, element("p", verdict), class_="choosable")
-    options = [
-        button(join_markup(element("kbd", letter), option), class_="choice", data_act="predict",
-               data_words=letter)
-        for letter, option in zip(card.answer_keys, card.options, strict=True)
-    ]  # fmt: skip
+    options = []
+    for letter, option in zip(card.answer_keys, card.options, strict=True):
+        label = join_markup(element("kbd", letter), option)
+        options.append(button(label, class_="choice", data_act="predict", data_words=letter))
     return element("div", question, html_list(options), class_="choosable")
 
 
@@ -83,5 +88,6 @@ def render_key_help(offered: Sequence[Key]) -> Markup:
             for key in offered
             if key.group == group
         ]
-        parts += [element("strong", title), html_list(rows)] if rows else []
+        if rows:
+            parts += [element("strong", title), html_list(rows)]
     return element("div", *parts, class_="choosable")

@@ -14,7 +14,7 @@
     {"do": "hint"}                                        in an incident; also reveal and start_over
     {"do": "play", "words": "split"}                      open a scene, with its run ahead
 
-It shares its controller with the view Inspect, so both show the same run at the same step.
+It shares its controller with the Inspect view, so both show the same run at the same step.
 """
 
 from __future__ import annotations
@@ -43,17 +43,18 @@ class StageBridge:
     """The stage of a controller's session."""
 
     def __init__(self, controller: Controller, opening: int = 0) -> None:
-        """Follow a controller, also when it opens another session."""
+        """Follow a controller, even after it opens another session."""
         self.controller = controller
         controller.stage = Stage(controller.session, opening)
         self.prompt = PromptBridge(controller)
         self.offers_next_scene = False
-        """Whether the user came for a scene of the library, and not for a lesson or an exercise."""
+        """Whether the user opened a library scene, rather than a lesson or an exercise."""
         self.contrast: dict[str, str] | None = None
         """For a failed exercise: the `moment` at which `yours` differs from the `reference`."""
         self.shows_poster = False
-        """Whether the stage shows the scene's point, until the reader's first action."""
-        self._has_explanation = self._shows_code = False
+        """Whether the stage previews the scene's key moment, until the reader's first action."""
+        self._has_explanation = False
+        self._shows_code = False
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
         """A simulated run's first notice, hidden because it repeats the title and caption."""
@@ -71,88 +72,116 @@ class StageBridge:
             return
         controller.pause()
         self.shows_poster = False
-        controller.notice, self._has_explanation = "", False
+        controller.notice = ""
+        self._has_explanation = False
         try:
-            match command:
-                case {"do": str(action)} if controller.on_call and action in on_call.ACTIONS:
-                    controller.on_call.do(action)
-                case {"do": "next"}:
-                    self._next()
-                case {"do": "seek", "step": int(step)}:
-                    controller.do("seek", str(step))
-                case {"do": "run", "words": str(line)}:
-                    self.prompt.run(line)
-                case {"do": "save", "words": str(text)}:
-                    self.prompt.save(text)
-                case {"do": "play", "words": str(scene)}:
-                    self._play_scene(scene)
-                case {"do": "undo"} if branch := self._diverged_branch():
-                    controller.do("branch", branch.parent)
-                    controller.do("seek", str(branch.parts_at))
-                case {"do": "show_loss"}:
-                    if command.get("words") != "selected":
-                        controller.selected = None
-                    controller.do("show_loss")
-                case {"do": "show", "picture": str(picture)}:
-                    self.stage.show(picture)
-                case {"do": "code", "words": str(state)}:
-                    self._shows_code = state == "open"
-                case {"do": "toggle", "target": str(target)}:
-                    if not controller.warn_if_simulated_past("cut"):
-                        self.stage.toggle_link(*map(int, target.split()[1:]))
-                case {"do": str(action)} if action in ACTIONS:
-                    if "target" in command and action != "heal":
-                        controller.select(self._parse_target(command["target"]))
-                    controller.do(action, command.get("words", ""))
-                    self._has_explanation = action == "why" and not controller.was_rejected
+            self._dispatch(command)
         except UserError as error:
             controller.notice = str(error)
+
+    def _dispatch(self, command: dict[str, Any]) -> None:
+        controller = self.controller
+        match command:
+            case {"do": str(action)} if controller.on_call and action in on_call.ACTIONS:
+                controller.on_call.do(action)
+            case {"do": "next"}:
+                self._next()
+            case {"do": "seek", "step": int(step)}:
+                controller.do("seek", str(step))
+            case {"do": "run", "words": str(line)}:
+                self.prompt.run(line)
+            case {"do": "save", "words": str(text)}:
+                self.prompt.save(text)
+            case {"do": "play", "words": str(scene)}:
+                self._play_scene(scene)
+            case {"do": "undo"} if branch := self._diverged_branch():
+                controller.do("branch", branch.parent)
+                controller.do("seek", str(branch.parts_at))
+            case {"do": "show_loss"}:
+                if command.get("words") != "selected":
+                    controller.selected = None
+                controller.do("show_loss")
+            case {"do": "show", "picture": str(picture)}:
+                self.stage.show(picture)
+            case {"do": "code", "words": str(state)}:
+                self._shows_code = state == "open"
+            case {"do": "toggle", "target": str(target)}:
+                if not controller.warn_if_simulated_past("cut"):
+                    self.stage.toggle_link(*map(int, target.split()[1:]))
+            case {"do": str(action)} if action in ACTIONS:
+                if "target" in command and action != "heal":
+                    controller.select(self._parse_target(command["target"]))
+                controller.do(action, command.get("words", ""))
+                self._has_explanation = action == "why" and not controller.was_rejected
 
     def script(self) -> dict[str, Any]:
         """What the stage shows now."""
         controller = self.controller
         if controller.on_call:
             return self._incident_script(controller.on_call)
-        card, explanation = controller.card, controller.explanation
         scene = controller.session.view().scene if self.offers_next_scene else ""
-        is_hidden = controller.notice in (self._greeting, NEW_BRANCH)  # Undo replaces the latter
         explained = controller.explained_target if self._has_explanation else None
         return build_script(self.stage, PRELOADED_BEATS) | {
             "interactive": True,
             "has_script": self._has_unplayed_script(),
             "following": scripts.next_scene(scene),
             "contrast": self.contrast,
-            "poster": build_poster(self.stage) if self.shows_poster else None,
-            "code": self._code() if self._shows_code else None,
+            "poster": self._poster(),
+            "code": self._code(),
             "goals": [asdict(goal) for goal in self.stage.goals()],
-            "prompt": self.prompt.state() if controller.prompt.is_available else None,
-            "notice": "" if is_hidden else controller.notice,
+            "prompt": self._prompt_state(),
+            "notice": self._notice(),
             "can_undo": self._diverged_branch() is not None,
-            "answer": asdict(explanation) if explanation and self._has_explanation else None,
+            "answer": self._explanation(),
             "offers_loss": what_if.offers_loss(controller, explained),
-            "question": card
-            and {"text": card.question, "options": card.options, "verdict": card.verdict},
+            "question": self._question(),
         }
 
-    def _code(self) -> dict[str, Any]:
+    def _poster(self) -> dict[str, Any] | None:
+        return build_poster(self.stage) if self.shows_poster else None
+
+    def _code(self) -> dict[str, Any] | None:
+        if not self._shows_code:
+            return None
         beat = self.stage.view().beat
         return {"step": beat.last, "view": asdict(self.stage.code(beat))}
 
+    def _prompt_state(self) -> dict[str, Any] | None:
+        return self.prompt.state() if self.controller.prompt.is_available else None
+
+    def _notice(self) -> str:
+        notice = self.controller.notice
+        if notice in (self._greeting, NEW_BRANCH):  # the Undo button announces a new branch
+            return ""
+        return notice
+
+    def _explanation(self) -> dict[str, Any] | None:
+        explanation = self.controller.explanation
+        if explanation and self._has_explanation:
+            return asdict(explanation)
+        return None
+
+    def _question(self) -> dict[str, Any] | None:
+        card = self.controller.card
+        if card is None:
+            return None
+        return {"text": card.question, "options": card.options, "verdict": card.verdict}
+
     def _incident_script(self, attempt: on_call.OnCall) -> dict[str, Any]:
-        view, notice, film = attempt.view(), self.controller.notice, None
-        if view.is_revealed:
-            title, beats = "Your repair" if view.is_solved else "Inside the cluster", attempt.film()
-            number = 0 if view.is_solved else len(beats) - 1
-            film = build_film_script(title, beats) | {"number": number, "counts_from": 1}
+        view = attempt.view()
+        notice = self.controller.notice
+        if notice == self._greeting:
+            notice = ""
+        film = _incident_film(attempt, view.is_solved) if view.is_revealed else None
         prompt = self.prompt.state()
-        if not view.can_undo:  # a first look, which gives nothing away
+        prompt["lines"].insert(0, {"kind": "hint", "text": view.welcome})
+        if not view.can_undo:  # suggest a first command, which does not reveal the cause
             prompt |= {"commands": [view.first_command], "is_next_ready": True}
         return {
             "incident": asdict(view) | {"film": film},
             "interactive": True,
-            "prompt": prompt
-            | {"lines": [{"kind": "hint", "text": view.welcome}, *prompt["lines"]]},
-            "notice": "" if notice == self._greeting else notice,
+            "prompt": prompt,
+            "notice": notice,
         }
 
     def _diverged_branch(self) -> BranchView | None:
@@ -165,8 +194,9 @@ class StageBridge:
         if self._has_unplayed_script():
             self._play_scene("")
         is_at_end = controller.prompt.is_available and not controller.session.full().steps_ahead
-        if not (is_at_end and self.prompt.run_next_command()):
-            controller.do("next_beat")
+        if is_at_end and self.prompt.run_next_command():
+            return
+        controller.do("next_beat")
 
     def _has_unplayed_script(self) -> bool:
         if not self.offers_next_scene or not self.controller.session.script():
@@ -183,6 +213,14 @@ class StageBridge:
             return parse_click_target(text)
         packet = self.stage.packet(text.removeprefix("message "))
         return Target("message", link=packet.link, index=packet.number)
+
+
+def _incident_film(attempt: on_call.OnCall, is_solved: bool) -> dict[str, Any]:
+    """Build an incident's film. A repair opens at its first beat, anything else at its last."""
+    beats = attempt.film()
+    title = "Your repair" if is_solved else "Inside the cluster"
+    opening_beat = 0 if is_solved else len(beats) - 1
+    return build_film_script(title, beats) | {"number": opening_beat, "counts_from": 1}
 
 
 def parse_click_target(text: str) -> Target:

@@ -47,11 +47,17 @@ def render_stage_page(
     session: Session, first: int | None = None, last: int | None = None, *, light: bool = False
 ) -> str:
     """The steps `first` to `last` of a run; without `light`, in the colors of the browser."""
-    stage, start = Stage(session), max(0, (first or 0) - 1)
-    if first is None and session.history.storyboard.question:  # it opens with its question
-        start = min(stage.opening_step(), last or session.view().length)
-    script = build_switchable_script(stage, MAX_BEATS, start, last or session.view().length)
-    if (end := script["stops"][-1]["step"]) < (last or session.view().length):
+    stage = Stage(session)
+    last = last or session.view().length
+    if first is not None:
+        start = max(0, first - 1)
+    elif session.history.storyboard.question:  # the page opens with the question
+        start = min(stage.opening_step(), last)
+    else:
+        start = 0
+    script = build_switchable_script(stage, MAX_BEATS, start, last)
+    end = script["stops"][-1]["step"]
+    if end < last:
         script["notice"] = f"The run is longer: this page ends at step {end}."
     return render_page(script, light=light)
 
@@ -63,10 +69,11 @@ def render_beats_page(title: str, beats: list[Beat]) -> str:
 
 def render_page(script: dict[str, Any], *, light: bool) -> str:
     """Build the page that plays a script."""
+    theme = ' data-theme="light"' if light else ""
     return PAGE.format(
         title=html.escape(script["title"]),
         style=stage_style_sheet("code"),
-        theme=' data-theme="light"' if light else "",
+        theme=theme,
         stage=scripts.script("stage/stage.js"),
         # User text must not be able to end the script element.
         script=json.dumps(script, separators=(",", ":")).replace("<", "\\u003c"),

@@ -20,14 +20,17 @@ MAX_OTHER_BEATS = 300
 def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
     """The current beat, and at most `reach` beats on each side of it."""
     view = stage.view()
-    reach = len(view.stops) if reach is None else reach
+    if reach is None:
+        reach = len(view.stops)
     first = max(0, view.number - reach)
     beats = list(stage.beats(first, view.number + reach))
     beats[view.number - first] = view.beat  # the session may be in the middle of this beat
-    has_entries = any(beat.after.last_index for beat in beats)
+    layers = set(view.layers)
+    if any(beat.after.last_index for beat in beats):
+        layers.add("logs")
     return {
         "title": heading(view.title),
-        "layers": sorted({*view.layers, *(["logs"] if has_entries else [])}),
+        "layers": sorted(layers),
         "stops": to_json(view.stops),
         "number": view.number,
         "first": first,
@@ -67,12 +70,12 @@ def build_recorded_script(
 ) -> dict[str, Any]:
     """At most `max_beats` beats of a run, from one step to another. The session does not move."""
     session = stage.session
-    here = session.view().step
+    original_step = session.view().step
     session.seek(first_step)
     view = stage.view()
     count = min(max_beats, sum(stop.step < last_step for stop in view.stops[view.number :]))
     script = build_script(stage, count)
-    session.seek(here)
+    session.seek(original_step)
     return script | {
         "stops": script["stops"][view.number : view.number + count + 1],
         "beats": script["beats"][view.number - script["first"] :],
@@ -97,10 +100,13 @@ def build_switchable_script(
 def build_poster(stage: Stage, max_beats: int | None = None) -> dict[str, Any]:
     """The beat that a scene shows until the reader starts it: the decisive one, or the last."""
     number = stage.decisive_beat() or len(stage.view().stops) - 1
-    number = min(number, max_beats or number)
+    if max_beats:
+        number = min(number, max_beats)
     return {"number": number, "beat": to_json(stage.beats(number, number)[0])}
 
 
 def heading(title: str) -> str:
     """A scene without a title has only its name: `my-scene` becomes `My scene`."""
-    return re.sub("[-_]", " ", title).capitalize() if re.fullmatch("[a-z0-9_-]+", title) else title
+    if re.fullmatch("[a-z0-9_-]+", title):
+        return re.sub("[-_]", " ", title).capitalize()
+    return title

@@ -81,5 +81,10 @@ def picture(svg: str, description: str) -> Markup:
 
 def sentence(text: str, css_class: str | None = None) -> Markup:
     """A paragraph in which backticks mark code."""
-    parts = (element("code", p) if n % 2 and p else p for n, p in enumerate(text.split("`")))
-    return element("p", *parts, class_=css_class) if text else Markup()
+    if not text:
+        return Markup()
+    parts = text.split("`")
+    for index in range(1, len(parts), 2):  # every second part was between backticks
+        if parts[index]:
+            parts[index] = element("code", parts[index])
+    return element("p", *parts, class_=css_class)

@@ -15,11 +15,14 @@ Row = dict[str, object]
 
 def narration_rows(session: Session) -> Iterable[Row]:
     """Yield a row for each sentence up to the current step."""
-    for sentence in session.narration(1, session.view().step) if session.view().step else ():
+    step = session.view().step
+    if not step:
+        return
+    for sentence in session.narration(1, step):
         yield {
             "step": sentence.step,
             "at_ms": sentence.at_ms,
-            "member": f"S{sentence.member}" if sentence.member else "",
+            "member": _name_or_blank(sentence.member),
             "sentence": sentence.text,
             "citation": sentence.citation,
             "landmark": sentence.landmark,
@@ -33,8 +36,8 @@ def member_rows(session: Session) -> Iterable[Row]:
             "member": member.name,
             "role": member.role,
             "term": member.term,
-            "vote": f"S{member.vote}" if member.vote else "",
-            "leader": f"S{member.leader}" if member.leader else "",
+            "vote": _name_or_blank(member.vote),
+            "leader": _name_or_blank(member.leader),
             "last_index": member.last_index,
             "durable_index": member.durable_index,
             "commit_index": member.commit_index,
@@ -59,9 +62,10 @@ def entry_rows(session: Session) -> Iterable[Row]:
 def message_rows(session: Session) -> Iterable[Row]:
     """Yield a row for each message currently in flight."""
     for packet in session.view().packets:
+        sender, receiver = packet.link
         yield {
-            "sender": f"S{packet.link[0]}",
-            "receiver": f"S{packet.link[1]}",
+            "sender": f"S{sender}",
+            "receiver": f"S{receiver}",
             "number": packet.number,
             "kind": packet.kind,
             "message": packet.text,
@@ -81,6 +85,10 @@ def client_rows(session: Session) -> Iterable[Row]:
             "result": client.result,
             "truth": client.truth,
         }
+
+
+def _name_or_blank(member: int) -> str:
+    return f"S{member}" if member else ""
 
 
 TABLES: dict[str, Callable[[Session], Iterable[Row]]] = {

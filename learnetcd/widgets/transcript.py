@@ -40,10 +40,11 @@ class Transcript:
 
     def open_session(self) -> Session:
         """Open a cluster that has a leader."""
+        names = " ".join(f"S{number}" for number in range(1, self.members + 1))
         header = (
             f"title: {self.title}",
             "claim: The commands of a chapter run on a simulated cluster.",
-            f"setup: members {' '.join(f'S{number + 1}' for number in range(self.members))}",
+            f"setup: members {names}",
             f"setup: profile {PROFILE}; api v3",
             f"picture: {self.picture}",
             "start: elect S1; settle",
@@ -58,20 +59,27 @@ class Transcript:
 
         The lines are all that the prompt has shown, and may include the reader's own commands.
         """
-        commands, position = [*self.earlier, *self.commands], 0
+        commands = [*self.earlier, *self.commands]
+        position = 0
         ids: dict[str, str] = {}
         awaited: Sequence[str] = ()
         for kind, text, ps1 in lines:
-            if kind == "command":
-                typed = (ps1 if COMMAND.match(ps1) else INPUT).removeprefix("$ ") + text
-                wanted = commands[position] if position < len(commands) else None
-                if wanted is not None and _words(typed) == _words(with_real_ids(wanted, ids)):
+            if kind == "command" and position < len(commands):
+                next_command = with_real_ids(commands[position], ids)
+                if _words(_as_transcript_line(ps1, text)) == _words(next_command):
                     awaited = self.id_lines[position] if self.id_lines else ()
                     position += 1
             elif kind == "output":
                 for expected in awaited:
                     ids = match_output([expected], text, ids) or ids
         return max(0, position - len(self.earlier)), ids
+
+
+def _as_transcript_line(ps1: str, text: str) -> str:
+    """Write a typed line as it would appear in `Transcript.commands`."""
+    if COMMAND.match(ps1):
+        return ps1.removeprefix("$ ") + text
+    return INPUT + text
 
 
 def _words(line: str) -> list[str]:

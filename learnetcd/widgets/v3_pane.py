@@ -24,36 +24,44 @@ def v3_store(member: MemberView, selected: Target | None) -> Markup:
     if not member.alive:
         return paragraph(f"{member.name} is down, so it serves no reads", "dim")
     store = member.v3_store(MAX_VISIBLE)
+    title = paragraph(f"{member.name}: {store.title}", "strong")
     if not store.revision:
-        return paragraph(f"{member.name}: {store.title}", "strong")
-    opened = store.keys_changed_in(
-        selected.index if selected and selected.kind == "revision" else 0
-    )
-    rows = [row for key in store.keys for row in versions(key, member.id, key in opened)]
-    return Markup(
-        paragraph(f"{member.name}: {store.title}", "strong")
-        + (html_list(rows) if rows else paragraph("no v3 keys", "dim"))
-        + html_list([*leases(store, member.id), *watchers(store)])
-        + (
-            html_list([span(account, "dim") for account in store.accounts])
-            if store.accounts
-            else Markup()
-        )
-        + render_last_transaction(store)
-    )
+        return title
+    parts = [
+        title,
+        _render_keys(store, member.id, selected),
+        html_list([*leases(store, member.id), *watchers(store)]),
+    ]
+    if store.accounts:
+        parts.append(html_list([span(account, "dim") for account in store.accounts]))
+    parts.append(render_last_transaction(store))
+    return Markup("".join(parts))
+
+
+def _render_keys(store: V3StoreView, member: int, selected: Target | None) -> Markup:
+    """Render the keys, expanding those that the selected revision changed."""
+    revision = selected.index if selected and selected.kind == "revision" else 0
+    expanded = store.keys_changed_in(revision)
+    rows: list[Markup] = []
+    for key in store.keys:
+        rows += versions(key, member, is_open=key in expanded)
+    if not rows:
+        return paragraph("no v3 keys", "dim")
+    return html_list(rows)
 
 
 def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
     """Render a key's current version, followed by its earlier versions if it is expanded."""
-    for version in key.versions if is_open else key.versions[:1]:
-        name = key.object_name or key.key
-        what = (
-            f"{name}{':' if key.object_name else ' ='} {version.value}" if version.version else name
-        )
+    visible = key.versions if is_open else key.versions[:1]
+    separator = ": " if key.object_name else " = "
+    for version in visible:
+        label = key.object_name or key.key
+        if version.version:  # a deletion has no value
+            label += f"{separator}{version.value}"
         if key.lease and version is key.versions[0]:
-            what += f" (lease {format_lease_id(key.lease)})"
+            label += f" (lease {format_lease_id(key.lease)})"
         target = f"revision {member} {version.revision}"
-        yield choice(join_markup(what, span(version.when, "when")), target)
+        yield choice(join_markup(label, span(version.when, "when")), target)
     if is_open and key.is_cut:
         yield paragraph("older versions: compacted", "dim")
 
@@ -76,12 +84,12 @@ def render_last_transaction(store: V3StoreView) -> Markup:
     """Render the branch taken and the comparisons, marked + if true and - if false."""
     if not store.branch:
         return Markup()
-    found = [
-        join_markup(span("+", "commit") if held else span("-", "fault"), text)
-        for held, text in store.comparisons
-    ]
+    rows = []
+    for is_true, text in store.comparisons:
+        marker = span("+", "commit") if is_true else span("-", "fault")
+        rows.append(join_markup(marker, text))
     title = paragraph(f"last transaction: {store.branch} branch", "strong")
-    return Markup(title + html_list(found))
+    return Markup(title + html_list(rows))
 
 
 def choice(label: Markup, target: str) -> Markup:
