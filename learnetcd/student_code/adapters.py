@@ -9,7 +9,7 @@ An adapter converts the member's state to plain values, calls your function, and
 It applies incorrect results too, so that you can observe their consequences. An impossible result,
 such as removing a committed entry, fails an assertion and stops the member.
 
-Each adapter takes a function `invoke(name, *question)`, which calls either your code alone, or both
+Each adapter takes a function `invoke(name, *args)`, which calls either your code alone, or both
 your code and the reference in order to compare them (`divergence`).
 
 A real member's log grows long and is compacted after a snapshot. In those cases, `append_entries`
@@ -25,6 +25,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import lru_cache, partial
+from typing import Any
 
 from learnetcd.core.raft import replication
 from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
@@ -71,24 +72,30 @@ from learnetcd.student_code.values import (
 
 WAL = {function.name for function in PARTS["wal"].functions}
 
+ALL_MEMBERS = range(1, 8)
+"""Every ID that a simulated member can have."""
+
 MAX_VISIBLE_LOG = 500
 """The longest uncompacted log that your functions see in full."""
 
 
 def build_overrides(names: Collection[str], invoke: Invoker) -> Overrides:
     """Build the member overrides that route the named functions to `invoke`."""
-    return Overrides(
-        grant_vote=build_vote_rule(invoke) if "grant_vote" in names else None,
-        append_entries=build_append_handler(invoke) if "append_entries" in names else None,
-        advance_commit=build_commit_advancer(invoke) if "advance_commit" in names else None,
-        quorum=partial(invoke, "quorum") if "quorum" in names else None,
-        commit_index=build_commit_index_adapter(invoke) if "commit_index" in names else None,
-        serve_read=build_read_rule(invoke) if "serve_read" in names else None,
-        start_change=build_membership_change_rule(invoke) if "start_change" in names else None,
-        compact=build_compact_adapter(invoke) if "compact" in names else None,
-        apply=build_store_adapter(invoke) if "apply" in names else None,
-        wal=build_wal_adapter(invoke) if WAL.intersection(names) else None,
-    )
+    builders: dict[str, Callable[[Invoker], Any]] = {
+        "grant_vote": build_vote_rule,
+        "append_entries": build_append_handler,
+        "advance_commit": build_commit_advancer,
+        "quorum": _build_quorum_adapter,
+        "commit_index": build_commit_index_adapter,
+        "serve_read": build_read_rule,
+        "start_change": build_membership_change_rule,
+        "compact": build_compact_adapter,
+        "apply": build_store_adapter,
+    }
+    adapters = {name: build(invoke) for name, build in builders.items() if name in names}
+    if WAL.intersection(names):
+        adapters["wal"] = build_wal_adapter(invoke)
+    return Overrides(**adapters)
 
 
 def with_student_code(
@@ -96,15 +103,21 @@ def with_student_code(
 ) -> Setup:
     """Make `members` run your code; by default all members do, including those added later."""
     parts = build_overrides(student_code.functions, student_code.invoke)
-    return replace(setup, parts=tuple((member, parts) for member in members or range(1, 8)))
+    if not members:
+        members = ALL_MEMBERS
+    return replace(setup, parts=tuple((member, parts) for member in members))
 
 
 def build_delegated_rule(
     rule: Rule[Facts], name: str, holds: Callable[[Facts], bool]
 ) -> Rule[Facts]:
     """Return a copy of `rule` whose clauses are replaced by your function's result."""
-    yes, no = f"your {name} returned True", f"your {name} returned False"
-    clause = Clause(f"your {name}", holds, lambda _: yes, lambda _: no)
+    clause = Clause(
+        f"your {name}",
+        holds,
+        lambda _: f"your {name} returned True",
+        lambda _: f"your {name} returned False",
+    )
     return Rule(rule.name, rule.source, rule.citation, (clause,))
 
 
@@ -130,12 +143,16 @@ def build_vote_rule(invoke: Invoker) -> Rule[VoteFacts]:
 
 def hidden_entry_count(log: RaftLog) -> int:
     """Return how many entries at the start of the log are hidden from your functions."""
-    return log.commit_index if log.snapshot_index or log.last_index > MAX_VISIBLE_LOG else 0
+    if log.snapshot_index or log.last_index > MAX_VISIBLE_LOG:
+        return log.commit_index
+    return 0
 
 
 def shift_indexes(entries: tuple[Entry, ...], by: int) -> tuple[Entry, ...]:
     """Return the entries with their indexes shifted by `by`."""
-    return tuple(replace(entry, index=entry.index + by) for entry in entries) if by else entries
+    if not by:
+        return entries
+    return tuple(replace(entry, index=entry.index + by) for entry in entries)
 
 
 def build_append_handler(invoke: Invoker) -> Callable[[Raft, AppendEntries], None]:
@@ -143,20 +160,21 @@ def build_append_handler(invoke: Invoker) -> Callable[[Raft, AppendEntries], Non
 
     def append(raft: Raft, message: AppendEntries) -> None:
         log = raft.log
-        before = hidden_entry_count(log)
-        entries = shift_indexes(log.entries(before + 1, log.last_index), -before)
-        follower = Follower(raft.term, entries, log.commit_index - before)
-        previous_index = message.previous_index - before
+        hidden = hidden_entry_count(log)
+        entries = shift_indexes(log.entries(hidden + 1, log.last_index), -hidden)
+        follower = Follower(raft.term, entries, log.commit_index - hidden)
+        previous_index = message.previous_index - hidden
+        previous_term = message.previous_term if previous_index else 0
         request = AppendRequest(
             message.term,
             previous_index,
-            message.previous_term if previous_index else 0,
-            shift_indexes(message.entries, -before),
-            max(0, message.commit_index - before),
+            previous_term,
+            shift_indexes(message.entries, -hidden),
+            max(0, message.commit_index - hidden),
         )
         result = invoke("append_entries", follower, request)
         if result.success:
-            apply_append_result(raft, message, follower, result, before)
+            apply_append_result(raft, message, follower, result, hidden)
         else:
             rejecting_rule = build_delegated_rule(ACCEPT_APPEND, "append_entries", lambda _: False)
             facts = replication.collect_append_facts(raft, message)
@@ -169,7 +187,8 @@ def apply_append_result(
     raft: Raft, message: AppendEntries, follower: Follower, result: AppendAnswer, before: int
 ) -> None:
     """Update the log from `result` and reply to the leader; `before` entries were hidden."""
-    log, leader = raft.log, message.sender
+    log = raft.log
+    leader = message.sender
     for position, entry in enumerate(result.log, 1):
         assert entry.index == position, (
             f"your append_entries put entry {entry} at position {position}"
@@ -178,21 +197,26 @@ def apply_append_result(
         f"your append_entries decreased the commit index from {follower.commit_index} to "
         f"{result.commit_index}"
     )
-    same = first_difference(follower.log, result.log)
-    first = before + same + 1
-    if same < len(follower.log):
-        old, new = follower.log[same].term, message.term
-        removed = build_delegated_rule(TRUNCATE, "append_entries", lambda _: True)
-        raft.trace(
-            EntriesRemoved(first, log.last_index, removed.verdict(TruncateFacts(first, old, new)))
+    kept = first_difference(follower.log, result.log)
+    if kept < len(follower.log):
+        first_removed = before + kept + 1
+        facts = TruncateFacts(first_removed, follower.log[kept].term, message.term)
+        rule = build_delegated_rule(TRUNCATE, "append_entries", lambda _: True)
+        raft.trace(EntriesRemoved(first_removed, log.last_index, rule.verdict(facts)))
+        log.remove_from(first_removed)
+    new_entries = shift_indexes(result.log[kept:], before)
+    if new_entries:
+        log.append(new_entries)
+    raft.trace(
+        EntriesAccepted(
+            leader,
+            first=message.previous_index + 1,
+            last=message.previous_index + len(message.entries),
+            previous_index=message.previous_index,
+            previous_term=message.previous_term,
+            already_there=not new_entries,
         )
-        log.remove_from(first)
-    if fresh := shift_indexes(result.log[same:], before):
-        log.append(fresh)
-    previous = message.previous_index, message.previous_term
-    last_new = message.previous_index + len(message.entries)
-    first_new = message.previous_index + 1
-    raft.trace(EntriesAccepted(leader, first_new, last_new, *previous, already_there=not fresh))
+    )
     replication.update_commit_index(raft, before + result.commit_index)
     raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, before + result.match_index))
 
@@ -201,17 +225,18 @@ def build_commit_advancer(invoke: Invoker) -> Callable[[Raft], bool]:
     """Build a function that advances the leader's commit index by delegating to `invoke`."""
 
     def advance(raft: Raft) -> bool:
-        log, configuration = raft.log, raft.configuration
-        before, committed = hidden_entry_count(log), log.commit_index
+        log = raft.log
+        hidden = hidden_entry_count(log)
+        committed = log.commit_index
         progress = raft.role.progress  # type: ignore[union-attr]  # only a leader commits by counting
-        held = {
-            voter: max(0, progress[voter].match_index - before)
-            for voter in configuration.voters
+        match_index = {
+            voter: max(0, progress[voter].match_index - hidden)
+            for voter in raft.configuration.voters
             if voter in progress
         }
-        entries = shift_indexes(log.entries(before + 1, log.last_index), -before)
-        leader = Leader(raft.term, entries, committed - before, held)
-        index = before + invoke("advance_commit", leader)
+        entries = shift_indexes(log.entries(hidden + 1, log.last_index), -hidden)
+        leader = Leader(raft.term, entries, committed - hidden, match_index)
+        index = hidden + invoke("advance_commit", leader)
         assert index >= committed, (
             f"your advance_commit decreased the commit index from {committed} to {index}"
         )
@@ -221,15 +246,20 @@ def build_commit_advancer(invoke: Invoker) -> Callable[[Raft], bool]:
             verdict = rule.verdict(replication.collect_commit_facts(raft, index))
             raft.trace(EntryCommitted(committed + 1, index, verdict))
             return True
-        if (reached := replication.quorum_index(raft)) > committed:
-            verdict = rule.verdict(replication.collect_commit_facts(raft, reached))
-            raft.trace(CommitHeldBack(reached, verdict))
+        quorum_index = replication.quorum_index(raft)
+        if quorum_index > committed:
+            verdict = rule.verdict(replication.collect_commit_facts(raft, quorum_index))
+            raft.trace(CommitHeldBack(quorum_index, verdict))
         return False
 
     return advance
 
 
 # -- quorums, reads, members, snapshots ------------------------------------------------------------
+
+
+def _build_quorum_adapter(invoke: Invoker) -> Callable[[int], int]:
+    return partial(invoke, "quorum")
 
 
 def build_commit_index_adapter(

@@ -55,16 +55,23 @@ def make_log(terms: tuple[int, ...], first: int = 1) -> tuple[Entry, ...]:
 def vote_cases() -> Iterator[CallArguments]:
     """Yield a voter in term 3 with every previous vote and every pair of last entries."""
     ends = [(0, 0), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2), (3, 2)]
-    for local, theirs, voted_for in product(ends, ends, (0, 1, 2)):
-        if voted_for != 1 or local[::-1] <= theirs[::-1]:  # it compared the logs before it voted
-            yield Voter(3, voted_for, *local), VoteRequest(3, 1, *theirs)
+    for voter_end, candidate_end, voted_for in product(ends, ends, (0, 1, 2)):
+        voter = Voter(3, voted_for, *voter_end)
+        request = VoteRequest(3, 1, *candidate_end)
+        if voted_for == request.candidate and _is_voter_ahead(voter, request):
+            continue  # it compared the logs before it voted
+        yield voter, request
     for voted_for in (0, 1):
         yield Voter(3, voted_for, 0, 0), VoteRequest(2, 1, 3, 1)
 
 
+def _is_voter_ahead(voter: Voter, request: VoteRequest) -> bool:
+    return (voter.last_term, voter.last_index) > (request.last_term, request.last_index)
+
+
 def can_coexist(first: tuple[int, ...], second: tuple[int, ...]) -> bool:
     """Whether two of `TERMS` can occur in one cluster: a term's leader starts at just one index."""
-    return all(first.index(term) == second.index(term) for term in {*first} & {*second})
+    return all(first.index(term) == second.index(term) for term in set(first) & set(second))
 
 
 def append_cases() -> Iterator[CallArguments]:
@@ -72,20 +79,23 @@ def append_cases() -> Iterator[CallArguments]:
     for local, inherited in product(TERMS, TERMS):
         if not can_coexist(local, inherited):
             continue
-        log, leaders = make_log(local), make_log((*inherited, 3))
-        agreed = len({*log} & {*leaders})
-        for commit, previous in product(range(agreed + 1), range(len(leaders) + 1)):
-            if previous < commit:
-                continue  # committed entries are never in dispute
-            previous_term = leaders[previous - 1].term if previous else 0
-            for end in range(previous, len(leaders) + 1):
-                # A new leader may know of fewer commits than its follower does.
-                for leaders_commit in sorted({0, agreed, len(leaders)}):
-                    request = AppendRequest(
-                        3, previous, previous_term, leaders[previous:end], leaders_commit
-                    )
-                    yield Follower(3, log, commit), request
+        log = make_log(local)
+        leader_log = make_log((*inherited, 3))
+        shared = len(set(log) & set(leader_log))
+        for commit in range(shared + 1):
+            for request in _append_requests(leader_log, shared, commit):
+                yield Follower(3, log, commit), request
     yield Follower(2, make_log((1,)), 0), AppendRequest(1, 1, 1, (), 1)
+
+
+def _append_requests(log: tuple[Entry, ...], shared: int, commit: int) -> Iterator[AppendRequest]:
+    """Yield a leader's requests to a follower that has `shared` of the entries in its log."""
+    for previous in range(commit, len(log) + 1):  # committed entries are never in dispute
+        previous_term = log[previous - 1].term if previous else 0
+        for end in range(previous, len(log) + 1):
+            # A new leader may know of fewer commits than its follower does.
+            for leader_commit in sorted({0, shared, len(log)}):
+                yield AppendRequest(3, previous, previous_term, log[previous:end], leader_commit)
 
 
 def commit_cases() -> Iterator[CallArguments]:
@@ -93,8 +103,9 @@ def commit_cases() -> Iterator[CallArguments]:
     for terms in ((1, 1, 2), (1, 2, 2), (2, 2, 2), (1, 1, 1)):
         log = make_log(terms)
         for held in product(range(4), repeat=3):
-            for commit in sorted({0, min(1, sorted(held)[1]), terms.count(1)}):
-                yield (Leader(2, log, commit, dict(zip((1, 2, 3), held, strict=True))),)
+            median = sorted(held)[1]
+            for commit in sorted({0, min(1, median), terms.count(1)}):
+                yield (Leader(2, log, commit, dict(enumerate(held, 1))),)
         for held in [(3, 3, 0, 0), (3, 3, 3, 0), (3, 3, 0, 0, 0), (3, 2, 2, 1, 1), (3, 3, 3, 0, 0)]:
             yield (Leader(2, log, 0, dict(enumerate(held, 1))),)
     yield (Leader(2, make_log((2,)), 0, {1: 1}),)
@@ -133,8 +144,8 @@ def compact_cases() -> Iterator[CallArguments]:
     """Yield every small log, with and without a snapshot, and every compaction index."""
     for terms, (index, term) in product(TERMS, ((0, 0), (4, 1))):
         log = ShortLog(index, term, make_log(terms, first=index + 1))
-        for forgotten in range(index + len(terms) + 1):
-            yield log, forgotten
+        for compact_index in range(index + len(terms) + 1):
+            yield log, compact_index
 
 
 def command_cases() -> Iterator[CallArguments]:
@@ -142,7 +153,8 @@ def command_cases() -> Iterator[CallArguments]:
     actions = ("set", "create", "update", "delete")
     for existing in (None, Key("a", 3), Key("b", 4)):
         for action in actions:
-            yield existing, Command(action, "/x", "" if action == "delete" else "new")
+            value = "" if action == "delete" else "new"
+            yield existing, Command(action, "/x", value)
         for prev_value, prev_index in product(("", "a", "b"), (0, 3, 4)):
             if prev_value or prev_index:
                 yield existing, Command("compareAndSwap", "/x", "new", prev_value, prev_index)
@@ -154,8 +166,8 @@ def sync_cases() -> Iterator[CallArguments]:
     states = [HardState(*numbers) for numbers in product((1, 2), (0, 1, 2), (0, 3))]
     for before, after in product(states, states):
         keeps_its_vote = before.term == after.term and before.vote in (0, after.vote)
-        moves_on = before.term < after.term or keeps_its_vote
-        if moves_on and before.commit_index <= after.commit_index:
+        is_legal = before.term < after.term or keeps_its_vote
+        if is_legal and before.commit_index <= after.commit_index:
             yield before, after, ()
             yield before, after, make_log((after.term,), first=4)
 
@@ -163,28 +175,35 @@ def sync_cases() -> Iterator[CallArguments]:
 def record_cases() -> Iterator[CallArguments]:
     """Records of all lengths modulo 8."""
     for size in (*range(1, 18), 120, 200, 300):
-        yield Record(2 if size % 2 else 3, bytes(range(1, 1 + size % 200)) or b"x" * size), 0
+        record_type = 2 if size % 2 else 3
+        data = bytes(range(1, 1 + size % 200))
+        if not data:
+            data = b"x" * size
+        yield Record(record_type, data), 0
         yield Record(5, b"z" * size), 0x1F03314E
 
 
 def read_log_cases() -> Iterator[CallArguments]:
     """Yield logs that are intact, zero-padded, truncated at each byte, or corrupt."""
-    log, running = b"", 0
-    data: list[int] = []
+    log = b""
+    running = 0
+    data_offsets: list[int] = []
     for size in (3, 8, 13):
         record = Record(2, bytes([size]) * size)
         log += reference.write_record(record, running)
         running = crc32c.extend(running, record.data)
-        last = log.rindex(record.data)
-        data += range(last, last + size)
+        start = log.rindex(record.data)
+        data_offsets += range(start, start + size)
     yield (b"",)
     yield (log,)
     yield (log + bytes(64),)
     for end in range(len(log)):
         yield (log[:end],)
         yield (log[:end] + bytes(len(log) - end + 8),)
-    for offset in data:
-        yield (log[:offset] + bytes([log[offset] ^ 0x40]) + log[offset + 1 :],)
+    for offset in data_offsets:
+        corrupt = bytearray(log)
+        corrupt[offset] ^= 0x40
+        yield (bytes(corrupt),)
 
 
 CASES: dict[str, Callable[[], Iterator[CallArguments]]] = {
@@ -217,8 +236,7 @@ def is_either_result_safe(name: str, args: CallArguments) -> bool:
         return False
     voter, request = args
     is_duplicate = (voter.current_term, voter.voted_for) == (request.term, request.candidate)
-    is_overtaken = (voter.last_term, voter.last_index) > (request.last_term, request.last_index)
-    return bool(is_duplicate and is_overtaken)
+    return is_duplicate and _is_voter_ahead(voter, request)
 
 
 # -- cases that a lesson leaves out --------------------------------------------------------------

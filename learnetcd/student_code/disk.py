@@ -25,6 +25,7 @@ rather than an arbitrary subset of its sectors, because a lesson's small records
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from typing import NamedTuple
 
 from learnetcd.core.member.command import decode_command
 from learnetcd.core.raft.entry import Entry, Snapshot, StoredState
@@ -46,42 +47,47 @@ EXTRA_ZEROS = 64
 """The number of extra zeros that follow half of all torn writes."""
 
 
+class _EncodedRecord(NamedTuple):
+    data: bytes
+    checksum: int
+    """The running checksum after this record."""
+
+
 class StudentDisk(BaseDisk):
     """A disk whose bytes are written and read by your functions.
 
-    Invariants: `_log` holds the records from `_first` through `synced`, and `_unsafe` holds the
+    Invariants: `_log` holds the records from `_first` through `synced`, and `_unsynced` holds the
     later ones.
     """
 
     __slots__ = (
-        "_ask",
-        "_begin_running",
-        "_closed",
+        "_earlier_files",
         "_first",
-        "_found",
+        "_initial_checksum",
+        "_invoke",
         "_log",
-        "_safe_running",
+        "_replay",
         "_snapshots",
-        "_unsafe",
+        "_synced_checksum",
+        "_unsynced",
     )
 
     def __init__(self, begin: StoredState, invoke: Callable[..., object]) -> None:
         """Start with an empty log on top of the initial state `begin`."""
         super().__init__()
-        self._ask = invoke
-        self._closed = IncrementalReplay(begin)
+        self._invoke = invoke
+        self._earlier_files = IncrementalReplay(begin)
         """The contents of the earlier files."""
-        self._begin_running = 0
+        self._initial_checksum = 0
         """The running checksum at the start of the current file."""
         self._first = 1
         """The number of the current file's first record."""
         self._log = b""
-        self._safe_running = 0
-        self._unsafe: tuple[tuple[bytes, int], ...] = ()
-        """The unsynced records, each with the running checksum after it."""
+        self._synced_checksum = 0
+        self._unsynced: tuple[_EncodedRecord, ...] = ()
         self._snapshots: dict[tuple[int, int], Snapshot] = {}
         """The snapshot files, by index and term. Never mutated in place."""
-        self._found: IncrementalReplay | None = None
+        self._replay: IncrementalReplay | None = None
         """The result of the last read, cached until the log changes."""
 
     # -- writing ------------------------------------------------------------------------------
@@ -90,29 +96,31 @@ class StudentDisk(BaseDisk):
         """Write records without making them durable."""
         for record in records:
             kind, data = encode_record(record)
-            running = self._unsafe[-1][1] if self._unsafe else self._safe_running
+            running = self._unsynced[-1].checksum if self._unsynced else self._synced_checksum
             try:
-                written = self._ask("write_record", values.Record(kind, data), running)
+                written = self._invoke("write_record", values.Record(kind, data), running)
             except StudentCodeError as fault:
                 raise DiskWriteError(str(fault)) from None
             assert isinstance(written, bytes), "validated by the caller"
             if isinstance(record, Snapshot):
                 self._snapshots = {**self._snapshots, (record.index, record.term): record}
-            self._unsafe += ((written, crc32c.extend(running, data)),)
+            self._unsynced += (_EncodedRecord(written, crc32c.extend(running, data)),)
             super().write((record,))
 
     def sync(self, written: int) -> None:
         """Make the first `written` records durable."""
         count = len(self._mark_durable(written))
-        done, self._unsafe = self._unsafe[:count], self._unsafe[count:]
-        if not done:
+        durable = self._unsynced[:count]
+        self._unsynced = self._unsynced[count:]
+        if not durable:
             return
-        self._log += b"".join(data for data, _ in done)
-        self._safe_running = done[-1][1]
-        self._found = None
+        self._log += b"".join(record.data for record in durable)
+        self._synced_checksum = durable[-1].checksum
+        self._replay = None
         if len(self._log) >= SEGMENT_BYTES:
-            self._closed, _ = self._read()
-            self._log, self._begin_running = b"", self._safe_running
+            self._earlier_files, _ = self._read()
+            self._log = b""
+            self._initial_checksum = self._synced_checksum
             self._first = self.synced + 1
 
     # -- crashes ------------------------------------------------------------------------------
@@ -120,21 +128,22 @@ class StudentDisk(BaseDisk):
     def crash(self, kept: int, torn: int = 0) -> None:
         """Lose all but the oldest `kept` unsynced records; `torn` leaves part of the rest."""
         self.sync(min(self.synced + kept, self.written))
-        rest = b"".join(data for data, _ in self._unsafe)
+        rest = b"".join(record.data for record in self._unsynced)
         self._records.truncate(self.synced + 1)
-        self._unsafe = ()
-        self._log += torn_bytes(rest, torn) if torn else b""
+        self._unsynced = ()
+        if torn:
+            self._log += torn_bytes(rest, torn)
         if self._log:
             self._start()
 
     def _start(self) -> None:
         """Read the log as a member does at startup, and truncate any corrupt tail."""
-        self._found, read = self._read()
+        self._replay, read = self._read()
         self._log = self._log[: read.end]
-        running = self._begin_running
+        running = self._initial_checksum
         for record in read.records:
             running = crc32c.extend(running, record.data)
-        self._safe_running = running
+        self._synced_checksum = running
         # If `read_log` accepts a torn record, it is treated as a valid record afterward.
         for record in read.records[self.synced + 1 - self._first :]:
             try:
@@ -147,28 +156,30 @@ class StudentDisk(BaseDisk):
 
     def recovered(self) -> StoredState:
         """Read the durable state as a member does at startup, or raise `CorruptDiskError`."""
-        if self._found is None:
-            self._found, _ = self._read() if self._log else (self._closed, None)
-        return self._found.stored()
+        if self._replay is None:
+            if self._log:
+                self._replay, _ = self._read()
+            else:
+                self._replay = self._earlier_files
+        return self._replay.stored()
 
     def _read(self) -> tuple[IncrementalReplay, ReadLog]:
         """Run your `read_log` on the current file; `IncrementalReplay` keeps the first error."""
-        found, read = self._closed.fork(), ReadLog((), 0, broken=True)
+        replay = self._earlier_files.fork()
+        read = ReadLog((), 0, broken=True)
         try:
-            result = self._ask("read_log", self._log, self._begin_running)
+            result = self._invoke("read_log", self._log, self._initial_checksum)
             assert isinstance(result, ReadLog), "validated by the caller"
             read = result
             for record in read.records:
-                found.read(self._decode_record(record))
-        except StudentCodeError as fault:
-            found.mark_corrupt(str(fault))
-        except InvalidRecordError as error:
-            found.mark_corrupt(str(error))
+                replay.read(self._decode_record(record))
+        except (StudentCodeError, InvalidRecordError) as error:
+            replay.mark_corrupt(str(error))
         if not 0 <= read.end <= len(self._log):
             log = f"a log of {len(self._log)} bytes"
-            found.mark_corrupt(f"read_log says that {log} ends at byte {read.end}")
+            replay.mark_corrupt(f"read_log says that {log} ends at byte {read.end}")
             read = ReadLog(read.records, len(self._log), broken=True)
-        return found, read
+        return replay, read
 
     def _decode_record(self, record: values.Record) -> Record:
         kind = TYPES.get(record.type)
@@ -182,8 +193,9 @@ class StudentDisk(BaseDisk):
                 decode_command(value.payload)  # reject commands that can't be decoded
             return value
         except (MalformedMessageError, KeyError, ValueError, AssertionError):
-            what = f"a record of type {record.type}"
-            raise InvalidRecordError(f"read_log found {what} with invalid data") from None
+            raise InvalidRecordError(
+                f"read_log found a record of type {record.type} with invalid data"
+            ) from None
 
     def after_crash(self, kept: int = 0) -> StoredState:
         """Return what `recovered` would after a crash now, without changing the disk."""
@@ -211,8 +223,7 @@ def torn_bytes(rest: bytes, torn: int) -> bytes:
     """The bytes that a torn write leaves on the disk."""
     partial = rest[: draw(torn, TORN_WRITE_STREAM, 1, len(rest) + 1)]
     # A file is either preallocated and filled with zeros, or grows as it is written.
-    return (
-        partial.ljust(len(rest) + EXTRA_ZEROS, b"\0")
-        if draw(torn, TORN_WRITE_STREAM, 2, 2)
-        else partial
-    )
+    is_preallocated = draw(torn, TORN_WRITE_STREAM, 2, 2) == 1
+    if is_preallocated:
+        return partial.ljust(len(rest) + EXTRA_ZEROS, b"\0")
+    return partial

@@ -83,10 +83,11 @@ class Divergence:
         """The two results in a run, for the stage to show side by side."""
         if not self.results or not self.decisions:
             return None
-        last, when = self.decisions[-1], "In the next step"
+        last = self.decisions[-1]
+        when = "In the next step"
         if isinstance(last, Deliver):
-            sender, receiver = member_name(last.sender), member_name(last.receiver)
-            when = f"When the message from {sender} reaches {receiver}"
+            sender = member_name(last.sender)
+            when = f"When the message from {sender} reaches {member_name(last.receiver)}"
         yours, reference = self.results
         return {"moment": f"{when}, {self.function} runs:", "yours": yours, "reference": reference}
 
@@ -137,16 +138,23 @@ def first_divergence(
     A lesson can use `without` to exclude kinds of input that it hasn't covered yet;
     `cases.EXCLUDABLE_CASES` lists their names. Each of `extra_seeds` adds a random run.
     """
-    both = make_comparing_invoker(own, without)
-    parts = build_overrides(own.functions, both)
+    compare = make_comparing_invoker(own, without)
+    parts = build_overrides(own.functions, compare)
     if scenes is None:
-        scenes = dict.fromkeys(
-            name for function in own.functions for name in SCENES.get(function, ())
-        )
-    for title, setup, decisions in runs(scenes, [*range(1, storms + 1), *extra_seeds]):
-        if (found := find_divergence_in_run(title, setup, decisions, parts)) is not None:
-            return found
-    return find_divergence_in_cases(own, both) if cases else None
+        scenes = _scenes_for(own.functions)
+    seeds = [*range(1, storms + 1), *extra_seeds]
+    for title, setup, decisions in runs(scenes, seeds):
+        if divergence := find_divergence_in_run(title, setup, decisions, parts):
+            return divergence
+    return find_divergence_in_cases(own, compare) if cases else None
+
+
+def _scenes_for(functions: Iterable[str]) -> list[str]:
+    """Return the scenes that exercise these functions, without duplicates."""
+    names: list[str] = []
+    for function in functions:
+        names += SCENES.get(function, ())
+    return list(dict.fromkeys(names))
 
 
 def make_comparing_invoker(
@@ -156,12 +164,12 @@ def make_comparing_invoker(
 
     It raises `DivergenceFound` if they disagree.
     """
-    left_out = [EXCLUDABLE_CASES[name] for name in without]
+    exclusions = [EXCLUDABLE_CASES[name] for name in without]
 
     def invoke(name: str, *args: object) -> CallResult:
         function = FUNCTIONS[name]
         ours = function.reference(*args)
-        if any(comes_later(name, args) for comes_later in left_out):
+        if any(is_excluded(name, args) for is_excluded in exclusions):
             return ours
         try:
             yours = student_code.invoke(name, *args)
@@ -169,15 +177,23 @@ def make_comparing_invoker(
             raise DivergenceFound(name, f"{fault}.", is_fault=True) from None
         if yours == ours or is_either_result_safe(name, args):
             return ours
-        results = function.describe(yours, ours), function.describe(ours, yours)
-        description = f"yours {results[0]}, but the reference {results[1]}"
+        your_result = function.describe(yours, ours)
+        our_result = function.describe(ours, yours)
         reason = function.why(args, yours, ours)
-        call = PAYLOAD.sub("payload=...", f"{name}({', '.join(map(repr, args))})")
         raise DivergenceFound(
-            name, f"{description}, because {reason}.", is_fault=False, results=results, call=call
+            name,
+            f"yours {your_result}, but the reference {our_result}, because {reason}.",
+            is_fault=False,
+            results=(your_result, our_result),
+            call=PAYLOAD.sub("payload=...", _format_call(name, args)),
         )
 
     return invoke
+
+
+def _format_call(name: str, args: Iterable[object]) -> str:
+    arguments = ", ".join(map(repr, args))
+    return f"{name}({arguments})"
 
 
 # -- runs ----------------------------------------------------------------------------------------
@@ -188,7 +204,8 @@ Run = tuple[str, Setup, Callable[[World], Iterator[Decision]]]
 
 def runs(scenes: Iterable[str | Scene], seeds: Iterable[int]) -> Iterator[Run]:
     """Yield all the runs that exercise your code."""
-    for scene in (load_scene(one) if isinstance(one, str) else one for one in scenes):
+    for scene_or_name in scenes:
+        scene = load_scene(scene_or_name) if isinstance(scene_or_name, str) else scene_or_name
         setup = replace(scene.setup, api=V2)  # only v2 requests reach your store
         decisions = partial(scene_decisions, replace(scene, setup=setup))
         yield f"the scene {scene.name}", setup, decisions
@@ -200,7 +217,8 @@ def runs(scenes: Iterable[str | Scene], seeds: Iterable[int]) -> Iterator[Run]:
 def scene_decisions(scene: Scene, _: World) -> Iterator[Decision]:
     """Plan the decisions for a scene's commands on a copy that runs the reference."""
     world = World(scene.setup)
-    for command in [*scene.start, *(line.command for line in scene.body if line.command)]:
+    body = [line.command for line in scene.body if line.command]
+    for command in [*scene.start, *body]:
         try:
             plan = command.plan(world, scene.grain)
         except UserError:
@@ -225,8 +243,8 @@ def find_divergence_in_run(
             continue
         except DivergenceFound as divergence:
             made.append(decision)
-            mark = ": " if divergence.is_fault else ", "
-            sentence = f"{describe_moment(title, before, made)}{mark}{divergence.description}"
+            separator = ": " if divergence.is_fault else ", "
+            sentence = f"{describe_moment(title, before, made)}{separator}{divergence.description}"
             if 0 < len(divergence.call) <= MAX_CALL_LENGTH:
                 sentence += f" The call was {divergence.call}."
             return Divergence(
@@ -265,10 +283,10 @@ def find_divergence_in_cases(
             try:
                 invoke(name, *args)
             except DivergenceFound as divergence:
-                arguments = ", ".join(map(repr, args))
+                call = _format_call(name, args)
                 if divergence.is_fault:
-                    sentence = f"{divergence.description} The call was {name}({arguments})."
+                    sentence = f"{divergence.description} The call was {call}."
                 else:
-                    sentence = f"For {name}({arguments}), {divergence.description}"
+                    sentence = f"For {call}, {divergence.description}"
                 return Divergence(name, sentence, divergence.is_fault)
     return None

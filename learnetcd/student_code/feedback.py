@@ -1,7 +1,7 @@
-"""Answers: describe a function's result, and explain why the reference differs.
+"""Feedback: describe a function's result, and explain why the reference differs.
 
-    describe_append(answer, other)     "returned the log 1@1 2@1"
-    why_append(question, yours, ours)  the clause of the rule that determined the result
+    describe_append(result, other)     "returned the log 1@1 2@1"
+    why_append(args, yours, ours)      the clause of the rule that determined the result
 
 The table in `parts` assigns these helpers to the functions that a student can replace.
 """
@@ -37,6 +37,10 @@ from learnetcd.student_code.values import (
 
 CallArguments = tuple[Any, ...]  # a function's arguments, whose types vary by function
 CallResult = Any
+
+MAX_ENTRIES_SHOWN = 6
+LENGTH_BYTES = 8
+"""The size of a WAL record's length field, whose last byte gives the amount of padding."""
 
 # -- votes ---------------------------------------------------------------------------------------
 
@@ -83,8 +87,10 @@ def describe_append(result: AppendAnswer, other: AppendAnswer) -> str:
 
 def log_text(log: tuple[Entry, ...]) -> str:
     """Format a log as a list of entries, showing only the tail of a long one."""
-    names = [str(entry) for entry in log[-6:]]
-    return " ".join(["...", *names] if len(log) > len(names) else names) or "empty"
+    if not log:
+        return "empty"
+    tail = " ".join(str(entry) for entry in log[-MAX_ENTRIES_SHOWN:])
+    return f"... {tail}" if len(log) > MAX_ENTRIES_SHOWN else tail
 
 
 def why_append(args: CallArguments, yours: AppendAnswer, ours: AppendAnswer) -> str:
@@ -109,10 +115,19 @@ def explain_consistency_check(follower: Follower, request: AppendRequest) -> str
     """Explain the result using the clauses of the log consistency check."""
     if request.term < follower.current_term:
         return f"term {request.term} is older than the follower's term {follower.current_term}"
-    index, log = request.previous_index, follower.log
-    there = log[index - 1].term if 0 < index <= len(log) else 0 if index == 0 else None
-    facts = AppendFacts(index, request.previous_term, len(log), there)
+    index = request.previous_index
+    local_term = _term_at(follower.log, index)
+    facts = AppendFacts(index, request.previous_term, len(follower.log), local_term)
     return ACCEPT_APPEND.verdict(facts).because()
+
+
+def _term_at(log: tuple[Entry, ...], index: int) -> int | None:
+    """Return the term of an entry, or None if the log lacks it. Index 0 has term 0."""
+    if index == 0:
+        return 0
+    if 0 < index <= len(log):
+        return log[index - 1].term
+    return None
 
 
 def explain_log_contents(follower: Follower, request: AppendRequest, yours: AppendAnswer) -> str:
@@ -120,10 +135,9 @@ def explain_log_contents(follower: Follower, request: AppendRequest, yours: Appe
     old = {entry.index: entry for entry in follower.log}
     for entry in request.entries:
         if entry.index in old and old[entry.index].term != entry.term:
-            here, there = old[entry.index].term, entry.term
             return (
-                f"entry {entry.index} has term {here} on the follower but term {there} on the "
-                "leader"
+                f"entry {entry.index} has term {old[entry.index].term} on the follower but term "
+                f"{entry.term} on the leader"
             )
     if len(yours.log) < max(len(follower.log), request.previous_index + len(request.entries)):
         if yours.log == follower.log:
@@ -198,8 +212,10 @@ def why_compact(args: CallArguments, yours: ShortLog, ours: ShortLog) -> str:
     """Describe the original log and the index up to which it was to be compacted."""
     log: ShortLog
     log, index = args
-    behind = f" after {log.snapshot_index}@{log.snapshot_term}" if log.snapshot_index else ""
-    return f"the log had {entries_text(log.entries)}{behind}, and was to be compacted up to {index}"
+    contents = entries_text(log.entries)
+    if log.snapshot_index:
+        contents += f" after {log.snapshot_index}@{log.snapshot_term}"
+    return f"the log had {contents}, and was to be compacted up to {index}"
 
 
 def entries_text(log: tuple[Entry, ...]) -> str:
@@ -238,8 +254,12 @@ def command_text(command: Command) -> str:
     """Format a command: `compareAndSwap '2' (prev_value '1')`."""
     expected = {"prev_value": command.prev_value, "prev_index": command.prev_index}
     conditions = ", ".join(f"{name} {value!r}" for name, value in expected.items() if value)
-    value = "" if command.action in ("delete", "compareAndDelete") else f" {command.value!r}"
-    return f"{command.action}{value}{f' ({conditions})' if conditions else ''}"
+    text: str = command.action
+    if command.action not in ("delete", "compareAndDelete"):
+        text += f" {command.value!r}"
+    if conditions:
+        text += f" ({conditions})"
+    return text
 
 
 # -- the write-ahead log -------------------------------------------------------------------------
@@ -247,9 +267,12 @@ def command_text(command: Command) -> str:
 
 def describe_bytes(result: bytes, other: bytes) -> str:
     """Describe the bytes around the first difference."""
-    at = first_difference(result, other)
-    start = max(0, at - 2)
-    return f"wrote {result[start : at + 4].hex(' ') or 'nothing'} at byte {start}"
+    offset = first_difference(result, other)
+    start = max(0, offset - 2)
+    excerpt = result[start : offset + 4]
+    if not excerpt:
+        return f"wrote nothing at byte {start}"
+    return f"wrote {excerpt.hex(' ')} at byte {start}"
 
 
 def first_difference(data: Sequence[object], other: Sequence[object]) -> int:
@@ -260,13 +283,13 @@ def first_difference(data: Sequence[object], other: Sequence[object]) -> int:
 
 def why_bytes(args: CallArguments, yours: bytes, ours: bytes) -> str:
     """Explain which part of the record differs."""
-    at = first_difference(yours, ours)
-    if at < 8:
+    offset = first_difference(yours, ours)
+    if offset < LENGTH_BYTES:
         return (
             "the first eight bytes are the length, little-endian, with the padding in the last byte"
         )
-    size = int.from_bytes(ours[:7], "little")
-    if at >= 8 + size:
+    size = int.from_bytes(ours[: LENGTH_BYTES - 1], "little")
+    if offset >= LENGTH_BYTES + size:
         return f"the body has {size} bytes, and is padded with zeros to a multiple of eight"
     return "the body consists of the type, the checksum of all data so far, and the data"
 
@@ -290,8 +313,8 @@ def why_sync(args: CallArguments, yours: bool, ours: bool) -> str:
 
 def describe_read_log(result: ReadLog, other: ReadLog) -> str:
     """Describe the result of `read_log`."""
-    found = f"found {len(result.records)} records up to byte {result.end}"
-    return f"{found}, followed by {'a corrupt one' if result.broken else 'the end'}"
+    ending = "a corrupt one" if result.broken else "the end"
+    return f"found {len(result.records)} records up to byte {result.end}, followed by {ending}"
 
 
 def why_read_log(args: CallArguments, yours: ReadLog, ours: ReadLog) -> str:

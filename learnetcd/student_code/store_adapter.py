@@ -25,7 +25,7 @@ from learnetcd.student_code.feedback import CallResult
 from learnetcd.student_code.values import Command, Key, Refuse, Remove, Write
 
 Invoker = Callable[..., CallResult]
-"""`invoke(name, *question)` calls the named function and returns its result."""
+"""`invoke(name, *arguments)` calls the named function and returns its result."""
 
 
 def build_store_adapter(invoke: Invoker) -> Callable[..., Event | EtcdError]:
@@ -36,7 +36,8 @@ def build_store_adapter(invoke: Invoker) -> Callable[..., Event | EtcdError]:
     ) -> Event | EtcdError:
         path = namespace.to_store_key(request.path)
         if is_simple_write(request) and is_file_path(store, path):
-            existing, command = key_at(store, path), command_of(request)
+            existing = key_at(store, path)
+            command = command_of(request)
             result = invoke("apply", existing, command)
             if result != reference.apply(existing, command):
                 return apply_divergent_result(store, path, existing, result)
@@ -66,22 +67,28 @@ def is_file_path(store: Store, path: str) -> bool:
 def key_at(store: Store, path: str) -> Key | None:
     """Return the key in the form that your function receives."""
     item = find(store.root, path)
-    return Key(item.value or "", item.modified_index) if isinstance(item, Node) else None
+    if not isinstance(item, Node):
+        return None
+    return Key(item.value or "", item.modified_index)
 
 
 def command_of(request: KeyRequest) -> Command:
     """Convert a request to a `Command`; see `learnetcd.core.member.execution`."""
+    action = _action_of(request)
+    if action in ("compareAndSwap", "compareAndDelete"):
+        return Command(action, request.key, request.value, request.prev_value, request.prev_index)
+    return Command(action, request.key, request.value, prev_value="", prev_index=0)
+
+
+def _action_of(request: KeyRequest) -> str:
     compares = bool(request.prev_value or request.prev_index)
     if request.method is Method.DELETE:
-        action = "compareAndDelete" if compares else "delete"
-    elif request.prev_exist is False:
-        action, compares = "create", False
-    elif compares:
-        action = "compareAndSwap"
-    else:
-        action = "update" if request.prev_exist else "set"
-    expected = (request.prev_value, request.prev_index) if compares else ("", 0)
-    return Command(action, request.key, request.value, *expected)
+        return "compareAndDelete" if compares else "delete"
+    if request.prev_exist is False:
+        return "create"
+    if compares:
+        return "compareAndSwap"
+    return "update" if request.prev_exist else "set"
 
 
 def apply_divergent_result(

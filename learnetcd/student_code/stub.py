@@ -16,24 +16,33 @@ from learnetcd.source_lookup import source_of
 from learnetcd.student_code import values
 from learnetcd.student_code.parts import Part
 
+FIELD_WIDTH = 92
+IMPORT_WIDTH = 88
+
 
 def stub(part: Part) -> str:
     """Return the text of a file containing a part's unimplemented functions."""
     heads = [signature_and_docstring(function.reference) for function in part.functions]
-    names = mentioned_names("\n".join(heads))
-    documented = dict.fromkeys([*names, *(inner for name in names for inner in nested_types(name))])
-    fields = [line for name in documented for line in fields_of(name)]
-    names += [
-        name for name in mentioned_names("\n".join(fields)) if name.isupper() and name not in names
-    ]
-    given = [*import_lines(names), "", *(f"# {line}".rstrip() for line in fields), "", ""]
-    opening = [
-        f'"""My implementation of the part of a member that {part.sentence}."""',
-        "",
-        *(given if names else [""]),
-    ]
-    bodies = "\n\n\n".join(f"{head}\n    raise NotImplementedError" for head in heads)
-    return "\n".join([*opening, bodies, ""])
+    lines = [f'"""My implementation of the part of a member that {part.sentence}."""']
+    if names := mentioned_names("\n".join(heads)):
+        lines += ["", *_preamble(names)]
+    for head in heads:
+        lines += ["", "", head, "    raise NotImplementedError"]
+    return "\n".join(lines) + "\n"
+
+
+def _preamble(names: list[str]) -> list[str]:
+    """Return the lines that import these names and describe the fields of their types."""
+    types = list(names)
+    for name in names:
+        types += nested_types(name)
+    fields: list[str] = []
+    for name in dict.fromkeys(types):
+        fields += fields_of(name)
+    mentioned = mentioned_names("\n".join(fields))
+    constants = [name for name in mentioned if name.isupper() and name not in names]
+    comments = [f"# {line}".rstrip() for line in fields]
+    return [*import_lines(names + constants), "", *comments]
 
 
 def signature_and_docstring(function: object) -> str:
@@ -52,7 +61,8 @@ def mentioned_names(text: str) -> list[str]:
 
 def nested_types(name: str) -> list[str]:
     """Return the value types nested in the named one, such as `Entry` in `Follower`."""
-    return mentioned_names(" ".join(getattr(getattr(values, name), "__annotations__", {}).values()))
+    field_types = getattr(getattr(values, name), "__annotations__", {})
+    return mentioned_names(" ".join(field_types.values()))
 
 
 def fields_of(name: str) -> list[str]:
@@ -65,19 +75,28 @@ def fields_of(name: str) -> list[str]:
     assert isinstance(tree, ast.ClassDef), "a value is a class"
     body = tree.body
     rows: list[str] = []
-    for here, after in zip(body, [*body[1:], None], strict=True):
-        if isinstance(here, ast.AnnAssign):
-            description = ""
-            if isinstance(after, ast.Expr) and isinstance(after.value, ast.Constant):
-                description = f"    {' '.join(str(after.value.value).split())}"
-            rows += textwrap.wrap(f"{ast.unparse(here)}{description}", 92, subsequent_indent="    ")
-    return [f"{name}:", *(f"  {row}" for row in rows)] if rows else []
+    for statement, following in zip(body, [*body[1:], None], strict=True):
+        if isinstance(statement, ast.AnnAssign):
+            text = _describe_field(statement, following)
+            rows += textwrap.wrap(text, FIELD_WIDTH, subsequent_indent="    ")
+    if not rows:
+        return []
+    return [f"{name}:", *(f"  {row}" for row in rows)]
+
+
+def _describe_field(field: ast.AnnAssign, following: ast.stmt | None) -> str:
+    """Return a field's declaration on one line, with its docstring if one follows."""
+    declaration = ast.unparse(field)
+    if isinstance(following, ast.Expr) and isinstance(following.value, ast.Constant):
+        description = " ".join(str(following.value.value).split())
+        return f"{declaration}    {description}"
+    return declaration
 
 
 def import_lines(names: list[str]) -> list[str]:
     """Return an import statement for these names, wrapped if it is too long."""
     line = f"from learnetcd.student_code import {', '.join(names)}"
-    if len(line) <= 88:
+    if len(line) <= IMPORT_WIDTH:
         return [line]
     return [
         "from learnetcd.student_code import (",

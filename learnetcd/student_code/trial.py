@@ -39,7 +39,9 @@ TIME_LIMIT_S = 10
 """The time limit for a trial, generous enough for a busy machine."""
 
 MEMORY_LIMIT = 2 << 30
-"""The memory limit of a trial."""
+"""The memory limit of a trial, in bytes."""
+
+MAX_QUOTED_CHARACTERS = 200
 
 ROOT = Path(__file__).parents[2]
 """The folder from which `learnetcd` is imported."""
@@ -69,9 +71,9 @@ def run_trial(
         report = Path(folder) / "report.json"
         # -P prevents a module next to your file from shadowing one of ours.
         args = [sys.executable, "-P", "-c", CHILD, options, str(report)]
-        ended = run_isolated(args, seconds + TIME_LIMIT_S)
-        if ended.code != 0 or not report.is_file():
-            return timeout_divergence(path, ended.printed, seconds)
+        result = run_isolated(args, seconds + TIME_LIMIT_S)
+        if result.code != 0 or not report.is_file():
+            return timeout_divergence(path, result.printed, seconds)
         return parse_report(json.loads(report.read_text(encoding="utf-8")))
 
 
@@ -81,8 +83,9 @@ def load_after_trial(path: Path, seconds: float = TIME_LIMIT_S) -> StudentCode:
     The file must not leave a thread running either, since that would prevent this process from
     exiting.
     """
-    if (endless := run_trial(path, [], 0, cases=False, seconds=seconds, alone=True)) is not None:
-        raise UserError(endless.sentence)
+    timeout = run_trial(path, scenes=[], storms=0, cases=False, seconds=seconds, alone=True)
+    if timeout is not None:
+        raise UserError(timeout.sentence)
     return load(path)
 
 
@@ -102,9 +105,10 @@ def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
     location = re.search(rf'File "{re.escape(str(path))}", line (\d+) in (\S+)', printed)
     if "Timeout" in printed and location is not None:
         line, name = location.groups()
-        what = f"it did not finish within {seconds:.0f} s"
-        return Divergence(name, f"{name}, line {line} of {path.name}: {what}.", is_fault=True)
-    last = (printed.strip().splitlines() or ["no output"])[-1][:200]
+        problem = f"it did not finish within {seconds:.0f} s"
+        return Divergence(name, f"{name}, line {line} of {path.name}: {problem}.", is_fault=True)
+    lines = printed.strip().splitlines()
+    last = lines[-1][:MAX_QUOTED_CHARACTERS] if lines else "no output"
     raise UserError(f"Cannot test {path}: the process exited early ({last}).")
 
 
@@ -117,8 +121,8 @@ def child() -> None:
         student_code = load(Path(path))
         if alone:
             call_each_once(student_code)
-        found = first_divergence(student_code, **search)
-        report = divergence_json(found) if found else {}
+        divergence = first_divergence(student_code, **search)
+        report = divergence_json(divergence) if divergence else {}
     except UserError as error:
         report = {"refused": str(error)}
     faulthandler.cancel_dump_traceback_later()
@@ -140,10 +144,11 @@ def call_each_once(student_code: StudentCode) -> None:
 
 def divergence_json(found: Divergence) -> dict[str, object]:
     """Convert a divergence to JSON-compatible data."""
+    setup_lines = found.setup.lines() if found.setup else []
     return {
         "function": found.function,
         "sentence": found.sentence,
         "is_fault": found.is_fault,
-        "setup": found.setup.lines() if found.setup else [],
+        "setup": setup_lines,
         "decisions": [decision.text() for decision in found.decisions],
     }
