@@ -30,6 +30,11 @@ class Packet(NamedTuple):
     number: int
     """Its position among that event's messages of this kind to this receiver."""
 
+    @property
+    def link(self) -> tuple[str, str]:
+        """Its sender and its receiver."""
+        return self.sender, self.receiver
+
 
 class Event(NamedTuple):
     """One input for one member. A `timeout` ticks it until it acts, and a `crash` is its last."""
@@ -79,12 +84,13 @@ class Cluster:
     """The members, their messages, and the steps so far."""
 
     def __init__(self, program: Program, setup: Setup) -> None:
-        self.program, self.setup = program, setup
+        self.program = program
+        self.setup = setup
         self.names = [f"{setup.prefix}{number}" for number in range(1, setup.size + 1)]
-        self.members = {
-            name: Member(program, name, [n for n in self.names if n != name], setup.has_log)
-            for name in self.names
-        }
+        self.members: dict[str, Member] = {}
+        for name in self.names:
+            peers = [peer for peer in self.names if peer != name]
+            self.members[name] = Member(program, name, peers, setup.has_log)
         self.properties = Properties(self.members, setup.checks_completeness)
         self.messages: dict[Packet, Message] = {}
         """All messages sent so far."""
@@ -106,10 +112,10 @@ class Cluster:
         member = self.members[event.member]
         self.next_id = max(self.next_id, event.id + 1)
         if event.packet and event.packet not in self.messages:  # its cause was removed
-            similar = [packet for packet in self.in_flight if packet[1:4] == event.packet[1:4]]
-            if not similar:
+            substitute = self._substitute_for(event.packet)
+            if substitute is None:
                 return
-            event = event._replace(packet=similar[-1])
+            event = event._replace(packet=substitute)
         if event.kind == "compact" and member.applied_index <= member.snapshot.index:
             return
         step = Step(event, state_of(member))
@@ -119,6 +125,13 @@ class Cluster:
         finally:
             if self.on_step:
                 self.on_step(step)
+
+    def _substitute_for(self, missing: Packet) -> Packet | None:
+        """Return the newest message in flight that has the same link and kind."""
+        for packet in reversed(self.in_flight):
+            if packet.link == missing.link and packet.kind == missing.kind:
+                return packet
+        return None
 
     def _execute(self, member: Member, step: Step) -> None:
         event = step.event
@@ -134,9 +147,11 @@ class Cluster:
         elif event.kind == "propose":
             self._handle(member, step, "propose", event.command)
         elif event.kind != "crash":
-            for _ in range(MAX_TIMEOUT_TICKS if event.kind == "timeout" else 1):
+            max_ticks = MAX_TIMEOUT_TICKS if event.kind == "timeout" else 1
+            for _ in range(max_ticks):
                 self._handle(member, step, "tick")
-                step.is_idle = not step.sent and (member.role, member.term) == step.before[:2]
+                is_unchanged = member.role == step.before.role and member.term == step.before.term
+                step.is_idle = is_unchanged and not step.sent
                 if not step.is_idle:
                     break
 
@@ -154,16 +169,7 @@ class Cluster:
             return
         if records:
             member.check_disk_shrank()
-        if len(messages) > MAX_OUTBOX:
-            raise PropertyError(INTERFACE, f"{member.name} sent {len(messages)} messages at once.")
-        # Sorted, because the order of a set of names differs from process to process.
-        for message in sorted(messages, key=lambda message: message.receiver):
-            packet = Packet(event.id, member.name, message.receiver, type(message.body).__name__, 0)
-            while packet in self.messages:
-                packet = packet._replace(number=packet.number + 1)
-            self.messages[packet] = detach(message)
-            step.sent.append(packet)
-        self.in_flight += step.sent
+        self._send(member, step, messages)
         if messages:
             self._promised[member.name] = state_of(member)
         elif member.entries != step.before.entries:
@@ -171,6 +177,20 @@ class Cluster:
         self.properties.note_votes(member, step.before, messages)
         self.properties.check_step(member, step.before)
         self.properties.check_applied(member, member.apply())
+
+    def _send(self, member: Member, step: Step, messages: list[Message]) -> None:
+        """Name each message, and put it in flight."""
+        if len(messages) > MAX_OUTBOX:
+            raise PropertyError(INTERFACE, f"{member.name} sent {len(messages)} messages at once.")
+        # Sorted, because the order of a set of names differs from process to process.
+        for message in sorted(messages, key=lambda message: message.receiver):
+            kind = type(message.body).__name__
+            packet = Packet(step.event.id, member.name, message.receiver, kind, number=0)
+            while packet in self.messages:
+                packet = packet._replace(number=packet.number + 1)
+            self.messages[packet] = detach(message)
+            step.sent.append(packet)
+        self.in_flight += step.sent
 
     def _release_replaced_entries(self, member: Member) -> None:
         """A restart need not bring back entries that the member has since replaced."""

@@ -19,9 +19,12 @@ class Driver:
     """Chooses the events of a run."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.members, self.names = cluster, cluster.members, cluster.names
+        self.cluster = cluster
+        self.members = cluster.members
+        self.names = cluster.names
         self.random = Random(cluster.setup.seed)
-        self._commands = self._challenged_commits = 0
+        self._commands = 0
+        self._challenged_commits = 0
 
     def time_out(self, *names: str) -> None:
         """Tick each member until it starts an election or, as the leader, sends a heartbeat."""
@@ -55,17 +58,18 @@ class Driver:
 
     def deliver_latest(self, sender: str, receiver: str) -> None:
         """Let the newest message from one member to another overtake the rest."""
-        for packet in self.in_flight(sender, receiver)[-1:]:
-            self.deliver(packet)
+        if packets := self.in_flight(sender, receiver):
+            self.deliver(packets[-1])
 
     def repeat_link(self, sender: str, receiver: str) -> None:
         """Deliver everything that one member has ever sent to another, newest first."""
-        for packet in [p for p in reversed(self.cluster.messages) if p[1:3] == (sender, receiver)]:
+        packets = [packet for packet in self.cluster.messages if packet.link == (sender, receiver)]
+        for packet in reversed(packets):
             self.deliver(packet)
 
     def in_flight(self, sender: str, receiver: str) -> list[Packet]:
         """The messages from one member to another that have not arrived, oldest first."""
-        return [packet for packet in self.cluster.in_flight if packet[1:3] == (sender, receiver)]
+        return [packet for packet in self.cluster.in_flight if packet.link == (sender, receiver)]
 
     def exchange(
         self,
@@ -76,18 +80,21 @@ class Driver:
     ) -> None:
         """Deliver messages within a group in order, skipping those sent before event `since`."""
         for _ in range(limit):
-            for packet in self.cluster.in_flight:
-                if packet.cause >= since and packet.sender in group and packet.receiver in group:
-                    break
-            else:
-                return
-            if until():
+            packet = self._oldest_in_flight(group, since)
+            if packet is None or until():
                 return
             self.deliver(packet)
 
+    def _oldest_in_flight(self, group: tuple[str, ...], since: int) -> Packet | None:
+        for packet in self.cluster.in_flight:
+            if packet.cause >= since and packet.sender in group and packet.receiver in group:
+                return packet
+        return None
+
     def campaign(self, name: str, *voters: str) -> None:
         """Let a member start a new term. Only a design with a pre-vote needs the voters for it."""
-        member, since = self.members[name], self.cluster.next_id
+        member = self.members[name]
+        since = self.cluster.next_id
         term = member.term
         self.time_out(name)
         self.exchange(name, *voters, since=since, until=lambda: member.term > term)
@@ -96,7 +103,8 @@ class Driver:
         """Deliver `count` messages between two members, with a heartbeat whenever they pause."""
         for _ in range(count):
             packets = self.in_flight(leader, follower) + self.in_flight(follower, leader)
-            if self.members[leader].role == "leader" and all(p.cause < since for p in packets):
+            is_quiet = all(packet.cause < since for packet in packets)
+            if is_quiet and self.members[leader].role == "leader":
                 self.time_out(leader)
             self.exchange(leader, follower, since=since, limit=1)
 
@@ -111,11 +119,13 @@ class Driver:
         for _ in range(ELECTION_ATTEMPTS):
             if has_won():
                 return
-            since, term, was_leader = self.cluster.next_id, member.term, member.role == "leader"
+            since = self.cluster.next_id
+            term = member.term
+            was_leader = member.role == "leader"
             self.time_out(name)
             self.exchange(name, *voters, since=since, until=has_won)
             if member.role == "leader" and not has_won():
-                self._tell_of_later_term(member)
+                self._deliver_later_term(member)
             elif member.role != "leader" and not was_leader:
                 for voter in voters:
                     if member.term == term or member.term > self.members[voter].term:
@@ -127,7 +137,7 @@ class Driver:
             if voter.leader:
                 self.time_out(voter.name)
 
-    def _tell_of_later_term(self, member: Member) -> None:
+    def _deliver_later_term(self, member: Member) -> None:
         """Some designs ignore an old leader's requests, so it needs another message."""
         for packet, message in self.cluster.messages.items():
             if packet.receiver == member.name and message.term > member.term:
@@ -151,7 +161,7 @@ class Driver:
         self.exchange(leader, *followers, since=since, until=until)
 
     def inject_faults(self, count: int, **weights: int) -> None:
-        """Take random actions. The keywords name the `_random_` methods, and weigh them."""
+        """Take random actions. Each keyword names a `_random_` method and gives its weight."""
         actions = [getattr(self, f"_random_{name}") for name in weights]
         for action in self.random.choices(actions, list(weights.values()), k=count):
             action()
@@ -178,7 +188,8 @@ class Driver:
 
     def _random_late_delivery(self) -> None:
         if packets := self.random.choice([self.cluster.in_flight, list(self.cluster.messages)]):
-            self.deliver(self.random.choice(packets[-self.random.choice([10, 40, 400]) :]))
+            window = self.random.choice([10, 40, 400])
+            self.deliver(self.random.choice(packets[-window:]))
 
     def _random_proposal(self) -> None:
         if leader := self._any_leader():
@@ -186,7 +197,8 @@ class Driver:
 
     def _random_replication(self) -> None:
         if leader := self._any_leader():
-            since, peers = self.cluster.next_id, self.members[leader].peers
+            since = self.cluster.next_id
+            peers = self.members[leader].peers
             followers = self.random.sample(peers, self.random.randint(1, len(peers) // 2 + 1))
             self.time_out(leader)
             self.exchange(leader, *followers, since=since, limit=self.random.choice([2, 4, 8, 20]))
@@ -199,10 +211,12 @@ class Driver:
         if leader := self._any_leader():
             self.time_out(leader)
         if self.cluster.in_flight:
-            self.deliver(self.random.choice(self.cluster.in_flight[-3:]), self.random.randrange(3))
+            packet = self.random.choice(self.cluster.in_flight[-3:])
+            self.deliver(packet, torn_at=self.random.randrange(3))
 
     def _random_compaction(self) -> None:
-        self.compact(self.random.choice([self._any_leader() or self.names[0], *self.names]))
+        favored = self._any_leader() or self.names[0]
+        self.compact(self.random.choice([favored, *self.names]))
 
     def _any_leader(self) -> str:
         leaders = [name for name in self.names if self.members[name].role == "leader"]
@@ -221,7 +235,7 @@ class Driver:
     def _challenge_removal(self, member: Member, entries: list[Entry]) -> None:
         """If a follower removed an entry that its leader has, let the leader count its replies."""
         leader = self.members.get(member.leader)
-        if leader and any(e in leader.entries and not member.holds(e) for e in entries):
+        if leader and any(entry in leader.entries and not member.holds(entry) for entry in entries):
             self.deliver_link(member.name, leader.name)
 
     def _challenge_commit(self) -> None:
@@ -230,7 +244,9 @@ class Driver:
         After a premature commit, random faults would need many runs to find that election.
         """
         entry = self.cluster.properties.commits[-1].entry
-        ends = {name: (m.last.term, m.last.index) for name, m in self.members.items()}
+        ends = {
+            name: (member.last.term, member.last.index) for name, member in self.members.items()
+        }
         for name, member in self.members.items():
             voters = [peer for peer in member.peers if ends[peer] <= ends[name]]
             if not member.holds(entry) and len(voters) + 1 >= self.cluster.properties.quorum:

@@ -19,7 +19,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from itertools import count
 from pathlib import Path
 from types import CodeType, FrameType, ModuleType
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from learnetcd.errors import UserError
 from learnetcd.raft_lab.rules import PropertyError
@@ -40,6 +40,8 @@ MAX_LINES = 5_000
 """The lines that one call may execute while they are counted."""
 MAX_ITERATIONS = 100_000
 """The loop iterations that one call may execute, if they are limited."""
+MAX_CALLERS = 3
+"""How many callers the report of an exception lists."""
 NAMES = ("Raft", "Message", "HardState", "Entry", "Snapshot")
 
 Result = TypeVar("Result")
@@ -54,6 +56,13 @@ class Blocked(BaseException):
     """Ends a call that waits, for example for a lock."""
 
 
+class _Wait(NamedTuple):
+    """Where an alarm found the student's code waiting."""
+
+    call: int
+    line: int
+
+
 class Program:
     """A student's module. Every call into it goes through `call`."""
 
@@ -63,10 +72,13 @@ class Program:
         self.source = read_text(self.path, "Python file")
         self.counts_lines = False
         self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext
-        self._calls = self._calls_at_alarm = self._lines = self._iterations = 0
+        self._calls = 0
+        self._calls_at_alarm = 0
+        self._lines = 0
+        self._iterations = 0
         self._is_running = False
-        self._waiting: list[tuple[int, int]] = []
-        """The call and the line at the latest alarms, while they stay the same."""
+        self._waits: list[_Wait] = []
+        """One item for each consecutive alarm that found the same wait."""
         self._blocking_lines: set[int] = set()
         self._cpu_s = 0.0
         self._code: CodeType | None = None
@@ -106,9 +118,11 @@ class Program:
         was_collecting = gc.isenabled()
         gc.disable()  # the timer would take a long collection for an endless loop
         self._calls += 1
-        self._is_running, self._iterations = True, 0
+        self._is_running = True
+        self._iterations = 0
         if self.counts_lines:
-            self._lines, tracer = 0, sys.gettrace()
+            self._lines = 0
+            tracer = sys.gettrace()
             sys.settrace(self._count_line)
         try:
             with self.around_call():
@@ -147,18 +161,21 @@ class Program:
     def find_clock(self) -> str:
         """Quote the first line that reads a clock, other than to print it, if there is one."""
         for function in ast.walk(ast.parse(self.source)):
-            if isinstance(function, ast.FunctionDef) and (lines := list(_clock_lines(function))):
+            if not isinstance(function, ast.FunctionDef):
+                continue
+            if lines := list(_clock_lines(function)):
                 return self._quote(lines[0], function.name, "this reads the real clock.")
         return ""
 
     @contextmanager
     def _wall_clock_alarms(self) -> Iterator[None]:
-        """A thread sends these, because the real-time timer may belong to our caller."""
-        is_done, main = threading.Event(), threading.get_ident()
+        """Send alarms from a thread, because the real-time timer may belong to our caller."""
+        is_done = threading.Event()
+        main_thread = threading.get_ident()
 
         def send_alarms() -> None:
-            while not is_done.wait(REPLAY_TIMER_S if self._blocking_lines else TIMER_S):
-                signal.pthread_kill(main, signal.SIGPROF)
+            while not is_done.wait(self._alarm_interval_s()):
+                signal.pthread_kill(main_thread, signal.SIGPROF)
 
         handler = signal.signal(signal.SIGPROF, self._on_wall_clock_alarm)
         thread = threading.Thread(target=send_alarms, daemon=True)
@@ -172,26 +189,45 @@ class Program:
                 thread.join()
             signal.signal(signal.SIGPROF, handler)
 
+    def _alarm_interval_s(self) -> float:
+        return REPLAY_TIMER_S if self._blocking_lines else TIMER_S
+
     def _on_wall_clock_alarm(self, _: int, frame: FrameType | None) -> None:
-        stack = list(traceback.walk_stack(frame)) if frame and self._is_running else []
-        line = next((n for f, n in stack if f.f_code.co_filename == str(self.path)), 0)
-        used_s, self._cpu_s = time.thread_time() - self._cpu_s, time.thread_time()
-        if (
-            not line
-            or used_s > BUSY_S
-            or any(f.f_globals.get("__name__") in DEBUGGERS for f, _ in stack)
-        ):
-            self._waiting = []
+        """Raise `Blocked` once enough alarms in a row have found the code idle at one line."""
+        line = self._current_line(frame)
+        cpu_s = time.thread_time()
+        is_busy = cpu_s - self._cpu_s > BUSY_S
+        self._cpu_s = cpu_s
+        if not line or is_busy or _is_in_debugger(frame):
+            self._waits = []
             return
-        text = self.source.split("\n")[line - 1]
-        place = 0 if "sleep(" in text else self._calls, line  # many short sleeps are one wait
-        self._waiting = [*self._waiting, place] if place in self._waiting else [place]
-        is_known = line in self._blocking_lines or not self._blocking_lines
-        patience = WAITING_ALARMS if is_known else WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
-        if len(self._waiting) >= patience and "print(" not in text:  # a pager may hold the output
+        text = self._source_line(line)
+        call = 0 if "sleep(" in text else self._calls  # many short sleeps are one wait
+        wait = _Wait(call, line)
+        if wait not in self._waits:
+            self._waits = []
+        self._waits.append(wait)
+        if "print(" in text:  # a pager may hold the output
+            return
+        if len(self._waits) >= self._alarm_limit(line):
             self._blocking_lines.add(line)
-            self._waiting = []
+            self._waits = []
             raise Blocked
+
+    def _current_line(self, innermost: FrameType | None) -> int:
+        """Return the line of the student's file that is running, or 0."""
+        if innermost and self._is_running:
+            for frame, line in traceback.walk_stack(innermost):
+                if frame.f_code.co_filename == str(self.path):
+                    return line
+        return 0
+
+    def _alarm_limit(self, line: int) -> float:
+        """Return the number of alarms after which a line counts as blocked."""
+        if self._blocking_lines and line not in self._blocking_lines:
+            # Alarms come faster in a replay, but a new line still gets the full time.
+            return WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
+        return WAITING_ALARMS
 
     def _on_alarm(self, *_: object) -> None:
         if self._is_running and self._calls == self._calls_at_alarm:
@@ -228,39 +264,59 @@ class Program:
             if line and frame.f_code.co_filename == str(self.path)
         ]
 
+    def _source_line(self, line: int) -> str:
+        return self.source.split("\n")[line - 1]
+
     def _quote(self, line: int, function: str, problem: str) -> str:
-        text = self.source.split("\n")[line - 1].strip()
+        text = self._source_line(line).strip()
         return f"{self.path.name}, line {line}, in {function}: {problem}\n    {text}"
 
     def _describe_exception(self, error: BaseException) -> str:
         problem = f"{type(error).__name__}: {error}".removesuffix(": ")
-        if not (frames := self._own_frames(error)):
+        frames = self._own_frames(error)
+        if not frames:
             return f"{problem}. Keep the attributes and the signatures of the stub."
         if isinstance(error, NotImplementedError):
             problem = "this is not written yet."
-        callers = [f"called from line {line}, in {name}" for line, name in frames[-2:-5:-1]]
-        return "\n    ".join([self._quote(*frames[-1], problem), *callers])
+        line, function = frames.pop()
+        report = [self._quote(line, function, problem)]
+        for line, function in reversed(frames[-MAX_CALLERS:]):
+            report.append(f"called from line {line}, in {function}")
+        return "\n    ".join(report)
 
     def _describe_wait(self, error: Blocked) -> str:
         advice = "A member's methods are called one at a time, so it needs no lock and no sleep."
-        return f"{self._quote(*self._own_frames(error)[-1], 'this blocks.')}\n{advice}"
+        line, function = self._own_frames(error)[-1]
+        return self._quote(line, function, "this blocks.") + f"\n{advice}"
 
     def _describe_loop(self, error: Interrupt) -> str:
-        frames, nodes = self._own_frames(error), list(ast.walk(ast.parse(self.source)))
+        """Blame the outermost running loop, preferring `while` to `for`."""
+        frames = self._own_frames(error)
+        if not frames:
+            return "a call never returns."
+        nodes = list(ast.walk(ast.parse(self.source)))
         for kind in (ast.While, ast.For):
             for line, function in frames:
                 for node in nodes:
                     if isinstance(node, kind) and node.lineno <= line <= (node.end_lineno or 0):
                         return self._quote(node.lineno, function, "this loop never ends.")
-        return (
-            self._quote(*frames[-1], "this never returns.") if frames else "a call never returns."
-        )
+        line, function = frames[-1]
+        return self._quote(line, function, "this never returns.")
+
+
+def _is_in_debugger(innermost: FrameType | None) -> bool:
+    stack = traceback.walk_stack(innermost)
+    return any(frame.f_globals.get("__name__") in DEBUGGERS for frame, _ in stack)
 
 
 def _clock_lines(node: ast.AST) -> Iterator[int]:
-    called = ast.unparse(node.func) if isinstance(node, ast.Call) else ""
-    if isinstance(node, ast.Call) and CLOCK_CALL.fullmatch(called) and "self." not in called:
-        yield node.lineno
-    elif not OUTPUT_CALL.fullmatch(called):
-        for child in ast.iter_child_nodes(node):
-            yield from _clock_lines(child)
+    """Yield the lines that read a clock, except in the arguments of an output call."""
+    if isinstance(node, ast.Call):
+        called = ast.unparse(node.func)
+        if CLOCK_CALL.fullmatch(called) and "self." not in called:
+            yield node.lineno
+            return
+        if OUTPUT_CALL.fullmatch(called):
+            return
+    for child in ast.iter_child_nodes(node):
+        yield from _clock_lines(child)

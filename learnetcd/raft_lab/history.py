@@ -37,13 +37,19 @@ class View(NamedTuple):
         """The snapshot, and the entries after it."""
         return [self.snapshot, *self.entries]
 
+    def has_role(self, role: str, term: int) -> bool:
+        """Whether the member has this role in this term."""
+        return self.role == role and self.term == term
+
     def term_at(self, index: int) -> int | None:
         """The term at an index, unless the log ends before it or has discarded it."""
         return next((item.term for item in self.items if item.index == index), None)
 
     def matches(self, index: int, term: int | None) -> bool:
         """Whether the log has this entry, or the snapshot covers it."""
-        return index < self.snapshot.index or self.term_at(index) == term is not None
+        if index < self.snapshot.index:
+            return True
+        return term is not None and self.term_at(index) == term
 
     def holds(self, entry: Entry) -> bool:
         """Whether the log has this very entry, or the snapshot covers it."""
@@ -76,26 +82,30 @@ class Sent:
     @property
     def is_from_leader(self) -> bool:
         """Whether the leader of its term sent it."""
-        return ("leader", self.term) in (self.origin.before[:2], self.origin.after[:2])
+        before, after = self.origin.before, self.origin.after
+        return before.has_role("leader", self.term) or after.has_role("leader", self.term)
 
     @property
     def is_leaders_request(self) -> bool:
         """Whether it is a heartbeat, entries or a snapshot, rather than a leader's reply."""
-        is_request = self.previous_index is not None or self.snapshot or not self.origin.received
-        return self.is_from_leader and bool(is_request)
+        carries_log = self.previous_index is not None or self.snapshot is not None
+        return self.is_from_leader and (carries_log or not self.origin.received)
 
     @property
     def asks_for_vote(self) -> bool:
         """Whether it is a real vote request. A pre-vote starts no term, and needs its own field."""
         is_plain = self.kind == "RequestVote" and set(self.fields) == {"last_index", "last_term"}
-        is_candidate = self.origin.after[:2] == ("candidate", self.term)
+        is_candidate = self.origin.after.has_role("candidate", self.term)
         return is_candidate and (is_plain or self.origin.campaigns)
 
     @property
     def entries(self) -> list[Entry]:
         """The entries that it carries."""
-        lists = [value for value in self.fields.values() if isinstance(value, list | tuple)]
-        return [item for items in lists for item in items if is_a(item, Entry)]
+        entries = []
+        for value in self.fields.values():
+            if isinstance(value, list | tuple):
+                entries += [item for item in value if is_a(item, Entry)]
+        return entries
 
     @property
     def snapshot(self) -> Snapshot | None:
@@ -108,7 +118,9 @@ class Sent:
         """The index that the receiver must check, if this is known to be an AppendEntries."""
         if self.kind == "AppendEntries" and "previous_index" in self.fields:
             return int(self.fields["previous_index"])
-        return self.entries[0].index - 1 if self.entries and not self.snapshot else None
+        if self.entries and not self.snapshot:
+            return self.entries[0].index - 1
+        return None
 
     @property
     def acknowledged(self) -> int | None:
@@ -149,7 +161,9 @@ class Moment:
     @property
     def replies(self) -> list[Sent]:
         """What it sends to the sender of the message that it has received."""
-        return [s for s in self.sent if self.received and s.receiver == self.received.sender]
+        if not self.received:
+            return []
+        return [sent for sent in self.sent if sent.receiver == self.received.sender]
 
     @property
     def vote(self) -> str:
@@ -158,10 +172,14 @@ class Moment:
             return self.name
         if not (self.received and self.received.asks_for_vote and self.replies):
             return ""
-        candidate, term = self.received.sender, self.received.term
-        is_saved = saved_state(self.after.disk) == (term, candidate)
-        is_saved &= saved_state(self.before.disk)[1] != candidate or self.before.term != term
-        return candidate if self.replies[0].fields.get("granted", is_saved) else ""
+        candidate = self.received.sender
+        term = self.received.term
+        _, earlier_vote = saved_state(self.before.disk)
+        had_voted = self.before.term == term and earlier_vote == candidate
+        saves_vote = saved_state(self.after.disk) == (term, candidate) and not had_voted
+        # If the reply has no `granted` field, the disk shows whether the vote was granted.
+        is_granted = self.replies[0].fields.get("granted", saves_vote)
+        return candidate if is_granted else ""
 
 
 class Finding(NamedTuple):
@@ -176,24 +194,32 @@ class History:
     """The moments of a run. Pass each step of the cluster to `add`."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.quorum = cluster, len(cluster.names) // 2 + 1
+        self.cluster = cluster
+        self.quorum = len(cluster.names) // 2 + 1
         self.moments: list[Moment] = []
         self.by_member: dict[str, list[Moment]] = {name: [] for name in cluster.names}
         self._sent: dict[Packet, Sent] = {}
 
     def add(self, step: Step) -> None:
         """Record a step that has just ended."""
-        member, packet = self.cluster.members[step.event.member], step.event.packet
-        before, log = self.view(member.name), (member.snapshot, tuple(member.entries))
-        disk = tuple(member.disk) if step.saved or step.event.is_crash else before.disk
-        after = View(member.role, member.term, member.leader, member.commit_index, *log, disk)
-        received = self._sent[packet] if packet else None
+        event = step.event
+        member = self.cluster.members[event.member]
+        before = self.view(member.name)
+        disk = tuple(member.disk) if step.saved or event.is_crash else before.disk
+        after = View(
+            member.role,
+            member.term,
+            member.leader,
+            member.commit_index,
+            member.snapshot,
+            tuple(member.entries),
+            disk,
+        )
+        received = self._sent[event.packet] if event.packet else None
         moment = Moment(len(self.moments), step, before, after, received)
         for packet in step.sent:
             message = self.cluster.messages[packet]
-            body: Any = message.body
-            declared = dataclasses.fields(body) if is_dataclass(body) else ()
-            fields = {field.name: getattr(body, field.name) for field in declared}
+            fields = _fields_of(message.body)
             self._sent[packet] = Sent(moment, packet.receiver, message.term, packet.kind, fields)
             moment.sent.append(self._sent[packet])
         self.moments.append(moment)
@@ -209,12 +235,19 @@ class History:
 
     def has_campaigned(self, moment: Moment) -> bool:
         """Whether a member has started its current term itself."""
-        return any(m.campaigns and m.after.term == moment.after.term for m in self.until(moment))
+        term = moment.after.term
+        return any(other.campaigns and other.after.term == term for other in self.until(moment))
 
     def received_in_term(self, moment: Moment) -> list[Sent]:
         """The messages of its current term that a member has received by a moment."""
         received = (other.received for other in self.until(moment))
         return [sent for sent in received if sent and sent.term == moment.after.term]
+
+
+def _fields_of(body: object) -> dict[str, Any]:
+    if not is_dataclass(body):
+        return {}
+    return {field.name: getattr(body, field.name) for field in dataclasses.fields(body)}
 
 
 def is_a(record: object, kind: type) -> bool:
@@ -224,16 +257,20 @@ def is_a(record: object, kind: type) -> bool:
 
 def saved_state(disk: tuple[Any, ...]) -> tuple[int, str]:
     """The term and the vote on a disk."""
-    states = (record for record in reversed(disk) if hasattr(record, "voted_for"))
-    return next(((state.term, state.voted_for) for state in states), (0, ""))
+    for record in reversed(disk):
+        if hasattr(record, "voted_for"):
+            return record.term, record.voted_for
+    return 0, ""
 
 
 def saved_log(disk: tuple[Any, ...]) -> View:
     """The log on a disk, on which an entry replaces the one at its index and all later ones."""
-    snapshot, entries = NO_SNAPSHOT, list[Entry]()
+    snapshot = NO_SNAPSHOT
+    entries: list[Entry] = []
     for record in disk:
         if is_a(record, Snapshot):
             snapshot = record
         elif is_a(record, Entry):
             entries = [entry for entry in entries if entry.index < record.index] + [record]
-    return View(snapshot=snapshot, entries=tuple(e for e in entries if e.index > snapshot.index))
+    after_snapshot = tuple(entry for entry in entries if entry.index > snapshot.index)
+    return View(snapshot=snapshot, entries=after_snapshot)

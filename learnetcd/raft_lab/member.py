@@ -28,10 +28,16 @@ class Member:
     """One member. Without `has_log`, as in the first stage, its log is never looked at."""
 
     def __init__(self, program: Program, name: str, peers: list[str], has_log: bool) -> None:
-        self.module, self.name, self.peers, self.has_log = program.module, name, peers, has_log
+        self.module = program.module
+        self.name = name
+        self.peers = peers
+        self.has_log = has_log
         self.raft: Any = None
         self.disk: list[Record] = []
-        self.role, self.term, self.leader, self.commit_index = "follower", 0, "", 0
+        self.role = "follower"
+        self.term = 0
+        self.leader = ""
+        self.commit_index = 0
         self.snapshot = NO_SNAPSHOT
         self.entries: list[Entry] = []
         self.applied_index = 0
@@ -48,8 +54,11 @@ class Member:
     @property
     def saved_vote(self) -> str:
         """The vote in the current term that a restart can find on the disk."""
-        states: list[Any] = [r for r in self.disk if isinstance(r, self.module.HardState)]
-        return states[-1].voted_for if states and states[-1].term == self.term else ""
+        states = self._saved_records(self.module.HardState)
+        if not states or states[-1].term != self.term:
+            return ""
+        vote: str = states[-1].voted_for
+        return vote
 
     def holds(self, entry: Entry) -> bool:
         """Whether an entry is in the log, or covered by the snapshot."""
@@ -60,7 +69,9 @@ class Member:
         """Start from the disk."""
         saved = [self._read_back(record) for record in self.disk]
         self.raft = self.module.Raft(self.name, list(self.peers), saved, random)
-        self.applied_index, self.state, self._unsaved_snapshot = 0, "", 0
+        self.applied_index = 0
+        self.state = ""
+        self._unsaved_snapshot = 0
         self.observe()
 
     def _read_back(self, record: Record) -> object:
@@ -83,9 +94,18 @@ class Member:
 
     def handle(self, method: str, *arguments: object) -> tuple[list[Record], list[Message]]:
         """Pass one input to Raft, and take the records and the messages that it has queued."""
-        raft, module = self.raft, self.module
+        raft = self.raft
         getattr(raft, method)(*arguments)
-        records, messages, raft.unsaved, raft.outbox = raft.unsaved, raft.outbox, [], []
+        records = raft.unsaved
+        messages = raft.outbox
+        raft.unsaved = []
+        raft.outbox = []
+        self._check_output(records, messages)
+        self.observe()
+        return records, messages
+
+    def _check_output(self, records: list[Any], messages: list[Any]) -> None:
+        module = self.module
         for record in records:
             if not isinstance(record, (module.HardState, module.Entry, module.Snapshot)):
                 raise self._misuse(f"`unsaved` holds {record!r}, which is not a record.")
@@ -94,25 +114,25 @@ class Member:
                 raise self._misuse(f"`outbox` holds {message!r}. Wrap it in a Message.")
             if message.sender != self.name or message.receiver not in self.peers:
                 raise self._misuse(f"`outbox` holds {message!r}, which is not from it to a peer.")
-        self.observe()
-        return records, messages
 
     def save(self, records: list[Record], limit: int | None = None) -> None:
         """Write records as the WAL does. A crash keeps `limit` of them, but never half a file."""
         if records and isinstance(records[0], self.module.Snapshot):
-            self.disk = self.disk if limit == 0 else list(records)
+            if limit != 0:  # a snapshot starts a new file, which replaces the old one atomically
+                self.disk = list(records)
         else:
             self.disk += records[:limit]
 
     def check_disk_shrank(self) -> None:
         """The first write after `compact` must replace the file, or the WAL grows forever."""
-        index, self._unsaved_snapshot = self._unsaved_snapshot, 0
+        index = self._unsaved_snapshot
+        self._unsaved_snapshot = 0
         if not index:
             return
         first = self.disk[0]
         if not isinstance(first, self.module.Snapshot) or first.index < index:
             problem = "`unsaved` did not begin with it"
-        elif any(isinstance(r, self.module.Entry) and 0 < r.index < index for r in self.disk):
+        elif any(0 < entry.index < index for entry in self._saved_records(self.module.Entry)):
             problem = "the entries that it covers were saved again"
         else:
             return
@@ -122,7 +142,8 @@ class Member:
 
     def compact(self) -> None:
         """Take a snapshot. As in the server, its records are saved after the next input."""
-        index, term = self.applied_index, self.raft.log.term_at(self.applied_index)
+        index = self.applied_index
+        term = self.raft.log.term_at(index)
         self.raft.compact(self.module.Snapshot(index, term, self.state))
         self._unsaved_snapshot = index
         self.observe()
@@ -132,7 +153,8 @@ class Member:
     def apply(self) -> list[Entry]:
         """Bring the state machine up to the commit index, and return the new entries."""
         if self.applied_index < self.snapshot.index:
-            self.applied_index, self.state = self.snapshot.index, self.snapshot.data
+            self.applied_index = self.snapshot.index
+            self.state = self.snapshot.data
         if self.applied_index >= self.commit_index:
             return []
         entries = self.entries[self.applied_index - self.snapshot.index :]
@@ -154,14 +176,19 @@ class Member:
         if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
             raise self._misuse("`term` and `commit_index` must be integers.")
         self.role, self.term, self.leader = raft.role, raft.term, raft.leader or ""
-        if self.has_log:
-            snapshot = raft.log.snapshot
-            entries = list(raft.log.after(snapshot.index))
-            if entries != self.entries and not all(
-                isinstance(entry, self.module.Entry) for entry in entries
-            ):
-                raise self._misuse(f"`log.after` returned {entries!r}; expected a list of Entry.")
-            self.commit_index, self.snapshot, self.entries = raft.commit_index, snapshot, entries
+        if not self.has_log:
+            return
+        snapshot = raft.log.snapshot
+        entries = list(raft.log.after(snapshot.index))
+        has_changed = entries != self.entries
+        if has_changed and not all(isinstance(entry, self.module.Entry) for entry in entries):
+            raise self._misuse(f"`log.after` returned {entries!r}; expected a list of Entry.")
+        self.commit_index = raft.commit_index
+        self.snapshot = snapshot
+        self.entries = entries
+
+    def _saved_records(self, kind: type) -> list[Any]:
+        return [record for record in self.disk if isinstance(record, kind)]
 
     def _misuse(self, problem: str) -> PropertyError:
         return PropertyError(INTERFACE, f"on {self.name}, {problem}")

@@ -28,7 +28,7 @@ class Goal:
     absent: str = ""
     """The names of the members that stay down, separated by spaces."""
     quiet_ticks: int = 0
-    """For how long the leader must then stay in office."""
+    """How long the leader must then keep its leadership."""
     through_follower: bool = False
     """Whether the command is proposed to a follower."""
     deposed: str = ""
@@ -39,7 +39,9 @@ class HealthyNetwork:
     """Ticks the members together, and delivers all their messages between ticks."""
 
     def __init__(self, cluster: Cluster, goal: Goal) -> None:
-        self.cluster, self.goal, self.ticks = cluster, goal, 0
+        self.cluster = cluster
+        self.goal = goal
+        self.ticks = 0
         self.names = [name for name in cluster.names if name not in goal.absent.split()]
         self.members = [cluster.members[name] for name in self.names]
         # In a bare majority of five, only one of three candidates may be able to win.
@@ -51,7 +53,7 @@ class HealthyNetwork:
                 self.old_heartbeats |= {packet.receiver: packet for packet in step.sent}
 
     def reach_goal(self) -> None:
-        """Raise `PropertyError` if the cluster does not."""
+        """Run until the cluster reaches its goal, or raise `PropertyError`."""
         self.cluster.in_flight.clear()
         while True:
             if not self._wait_until(self._agreed_leader, self.election_patience):
@@ -90,13 +92,14 @@ class HealthyNetwork:
 
     def _agreed_leader(self) -> Member | None:
         leader = next((member for member in self.members if member.role == "leader"), None)
-        if leader and all(
-            (member.term, member.leader) == (leader.term, leader.name)
-            and (member is leader or member.role == "follower")
-            for member in self.members
-        ):
-            return leader
-        return None
+        if leader is None:
+            return None
+        for member in self.members:
+            if member.term != leader.term or member.leader != leader.name:
+                return None
+            if member is not leader and member.role != "follower":
+                return None
+        return leader
 
     def _no_leader(self) -> PropertyError:
         waited = f"after {self.election_patience} ticks on a healthy network"
@@ -131,7 +134,7 @@ class HealthyNetwork:
         cluster = self.cluster
         for count in range(MAX_MESSAGES_PER_TICK):
             if count == ELECTION_MESSAGES_PER_TICK and not cluster.setup.has_log:
-                cluster.in_flight.clear()  # an endless argument about logs is the next stage's
+                cluster.in_flight.clear()  # log replication is not tested until the next stage
             if not cluster.in_flight:
                 return
             packet = cluster.in_flight.pop(0)

@@ -37,18 +37,27 @@ class Commit:
     state: str
 
 
+class _FirstCopy(NamedTuple):
+    """An entry as it first appeared in any log."""
+
+    command: str
+    previous_term: int
+    holder: str
+
+
 class Properties:
     """The history of one run. Its checks raise `PropertyError`."""
 
     def __init__(self, members: dict[str, Member], checks_completeness: bool = True) -> None:
         self.checks_completeness = checks_completeness
-        self.members, self.quorum = members, len(members) // 2 + 1
+        self.members = members
+        self.quorum = len(members) // 2 + 1
         self.leaders: dict[int, str] = {}
         self.commits: list[Commit] = []
         self.votes: dict[tuple[str, int], list[str]] = {}
         """By voter and term: the candidates that it has voted for."""
-        self._links: dict[tuple[int, int], tuple[str, int, str]] = {}
-        """By index and term: the command, the previous entry's term, and its first holder."""
+        self._first_copies: dict[tuple[int, int], _FirstCopy] = {}
+        """Every entry seen so far, by index and term."""
 
     def note_votes(self, member: Member, before: State, messages: list[Message]) -> None:
         """Remember who voted for whom."""
@@ -60,7 +69,8 @@ class Properties:
 
     def check_step(self, member: Member, before: State) -> None:
         """Check a member after an input."""
-        name, term = member.name, member.term
+        name = member.name
+        term = member.term
         if term < before.term:
             detail = f"{name} went back from term {before.term} to term {term}."
             raise PropertyError("Monotonic terms", detail)
@@ -87,20 +97,22 @@ class Properties:
         self.check_log(member)
         lost = [entry for entry in promised.entries if not member.holds(entry)]
         if member.term < promised.term:
-            detail = f"{name} had sent a message in term {promised.term}, but restarts in term "
-            raise PropertyError("Durability", f"{detail}{member.term}.")
+            raise PropertyError(
+                "Durability",
+                f"{name} had sent a message in term {promised.term}, but restarts in term "
+                f"{member.term}.",
+            )
         if lost or member.last.index < promised.snapshot.index:
-            what = describe(lost[0]) if lost else f"the entries up to {promised.snapshot.index}"
-            detail = f"{name} had {what} when it last sent a message, but not after its restart."
+            missing = describe(lost[0]) if lost else f"the entries up to {promised.snapshot.index}"
+            detail = f"{name} had {missing} when it last sent a message, but not after its restart."
             raise PropertyError("Durability", detail)
 
     def check_log(self, member: Member) -> None:
         """Entries with the same index and term have the same command and the same predecessor."""
-        name, snapshot = member.name, member.snapshot
+        name = member.name
+        snapshot = member.snapshot
         if snapshot.index:
-            commit = (
-                self.commits[snapshot.index - 1] if snapshot.index <= len(self.commits) else None
-            )
+            commit = self._commit_at(snapshot.index)
             if not commit or (snapshot.term, snapshot.data) != (commit.entry.term, commit.state):
                 detail = f"{name}'s snapshot has the wrong term or data for index {snapshot.index}."
                 raise PropertyError("State Machine Safety", detail)
@@ -109,44 +121,65 @@ class Properties:
             if entry.index != previous.index + 1:
                 detail = f"{name}'s log has index {entry.index} where {previous.index + 1} belongs."
                 raise PropertyError("Log Matching", detail)
-            link = entry.command, previous.term, name
-            command, term, other = self._links.setdefault((entry.index, entry.term), link)
-            if (command, term) != link[:2]:
-                difference = (
-                    f"after an entry of term {previous.term}, but {other} had it after one of "
-                    f"term {term}"
-                    if command == entry.command
-                    else f"where {other} had {command or 'a no-op'} with the same term"
-                )
-                detail = f"{name} has {describe(entry)} {difference}."
-                raise PropertyError("Log Matching", detail)
+            self._check_entry(name, entry, previous.term)
             previous = entry
 
     def check_applied(self, member: Member, entries: list[Entry]) -> None:
         """All members apply the same entry at an index."""
         for entry in entries:
-            if entry.index > len(self.commits):
-                state = (self.commits[-1].state if self.commits else "") + f"{entry.command};"
-                self.commits.append(Commit(entry, member.name, member.term, state))
-                for other in self.members.values():
-                    if other.role == "leader":
-                        self._check_completeness(other, self.commits[-1:])
-            elif (first := self.commits[entry.index - 1]).entry != entry:
+            first = self._commit_at(entry.index)
+            if first is None:
+                self._record_commit(member, entry)
+            elif first.entry != entry:
                 raise PropertyError(
                     "State Machine Safety",
                     f"{member.name} applied {describe(entry)}, but {first.member} applied "
                     f"{describe(first.entry)}.",
                 )
 
+    def _commit_at(self, index: int) -> Commit | None:
+        return self.commits[index - 1] if index <= len(self.commits) else None
+
+    def _record_commit(self, member: Member, entry: Entry) -> None:
+        previous_state = self.commits[-1].state if self.commits else ""
+        commit = Commit(entry, member.name, member.term, f"{previous_state}{entry.command};")
+        self.commits.append(commit)
+        for other in self.members.values():
+            if other.role == "leader":
+                self._check_completeness(other, [commit])
+
+    def _check_entry(self, name: str, entry: Entry, previous_term: int) -> None:
+        """Compare a member's entry with the first one that had the same index and term."""
+        key = (entry.index, entry.term)
+        first = self._first_copies.get(key)
+        if first is None:
+            self._first_copies[key] = _FirstCopy(entry.command, previous_term, name)
+        elif entry.command != first.command:
+            command = first.command or "a no-op"
+            raise PropertyError(
+                "Log Matching",
+                f"{name} has {describe(entry)} where {first.holder} had {command} with the same "
+                "term.",
+            )
+        elif previous_term != first.previous_term:
+            raise PropertyError(
+                "Log Matching",
+                f"{name} has {describe(entry)} after an entry of term {previous_term}, but "
+                f"{first.holder} had it after one of term {first.previous_term}.",
+            )
+
     def _check_election(self, member: Member) -> None:
         term = member.term
-        if (first := self.leaders.setdefault(term, member.name)) != member.name:
+        first = self.leaders.setdefault(term, member.name)
+        if first != member.name:
             detail = f"{first} and {member.name} both became the leader of term {term}."
             raise PropertyError("Election Safety", detail)
         self._check_completeness(member, self.commits)
 
     def _check_completeness(self, leader: Member, commits: list[Commit]) -> None:
-        for commit in commits if self.checks_completeness else ():
+        if not self.checks_completeness:
+            return
+        for commit in commits:
             if commit.term < leader.term and not leader.holds(commit.entry):
                 raise PropertyError(
                     "Leader Completeness",
@@ -169,7 +202,7 @@ class Properties:
             if before.role == member.role == "leader":
                 detail = f"{name} removed {describe(entry)} while it was the leader."
                 raise PropertyError("Leader Append-Only", detail)
-            commit = self.commits[entry.index - 1] if entry.index <= len(self.commits) else None
+            commit = self._commit_at(entry.index)
             # A leader from before the commit may still overwrite a copy that was never counted.
             if commit and commit.entry == entry and commit.term <= member.term:
                 detail = f"{name} removed {describe(entry)}, which {commit.member} had committed."

@@ -18,7 +18,9 @@ WIDTH = 76
 
 def test_names(stage: str) -> list[str]:
     """The names of a stage's tests."""
-    return [test.name for test in (TESTS if stage == "retries" else STAGES[stage])]
+    if stage == "retries":
+        return [test.name for test in TESTS]
+    return [test.name for test in STAGES[stage]]
 
 
 def list_tests(stage: str, failure: Failure | RetryFailure | None) -> str:

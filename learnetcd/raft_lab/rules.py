@@ -192,7 +192,8 @@ class PropertyError(Exception):
 
     def __init__(self, title: str, detail: str) -> None:
         super().__init__(f"{title}: {detail}")
-        self.title, self.detail = title, detail
+        self.title = title
+        self.detail = detail
 
     @property
     def is_violation(self) -> bool:

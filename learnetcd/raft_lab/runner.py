@@ -1,6 +1,6 @@
 """Run the tests of a stage, and shrink the first failure to a few events."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from itertools import combinations
 
@@ -47,16 +47,18 @@ def first_failure(
 
 def run_test(program: Program, test: LabTest, seed: int) -> Failure | None:
     """Run one seed of a test."""
-    cluster, goal, faults = Cluster(program, test.setup(seed)), test.goal_for(seed), None
+    cluster = Cluster(program, test.setup(seed))
+    goal = test.goal_for(seed)
+    healed_at = None
     try:
         cluster.start()
         test.script(Driver(cluster))
-        faults = len(cluster.steps)
+        healed_at = len(cluster.steps)
         HealthyNetwork(cluster, goal).reach_goal()
     except PropertyError as error:
         events = [step.event for step in cluster.steps]
         if error.title == PROGRESS:
-            return Failure(test, cluster.setup, events[:faults], goal, error)
+            return Failure(test, cluster.setup, events[:healed_at], goal, error)
         return Failure(test, cluster.setup, events, None, error)
     return None
 
@@ -84,7 +86,9 @@ class Shrinker:
     """Removes events for as long as the run still violates the same property."""
 
     def __init__(self, program: Program, failure: Failure) -> None:
-        self.program, self.failure, self.steps_left = program, failure, SHRINK_STEPS
+        self.program = program
+        self.failure = failure
+        self.steps_left = SHRINK_STEPS
 
     def shrink(self) -> Failure:
         """Return the shortest failure that the budget allows."""
@@ -98,7 +102,7 @@ class Shrinker:
         while size > 1:
             size //= 2
             self._remove_chunks(size)
-        while self._remove_chunks(1) or any(map(self._try, self._without_pairs())):
+        while self._remove_chunks(1) or self._remove_pair():
             pass
         return self.failure
 
@@ -106,28 +110,43 @@ class Shrinker:
         """Replace the many ticks that lead to a timeout by one event."""
         cluster = Cluster(self.program, self.failure.setup)
         replay(cluster, self.failure.events, None)
-        events = [step.event for step in cluster.steps if not step.is_idle]
-        self._try([e._replace(kind="timeout") if e.kind == "tick" else e for e in events])
+        events = []
+        for step in cluster.steps:
+            if step.is_idle:
+                continue
+            if step.event.kind == "tick":
+                events.append(step.event._replace(kind="timeout"))
+            else:
+                events.append(step.event)
+        self._try(events)
 
     def _remove_chunks(self, size: int) -> bool:
-        length = end = len(self.failure.events)
+        """Try to remove `size` events at a time, last first. Return whether the run shrank."""
+        length = len(self.failure.events)
+        end = length
         while end > 0:
-            events, start = self.failure.events, max(0, end - size)
+            events = self.failure.events
+            start = max(0, end - size)
             self._try(events[:start] + events[end:])
             end = min(start, len(self.failure.events))
         return len(self.failure.events) < length
 
-    def _without_pairs(self) -> Iterator[list[Event]]:
-        """Some events can only go together, such as one timeout on each of two candidates."""
+    def _remove_pair(self) -> bool:
+        """Try to remove two events at once, such as one timeout on each of two candidates."""
         events = self.failure.events
-        if len(events) <= MAX_EVENTS_FOR_PAIRS:
-            for pair in combinations(events, 2):
-                yield [event for event in events if event not in pair]
+        if len(events) > MAX_EVENTS_FOR_PAIRS:
+            return False
+        for pair in combinations(events, 2):
+            if self._try([event for event in events if event not in pair]):
+                return True
+        return False
 
     def _try(self, events: list[Event]) -> bool:
+        """Replay events, and adopt them as the failure if they violate the same property."""
         if self.steps_left <= 0:
             return False
-        failure, cluster = self.failure, Cluster(self.program, self.failure.setup)
+        failure = self.failure
+        cluster = Cluster(self.program, failure.setup)
         error = replay(cluster, events, failure.goal)
         self.steps_left -= len(cluster.steps) + 1
         if error is None or error.title != failure.error.title:

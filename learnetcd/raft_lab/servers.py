@@ -53,7 +53,8 @@ class Servers:
     """Three processes on free loopback ports."""
 
     def __init__(self, folder: Path) -> None:
-        self.folder, self.step = folder, ""
+        self.folder = folder
+        self.step = ""
         self.report: list[str] = []
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.written: list[str] = []

@@ -1,6 +1,6 @@
-"""Explain a wrong value or response, by repeating the last call on new servers with other pasts.
+"""Explain a wrong value or response by repeating the last call on servers with other histories.
 
-If the call goes right without a snapshot, or without the other clients, then that is the cause.
+If the call succeeds without a snapshot, or without the other clients, then that is the cause.
 """
 
 from contextlib import suppress
@@ -8,7 +8,7 @@ from copy import deepcopy
 from typing import Any
 
 from learnetcd.raft_lab import rules
-from learnetcd.raft_lab.retries.service import Call, Service
+from learnetcd.raft_lab.retries.service import Append, Call, Service
 from learnetcd.raft_lab.rules import PropertyError
 
 RELOAD = Call("reload", None)
@@ -20,12 +20,9 @@ Advice = tuple[str, str]
 def find_cause(service: Service) -> Advice:
     """Explain the violation at which a run has stopped."""
     with suppress(PropertyError):  # the code may fail in an experiment, too
-        return (
-            _check_sharing(service)
-            or _check_client(service)
-            or _check_expiry(service)
-            or _check_server(service)
-        )
+        for check in (_check_sharing, _check_client, _check_expiry, _check_server):
+            if advice := check(service):
+                return advice
     return "", ""
 
 
@@ -42,7 +39,8 @@ def _check_client(service: Service) -> Advice | None:
         fields = getattr(request, "__dict__", {"request": request})
         return {name: value for name, value in fields.items() if name not in ("key", "value")}
 
-    if not (append := service.members[service.step.member].calls[-1].append):
+    append = service.members[service.step.member].calls[-1].append
+    if not append:
         return None
     first = append.requests[0]
     for retry in append.requests:
@@ -70,34 +68,49 @@ def _check_expiry(service: Service) -> Advice | None:
 def _check_server(service: Service) -> Advice:
     name = service.step.member
     member = service.members[name]
-    *past, last = member.calls
-    if not (append := last.append):
-        return (
-            f"{name} restores other values than were saved in {last.argument!r}.",
-            rules.SAVE_TABLE,
-        )
-    end = member.applied_index - (last.method == "apply")
-    log = [call for call in service.committed[:end] if call]
+    last = member.calls[-1]
+    if not last.append:
+        text = f"{name} restores other values than were saved in {last.argument!r}."
+        return text, rules.SAVE_TABLE
+    log = [call for call in service.committed[: _previous_index(service)] if call]
+    if _succeeds_after(service, log):
+        return _check_history(service, log)
+    return _check_request_handling(service, log, last.append)
 
-    def is_right(calls: list[Call]) -> bool:
-        program, is_awaited = service.program, service.step.response is not None
-        return program.call(_behaves, program.module.Server, calls, last, is_awaited)
 
-    if is_right(log):
-        restores = [number for number, call in enumerate(past) if call.method == "restore"]
-        if restores:
-            since = past[restores[-1] :]
-            covered = len(log) - sum(call.method == "apply" for call in since)
-            data = since[0].argument
-            text = f"{name} gets this right from the log, but not after restoring {data}"
-            if not is_right([*log[:covered], RELOAD, *log[covered:]]):
-                return f"{text}.", rules.SAVE_TABLE
-            if is_right(since) and not is_right([c for c in past if c.method != "receive"]):
-                return f"{text} over its older state.", rules.RESTORE_TABLE
-        if is_right([call for call in past if call.method != "receive"]):
-            return f"{name} gets this right without its earlier `receive` calls.", rules.ONLY_APPLY
-        return "", ""
+def _previous_index(service: Service) -> int:
+    """Return the last index that the server had applied before the call that failed."""
+    member = service.members[service.step.member]
+    if member.calls[-1].method == "apply":
+        return member.applied_index - 1
+    return member.applied_index
 
+
+def _check_history(service: Service, log: list[Call]) -> Advice:
+    """Find the `restore` or `receive` that breaks a server which works from the log alone."""
+    name = service.step.member
+    past = service.members[name].calls[:-1]
+    without_receives = [call for call in past if call.method != "receive"]
+    restores = [number for number, call in enumerate(past) if call.method == "restore"]
+    if restores:
+        recent = past[restores[-1] :]
+        covered = len(log) - sum(call.method == "apply" for call in recent)
+        data = recent[0].argument
+        text = f"{name} gets this right from the log, but not after restoring {data}"
+        if not _succeeds_after(service, [*log[:covered], RELOAD, *log[covered:]]):
+            return f"{text}.", rules.SAVE_TABLE
+        if _succeeds_after(service, recent) and not _succeeds_after(service, without_receives):
+            return f"{text} over its older state.", rules.RESTORE_TABLE
+    if _succeeds_after(service, without_receives):
+        return f"{name} gets this right without its earlier `receive` calls.", rules.ONLY_APPLY
+    return "", ""
+
+
+def _check_request_handling(service: Service, log: list[Call], append: Append) -> Advice:
+    """Find the rule that a server breaks even if it has only applied the log."""
+    name = service.step.member
+    member = service.members[name]
+    last = member.calls[-1]
     is_duplicate = any(call.append is append for call in log)
     is_state_right = member.values == service.expected[member.applied_index]
     if last.method == "receive" and not is_state_right:
@@ -106,33 +119,51 @@ def _check_server(service: Service) -> Advice:
     if is_duplicate and is_current:
         return f"{name} responds with the value that {append.key} has now.", rules.STORED_RESPONSE
     own = [call for call in log if call.append and call.append.client == append.client]
-    if is_right(own):
+    if _succeeds_after(service, own):
         return f"{name} gets this right if {append.client} is the only client.", rules.PER_CLIENT
-    firsts = [c for n, c in enumerate(own) if all(c.append is not o.append for o in own[:n])]
-    if is_right(firsts):
+    originals = _without_duplicates(own)
+    if _succeeds_after(service, originals):
         return f"{name} gets this right without the earlier duplicates.", rules.SKIP_DUPLICATE
     request = repr(last.argument)
     if is_duplicate and is_state_right:
         return f"{name} skips {request}, but does not repeat its response.", rules.STORED_RESPONSE
-    if is_duplicate and firsts[-1].append is not append:
+    if is_duplicate and originals[-1].append is not append:
         return f"{name} executes {request} again, after a later request.", rules.OLDER_REQUEST
     if is_duplicate:
         return f"{name} executes {request} for the second time.", rules.DETECT_IN_APPLY
     if last.method == "receive":
         return f"{name} responds to {request} before it has applied it.", rules.RESPOND_LATER
-    if member.values == service.expected[end]:
+    if member.values == service.expected[_previous_index(service)]:
         rule = rules.EXECUTE_NEW if own else rules.FIRST_REQUEST
         return f"{name} skips {request}, which is new.", rule
     return f"{name} gets the wrong result for {request}, which is new.", rules.EXECUTE_NEW
 
 
+def _without_duplicates(calls: list[Call]) -> list[Call]:
+    first_calls: dict[Append | None, Call] = {}
+    for call in calls:
+        first_calls.setdefault(call.append, call)
+    return list(first_calls.values())
+
+
+def _succeeds_after(service: Service, past: list[Call]) -> bool:
+    """Whether the call that failed would have succeeded after these calls."""
+    program = service.program
+    last = service.members[service.step.member].calls[-1]
+    is_awaited = service.step.response is not None
+    return program.call(_behaves, program.module.Server, past, last, is_awaited)
+
+
 def _behaves(server_class: Any, past: list[Call], last: Call, is_awaited: bool) -> bool:  # noqa: ANN401
     """Whether a new server handles the last call correctly, given what it did in the past ones."""
-    server, append, result = server_class(), last.append, None
+    server = server_class()
+    append = last.append
     assert append
+    result = None
     for call in past:
         if call is RELOAD:
-            data, server = server.snapshot(), server_class()
+            data = server.snapshot()
+            server = server_class()
             server.restore(data)
             continue
         getattr(server, call.method)(deepcopy(call.argument))
@@ -141,7 +172,8 @@ def _behaves(server_class: Any, past: list[Call], last: Call, is_awaited: bool) 
         if call.method == "restore" and append in call.covers:
             result = append.result
     before = server.get(append.key)
-    response, after = getattr(server, last.method)(deepcopy(last.argument)), server.get(append.key)
+    response = getattr(server, last.method)(deepcopy(last.argument))
+    after = server.get(append.key)
     if last.method == "receive":
         return bool(after == before and (response in (None, result) or not is_awaited))
     if result is None:

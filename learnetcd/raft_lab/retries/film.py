@@ -16,7 +16,7 @@ from learnetcd.verification.tiny.drawing import Animation
 
 
 def record(program: Program, failure: RetryFailure) -> Film:
-    """Replay a failure in front of a camera."""
+    """Replay a failure, and record it as a film."""
     camera = Camera(Service(program))
     opening = f"The test “{failure.test.name}” runs your code on our Raft."
     with program.watchdog(), suppress(PropertyError):
@@ -26,7 +26,7 @@ def record(program: Program, failure: RetryFailure) -> Film:
         for event in failure.events:
             camera.service.run(event)
     program.around_call = nullcontext
-    advice = "\n".join(filter(None, [failure.finding, failure.rule and f"Reread {failure.rule}"]))
+    advice = _advice(failure)
     caption, _, details = verdict(failure).partition("\n")
     beats = camera.animation.beats
     camera.code = beats[-1].code if beats else None
@@ -34,6 +34,15 @@ def record(program: Program, failure: RetryFailure) -> Film:
     last_frame = replace(beats[-1].after, violation=failure.error.headline)
     beats[-1] = replace(beats[-1], label="fails", after=last_frame)
     return Film(failure.test.name, beats, len(beats) - 2, advice, failure.rule)
+
+
+def _advice(failure: RetryFailure) -> str:
+    lines = []
+    if failure.finding:
+        lines.append(failure.finding)
+    if failure.rule:
+        lines.append(f"Reread {failure.rule}")
+    return "\n".join(lines)
 
 
 class Camera:
@@ -71,8 +80,15 @@ class Camera:
             self.clients = (self._draw_client(step, step.append),)
         if not step.is_quiet:
             label = f"{step.member} leads" if step.kind == "elected" else ""
-            texts = {"why": step.why, "label": label, "focus": step.member}
-            self.animation.add(step.kind, step.caption, self._frame(), *flights, **texts)
+            self.animation.add(
+                step.kind,
+                step.caption,
+                self._frame(),
+                *flights,
+                why=step.why,
+                label=label,
+                focus=step.member,
+            )
             beats[-1] = replace(beats[-1], code=code)
         elif step.member:
             beats[-1] = replace(beats[-1], after=replace(self._frame(), step=len(beats) - 1))
@@ -81,7 +97,8 @@ class Camera:
         member = self.animation.ids.get(step.member, 0)
         key = str(len(self.animation.beats))
         drawn = [self.animation.message(message, key) for message in step.messages]
-        for message in {m.id: m for m in drawn if m.kind != "heartbeat"}.values():
+        distinct = {message.id: message for message in drawn if message.kind != "heartbeat"}
+        for message in distinct.values():
             start = 0 if message.sender == member else 0.5
             label = "" if message.kind == "entry" else message.label
             yield stage.Flight(replace(message, label=label), start, start + 0.5, 0, 1, "arrives")
@@ -89,10 +106,13 @@ class Camera:
             text = tile_text(step.append)
             request = stage.Message(f"request-{key}", "request", CLIENT, member, text, text)
             yield stage.Flight(request, 0, 0.5, 0, 1, "arrives")
-        if text := step.response or "":
+        if step.response:
+            text = step.response
             response = stage.Message(f"response-{key}", "response", member, CLIENT, text, text)
             flight = stage.Flight(response, 0.5, 1, 0, 1, "arrives")
-            yield replace(flight, end=0.5, fate="lost") if step.is_lost else flight
+            if step.is_lost:
+                flight = replace(flight, end=0.5, fate="lost")
+            yield flight
 
     def _frame(self) -> stage.Frame:
         members = []
@@ -102,7 +122,8 @@ class Camera:
             log.snapshot = raft.log.snapshot
             for entry in raft.log.entries:
                 call = self.service.sent.get(entry.command)
-                log.entries.append(replace(entry, command=tile_text(call and call.append)))
+                append = call.append if call else None
+                log.entries.append(replace(entry, command=tile_text(append)))
             drawn = self.animation.member(name, raft.role, raft.term, "", log, raft.commit_index)
             notes = tuple(f"{key} = {value!r}" for key, value in member.values.items() if value)
             members.append(replace(drawn, notes=notes))

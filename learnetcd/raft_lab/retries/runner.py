@@ -98,7 +98,8 @@ def run_test(
 ) -> RetryFailure | None:
     """Run all seeds of a test."""
     seeds = (*range(test.seeds), *extra_seeds)
-    for script in [test.script] if test.script else map(_random_script, seeds):
+    scripts = [test.script] if test.script else map(_random_script, seeds)
+    for script in scripts:
         events = [Event(id_, line.split()) for id_, line in enumerate(script.split(";"))]
         if failure := _replay(program, test, events):
             return failure
@@ -107,9 +108,12 @@ def run_test(
 
 def _random_script(seed: int) -> str:
     random = Random(seed)
-    pick, lines = random.choice, list[str]()
+    pick = random.choice
+    lines: list[str] = []
     while len(lines) < RANDOM_EVENTS:
-        client, member, delay = pick(["c1", "c2", "c3"]), pick(MEMBERS), pick(["", "", "delayed"])
+        client = pick(["c1", "c2", "c3"])
+        member = pick(MEMBERS)
+        delay = pick(["", "", "delayed"])
         sent = [id_ for id_, line in enumerate(lines) if line.startswith(("append", "retry"))]
         weights = {
             f"append {client} {pick(KEYS)} {pick('abc')} {delay}": 6,
@@ -121,12 +125,14 @@ def _random_script(seed: int) -> str:
             f"restart {member}; elect {pick(MEMBERS)}": 1,
             f"compact {member}": 3,
         }
-        lines += random.choices([*weights], [*weights.values()])[0].split("; ")
+        (action,) = random.choices(list(weights), list(weights.values()))
+        lines += action.split("; ")
     return ";".join(lines)
 
 
 def _replay(program: Program, test: RetryTest, events: list[Event]) -> RetryFailure | None:
-    service, done = Service(program), []
+    service = Service(program)
+    done = []
     try:
         service.start()
         for event in events:
@@ -146,8 +152,13 @@ def _shrink(program: Program, failure: RetryFailure) -> RetryFailure:
     while True:
         events = failure.events
         for event in reversed(events):
-            found = _replay(program, failure.test, [e for e in failure.events if e is not event])
-            if found and (found.error.title, found.rule) == (failure.error.title, failure.rule):
-                failure = found
+            others = [other for other in failure.events if other is not event]
+            shorter = _replay(program, failure.test, others)
+            if (
+                shorter
+                and shorter.error.title == failure.error.title
+                and shorter.rule == failure.rule
+            ):
+                failure = shorter
         if len(failure.events) == len(events):
             return failure

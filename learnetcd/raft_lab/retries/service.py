@@ -78,7 +78,7 @@ class Step:
     is_quiet: bool = False
     why: str = ""
     append: Append | None = None
-    """The one that it is about, which the film then shows."""
+    """The append that this step concerns, which the film shows."""
     response: str | None = None
     is_lost: bool = False
     messages: list[raft.Message] = field(default_factory=list)
@@ -99,7 +99,9 @@ class Service:
     """Runs events, and raises `PropertyError` at the first wrong value or response."""
 
     def __init__(self, program: Program) -> None:
-        self.program, self.actor, self.step = program, "", Step("start", "", "")
+        self.program = program
+        self.actor = ""
+        self.step = Step("start", "", "")
         self.on_step: Callable[[Step], None] = lambda _: None
         self.members = {name: Member(new_raft(name, [])) for name in MEMBERS}
         self.clients: dict[str, Any] = {}
@@ -116,7 +118,10 @@ class Service:
     @property
     def leader(self) -> str:
         """The leader's name, or ""."""
-        return next((n for n, member in self.members.items() if member.raft.role == "leader"), "")
+        for name, member in self.members.items():
+            if member.raft.role == "leader":
+                return name
+        return ""
 
     def start(self) -> None:
         """Start with m1 as the leader, and with nothing left over from an earlier run."""
@@ -141,19 +146,11 @@ class Service:
                 with self._step("stored", self.leader, caption):
                     self._replicate((self.leader, name), raft.AppendEntries)
             case ["commit", *options] if self.leader:
-                group = tuple(n for n in MEMBERS if n not in options or n == self.leader)
-                absent = "".join(f", without {name}" for name in MEMBERS if name not in group)
-                with self._step("commit", self.leader, f"{self.leader} commits its log{absent}."):
-                    self._replicate(group, raft.Body)
+                self._commit(without=options)
             case ["elect", name] if name != self.leader:
                 self._elect(name)
             case ["restart", name]:
-                with self._step(
-                    "restart", name, f"{name} crashes, and restarts with a new Server."
-                ):
-                    old = self.members[name].raft
-                    state = raft.HardState(old.term, old.voted_for)
-                    self._boot(name, [old.log.snapshot, state, *old.log.entries])
+                self._restart(name)
             case ["compact", name]:
                 self._compact(name, self.members[name])
             case ["wait"]:
@@ -162,14 +159,15 @@ class Service:
             case ["traffic"]:
                 names = [f"other{number}" for number in range(TRAFFIC_APPENDS)]
                 self._apply_traffic(names, f"{len(names):,} other clients append to other keys.")
-            case ["traffic", name] if all(a.is_done for a in self.appends if a.client == name):
+            case ["traffic", name] if self._pending_append(name) is None:
                 names = [name] * TRAFFIC_APPENDS
                 self._apply_traffic(names, f"{name} appends to {len(names):,} other keys.")
         self._apply_all(is_lost="lost" in event.words)
 
     def shared_tables(self) -> dict[str, str]:
         """The `repr` of each class attribute, default argument or global that the servers share."""
-        module, servers = self.program.module, [m.server for m in self.members.values()]
+        module = self.program.module
+        servers = [member.server for member in self.members.values()]
         attributes = vars(module.Server) | getattr(servers[0], "__dict__", {})
         shared = {
             f"Server.{name}": value
@@ -178,22 +176,53 @@ class Service:
             and all(getattr_static(server, name, None) is value for server in servers)
         }
         for method in filter(isfunction, attributes.values()):
-            names = [i.argval for i in get_instructions(method) if i.opname == "LOAD_GLOBAL"]
-            shared |= {name: vars(module).get(name) for name in names}
-        tables = {n: value for n, value in shared.items() if isinstance(value, dict | set | list)}
-        return {name: self.program.call(repr, table) for name, table in tables.items()}
+            for instruction in get_instructions(method):
+                if instruction.opname == "LOAD_GLOBAL":
+                    shared[instruction.argval] = vars(module).get(instruction.argval)
+        return {
+            name: self.program.call(repr, value)
+            for name, value in shared.items()
+            if isinstance(value, dict | set | list)
+        }
 
     def _boot(self, name: str, saved: list[raft.Record]) -> None:
         server = self._call(name, self.program.module, "Server")
         self.members[name] = Member(new_raft(name, saved), server)
 
+    def _restart(self, name: str) -> None:
+        with self._step("restart", name, f"{name} crashes, and restarts with a new Server."):
+            old = self.members[name].raft
+            state = raft.HardState(old.term, old.voted_for)
+            self._boot(name, [old.log.snapshot, state, *old.log.entries])
+
+    def _commit(self, without: list[str]) -> None:
+        group = tuple(name for name in MEMBERS if name not in without or name == self.leader)
+        absent = "".join(f", without {name}" for name in MEMBERS if name not in group)
+        with self._step("commit", self.leader, f"{self.leader} commits its log{absent}."):
+            self._replicate(group, raft.Body)
+
+    def _pending_append(self, client: str) -> Append | None:
+        for append in self.appends:
+            if append.client == client and not append.is_done:
+                return append
+        return None
+
+    def _client(self, name: str) -> object:
+        """Return the student's client with this name, creating it on first use."""
+        if name not in self.clients:
+            self.clients[name] = self._call(name, self.program.module, "Client", name)
+        return self.clients[name]
+
     def _send(self, event: Event) -> None:
         kind, name, *arguments = event.words
-        append = next((a for a in self.appends if a.client == name and not a.is_done), None)
-        if (kind == "append") == bool(append):  # a client has one append at a time
-            return
-        if append is None:
-            self.appends.append(append := Append(name, arguments[0], arguments[1]))
+        append = self._pending_append(name)
+        if kind == "append":
+            if append is not None:
+                return  # a client has one append at a time
+            append = Append(name, key=arguments[0], value=arguments[1])
+            self.appends.append(append)
+        elif append is None:
+            return  # there is nothing to retry
         verb = "times out and retries" if append.requests else "sends"
         caption = f"{name} {verb} {append}"
         is_delayed = "delayed" in arguments or not self.leader
@@ -201,19 +230,23 @@ class Service:
             caption += ", which is delayed"
         with self._step("request", "", f"{caption}.") as step:
             step.append = append
-            if name not in self.clients:
-                self.clients[name] = self._call(name, self.program.module, "Client", name)
-            operands = [append.key, append.value] if kind == "append" else []
-            request = self._call(name, self.clients[name], kind, *operands)
-            fields = getattr(request, "key", None), getattr(request, "value", None)
-            if fields != (append.key, append.value):
-                expected = f"a Request with the key {append.key!r} and the value {append.value!r}"
-                raise PropertyError(INTERFACE, f"`{kind}` returned {request!r}, not {expected}.")
+            request = self._build_request(kind, append)
             append.requests.append(self.program.call(deepcopy, request))
             self.sent[str(event.id)] = Call("apply", append.requests[-1], append)
-            step.is_quiet, step.why = not is_delayed, f"{kind} returned {request!r}."
+            step.is_quiet = not is_delayed
+            step.why = f"{kind} returned {request!r}."
         if not is_delayed:
             self._receive(str(event.id), caption + " to {leader}.")
+
+    def _build_request(self, method: str, append: Append) -> object:
+        """Call a client's `append` or `retry`, and check the request that it returns."""
+        operands = [append.key, append.value] if method == "append" else []
+        request = self._call(append.client, self._client(append.client), method, *operands)
+        fields = getattr(request, "key", None), getattr(request, "value", None)
+        if fields != (append.key, append.value):
+            expected = f"a Request with the key {append.key!r} and the value {append.value!r}"
+            raise PropertyError(INTERFACE, f"`{method}` returned {request!r}, not {expected}.")
+        return request
 
     def _apply_traffic(self, names: list[str], caption: str) -> None:
         self.had_traffic = True
@@ -222,21 +255,21 @@ class Service:
             self.program.around_call = nullcontext  # a film shows none of these calls
             try:
                 for number, name in enumerate(names):
-                    if name not in self.clients:
-                        self.clients[name] = self._call(name, self.program.module, "Client", name)
-                    request = self._call(name, self.clients[name], "append", f"key{number}", "a")
+                    request = self._call(name, self._client(name), "append", f"key{number}", "a")
                     for member in self.members.values():
                         self._call("", member.server, "apply", deepcopy(request))
             finally:
                 self.program.around_call = around_call
 
     def _receive(self, id_: str, caption: str) -> None:
-        name, call = self.leader, self.sent[id_]._replace(method="receive")
+        name = self.leader
+        call = self.sent[id_]._replace(method="receive")
         assert call.append
         caption = caption.format(client=call.append.client, append=call.append, leader=name)
         with self._step("request", name, caption) as step:
             step.append = call.append
-            if (response := self._serve(name, call)) is None:
+            response = self._serve(name, call)
+            if response is None:
                 self.members[name].raft.propose(id_)
                 step.caption += f" It becomes entry {self.members[name].raft.log.last.index}."
             self._check_values(name)
@@ -244,14 +277,18 @@ class Service:
                 self._respond(call, response, is_lost=False)
 
     def _elect(self, name: str) -> None:
-        ends = {n: (m.raft.log.last.term, m.raft.log.last.index) for n, m in self.members.items()}
-        if any(ends[peer] <= ends[name] for peer in MEMBERS if peer != name):
+        if any(self._log_end(peer) <= self._log_end(name) for peer in MEMBERS if peer != name):
             with self._step("elected", name, f"{name} becomes the leader.") as step:
                 self.members[name].raft.start_election()
                 step.messages = self._exchange(MEMBERS, raft.RequestVote, raft.RequestVoteReply)
 
+    def _log_end(self, name: str) -> tuple[int, int]:
+        last = self.members[name].raft.log.last
+        return last.term, last.index
+
     def _compact(self, name: str, member: Member) -> None:
-        index, log = member.applied_index, member.raft.log
+        index = member.applied_index
+        log = member.raft.log
         if index > log.snapshot.index:
             with self._step("compact", name, f"{name} takes a snapshot at index {index}.") as step:
                 data = self._call(name, member.server, "snapshot")
@@ -268,47 +305,66 @@ class Service:
     def _exchange(self, group: tuple[str, ...], *kinds: type[raft.Body]) -> list[raft.Message]:
         """Deliver some kinds of message within a group, until no more are sent."""
         delivered = []
-        while queued := [m for member in self.members.values() for m in member.raft.outbox]:
-            for member in self.members.values():
-                member.raft.outbox = []
+        while queued := self._drain_outboxes():
             for message in queued:
-                if {message.sender, message.receiver} <= {*group} and isinstance(
-                    message.body, kinds
-                ):
+                is_within_group = message.sender in group and message.receiver in group
+                if is_within_group and isinstance(message.body, kinds):
                     self.members[message.receiver].raft.step(message)
                     delivered.append(message)
         return delivered
 
+    def _drain_outboxes(self) -> list[raft.Message]:
+        messages = []
+        for member in self.members.values():
+            messages += member.raft.outbox
+            member.raft.outbox = []
+        return messages
+
     def _apply_all(self, is_lost: bool) -> None:
+        """Bring every server up to its commit index, starting with the leader."""
         for name in sorted(MEMBERS, key=lambda name: name != self.leader):
             member = self.members[name]
-            if member.applied_index < (snapshot := member.raft.log.snapshot).index:
-                caption = f"{name} restores the snapshot of index {snapshot.index}."
-                with self._step("snapshot", name, caption):
-                    member.applied_index = snapshot.index
-                    covers = tuple(call.append for call in self.committed[: snapshot.index] if call)
-                    self._serve(name, Call("restore", snapshot.data, covers=covers))
-                    self._check_values(name)
+            if member.applied_index < member.raft.log.snapshot.index:
+                self._restore(name, member.raft.log.snapshot)
             for entry in member.raft.log.after(member.applied_index):
                 if entry.index <= member.raft.commit_index:
                     self._apply(name, entry, is_lost)
 
+    def _restore(self, name: str, snapshot: raft.Snapshot) -> None:
+        caption = f"{name} restores the snapshot of index {snapshot.index}."
+        with self._step("snapshot", name, caption):
+            self.members[name].applied_index = snapshot.index
+            covers = tuple(call.append for call in self.committed[: snapshot.index] if call)
+            self._serve(name, Call("restore", snapshot.data, covers=covers))
+            self._check_values(name)
+
     def _apply(self, name: str, entry: raft.Entry, is_lost: bool) -> None:
-        call, member = self.sent.get(entry.command), self.members[name]
+        call = self.sent.get(entry.command)
+        member = self.members[name]
         if entry.index > len(self.committed):
-            self.committed.append(call)
-            self.expected.append(values := dict(self.expected[-1]))
-            if call and (append := call.append) and append.result is None:
-                append.result = values[append.key] = values[append.key] + append.value
+            self._record_commit(call)
         member.applied_index = entry.index
-        if call and call.append:  # not a new leader's no-op
-            with self._step("apply", name, f"{name} applies entry {entry.index}.") as step:
-                response, key = self._serve(name, call), call.append.key
-                step.caption = f"{step.caption[:-1]}: {key} is {member.values[key]!r}."
-                self._check_values(name)
-                if name == self.leader and entry.term == member.raft.term:  # it has the connection
-                    self._respond(call, response, is_lost)
-                step.is_quiet = name != self.leader
+        if not call or not call.append:
+            return  # a new leader's no-op
+        action = f"{name} applies entry {entry.index}"
+        with self._step("apply", name, f"{action}.") as step:
+            response = self._serve(name, call)
+            key = call.append.key
+            step.caption = f"{action}: {key} is {member.values[key]!r}."
+            self._check_values(name)
+            if name == self.leader and entry.term == member.raft.term:  # it has the connection
+                self._respond(call, response, is_lost)
+            step.is_quiet = name != self.leader
+
+    def _record_commit(self, call: Call | None) -> None:
+        """Compute the correct values after an entry. Only an append's first entry changes them."""
+        values = dict(self.expected[-1])
+        append = call.append if call else None
+        if append and append.result is None:
+            values[append.key] += append.value
+            append.result = values[append.key]
+        self.committed.append(call)
+        self.expected.append(values)
 
     def _serve(self, name: str, call: Call) -> object:
         member = self.members[name]
@@ -328,15 +384,19 @@ class Service:
 
     def _respond(self, call: Call, response: object, is_lost: bool) -> None:
         """A client listens only for the response to its latest request."""
-        step, append = self.step, call.append
+        step = self.step
+        append = call.append
         if not append or append.is_done or call.argument is not append.requests[-1]:
             return
-        step.append, step.response, step.is_lost = append, repr(response), is_lost
-        step.caption += (
-            " The response is lost." if is_lost else f" {append.client} gets {response!r}."
-        )
-        append.is_done = not is_lost
-        if not is_lost and (response != append.result or append.result is None):
+        step.append = append
+        step.response = repr(response)
+        step.is_lost = is_lost
+        if is_lost:
+            step.caption += " The response is lost."
+            return
+        step.caption += f" {append.client} gets {response!r}."
+        append.is_done = True
+        if response != append.result or append.result is None:
             truth = "is not committed" if append.result is None else f"produced {append.result!r}"
             detail = f"{append.client} gets {response!r}, but its append {truth}."
             raise PropertyError(LINEARIZABILITY, detail)

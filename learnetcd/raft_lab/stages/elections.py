@@ -112,7 +112,8 @@ def rival_asks_again(run: Driver, compacts: bool = False, restarts: bool = False
     m3 lags, because once it has an entry of m1's term, its log hides a forgotten vote.
     """
     run.elect("m1", "m2")
-    run.replicate("m1", "m2", commands=2 if run.cluster.setup.has_log else 0)
+    commands = 2 if run.cluster.setup.has_log else 0
+    run.replicate("m1", "m2", commands=commands)
     if compacts:
         run.compact("m1")
     run.campaign("m2", "m3")
@@ -120,7 +121,8 @@ def rival_asks_again(run: Driver, compacts: bool = False, restarts: bool = False
     if run.members["m1"].role == "leader":  # it ignores candidates, but not a rejection
         run.converse("m1", "m2", 2, since=run.cluster.next_id)
     run.campaign("m2", "m3")
-    requests, since = run.in_flight("m2", "m3")[-1:], run.cluster.next_id
+    requests = run.in_flight("m2", "m3")[-1:]
+    since = run.cluster.next_id
     run.campaign("m1", "m3")
     for _ in range(CATCH_UP_MESSAGES):
         run.converse("m1", "m3", 1, since)

@@ -10,6 +10,7 @@ from learnetcd.raft_lab.progress import Goal
 from learnetcd.tiny.raft import MAX_ENTRIES
 
 Script = Callable[[Driver], None]
+BATCH_SIZES = (MAX_ENTRIES, 1)
 EVERY_MAJORITY = 8
 """The seeds that three members need to try each majority with each batch size."""
 CATCH_UP_MESSAGES = 12
@@ -30,14 +31,16 @@ class LabTest:
 
     def setup(self, seed: int) -> Setup:
         """The cluster for a seed. Small batches make partly replicated logs common."""
-        size, turn = self.sizes[seed % len(self.sizes)], seed // len(self.sizes)
-        return Setup(size, seed, self.has_log, (MAX_ENTRIES, 1)[turn % 2])
+        turn, size_index = divmod(seed, len(self.sizes))
+        batch_size = BATCH_SIZES[turn % len(BATCH_SIZES)]
+        return Setup(self.sizes[size_index], seed, self.has_log, batch_size)
 
     def goal_for(self, seed: int) -> Goal:
         """Without a goal of its own, a test tries the whole cluster and then each bare majority."""
         if self.goal != Goal():
             return self.goal
-        size, turn = self.setup(seed).size, seed // len(self.sizes) // 2
+        size = self.setup(seed).size
+        turn = seed // (len(self.sizes) * len(BATCH_SIZES))
         names = [f"m{number}" for number in range(1, size + 1)]
         minorities = [(), *combinations(names, (size - 1) // 2)]
         return Goal(absent=" ".join(minorities[turn % len(minorities)]))

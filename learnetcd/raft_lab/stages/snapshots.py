@@ -119,7 +119,8 @@ def _late_snapshot(run: Driver) -> None:
     for packet in requests[-1:] + requests:  # a leader that sends ahead needs a rejection
         run.deliver(packet)
     run.deliver_link("m2", "m1")
-    usual_kinds, since = {packet.kind for packet in run.cluster.messages}, run.cluster.next_id
+    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    since = run.cluster.next_id
     run.compact("m1")
     for packet in run.in_flight("m3", "m1"):
         run.time_out("m1")
