@@ -12,11 +12,15 @@ text, which is easier to read at normal size.
 from __future__ import annotations
 
 from functools import cache
+from itertools import chain
 
 from pyfiglet import FigletFont
 
-BLOCKS, ASCII = "smblock", "small"
-"""The names of the fonts."""
+# The names of the fonts.
+BLOCKS = "smblock"
+ASCII = "small"
+
+WORD_GAP = "   "
 
 
 @cache
@@ -29,19 +33,22 @@ def render_large(
     text: str, width: int, max_lines: int = 2, *, ascii_only: bool = False
 ) -> list[str]:
     """Render text in large type; return [] if it does not fit or has unsupported characters."""
-    letters = font(ASCII if ascii_only else BLOCKS)
+    letters = font(ASCII) if ascii_only else font(BLOCKS)
     if any(ord(letter) not in letters.chars for letter in text):
         return []
     lines: list[list[str]] = []
     for word in text.split():
         rows = render_word(letters, word)
-        if len(rows[0]) > width:
+        word_width = len(rows[0])
+        if word_width > width:
             return []
-        if lines and len(lines[-1][0]) + 3 + len(rows[0]) <= width:
-            lines[-1] = [f"{row}   {more}" for row, more in zip(lines[-1], rows, strict=True)]
+        if lines and len(lines[-1][0]) + len(WORD_GAP) + word_width <= width:
+            lines[-1] = [WORD_GAP.join(pair) for pair in zip(lines[-1], rows, strict=True)]
         else:
             lines.append(rows)
-    return [row for line in lines for row in line] if len(lines) <= max_lines else []
+    if len(lines) > max_lines:
+        return []
+    return list(chain.from_iterable(lines))
 
 
 def render_word(letters: FigletFont, word: str) -> list[str]:

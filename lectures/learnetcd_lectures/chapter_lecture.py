@@ -18,22 +18,36 @@ from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter
 
 MINUTES = 10
-CARD_S, COMMAND_S, QUIZ_S = 20, 12, 75
-"""How long a card, a command and a quiz each take in class, in seconds."""
+
+# How long each kind of part takes in class.
+CARD_S = 20
+COMMAND_S = 12
+QUIZ_S = 75
 
 QUIZZES = 3
 """The number of quizzes that get priority; the scenes share the remaining time."""
 
 PREDICTIONS = {
-    "who_is_needed": "first-leader", "survivor": "spare", "at_a_follower": "forwarding",
-    "timed_out": "unknown-committed", "one_entry_less": "lying-disk", "two_leaders": "two-truths",
-    "old_append": "late-copy", "on_a_majority": "fig8", "any_member": "lagging-follower",
-    "at_the_leader": "deposed-leader", "may_it_forget": "shrinking-log",
-    "the_first_host": "first-start", "works_today": "one-way-home",
-    "two_new_ones": "two-membership-changes", "the_second_member": "grow-from-one",
-    "one_slow_follower": "hidden-slow-disk", "what_created_means": "deployment-to-pods",
-    "guaranteed_failover": "unlucky-forever", "database_full": "five-copies",
-}  # fmt: skip
+    "who_is_needed": "first-leader",
+    "survivor": "spare",
+    "at_a_follower": "forwarding",
+    "timed_out": "unknown-committed",
+    "one_entry_less": "lying-disk",
+    "two_leaders": "two-truths",
+    "old_append": "late-copy",
+    "on_a_majority": "fig8",
+    "any_member": "lagging-follower",
+    "at_the_leader": "deposed-leader",
+    "may_it_forget": "shrinking-log",
+    "the_first_host": "first-start",
+    "works_today": "one-way-home",
+    "two_new_ones": "two-membership-changes",
+    "the_second_member": "grow-from-one",
+    "one_slow_follower": "hidden-slow-disk",
+    "what_created_means": "deployment-to-pods",
+    "guaranteed_failover": "unlucky-forever",
+    "database_full": "five-copies",
+}
 """Quizzes that a scene answers. A reader sees the scene first, but a class predicts it."""
 
 CLAIM = re.compile(r"\s*\{claim\}`[^`]+`")
@@ -63,53 +77,76 @@ class Block(NamedTuple):
 
 def generate_lecture_text(chapter: Chapter) -> str:
     """Return the text of the lecture file."""
-    title = chapter.title
-    head = [f"title: {title}", f"minutes: {MINUTES}", "api: v3", ""]
-    head += [f"card: {title}", f"- {chapter.summary}"]
-    end = ["card: Summary", *(f"- {statement.text}" for statement in chapter.statements)]
-    blocks = [*extract_blocks(chapter)]
-    quizzes = [block for block in blocks if block.is_quiz][:QUIZZES]
-    selected, left = list(quizzes), MINUTES * 60 - 2 * CARD_S - QUIZ_S * len(quizzes)
-    for block in blocks:
-        if block not in quizzes and block.seconds <= left:
-            selected.append(block)
-            left -= block.seconds
-    body: list[Sequence[str]] = []
+    blocks = list(extract_blocks(chapter))
+    selected = _select_blocks(blocks)
+    sections: list[Sequence[str]] = [
+        [f"title: {chapter.title}", f"minutes: {MINUTES}", "api: v3"],
+        [f"card: {chapter.title}", f"- {chapter.summary}"],
+    ]
     conclusion: Sequence[str] = ()
-    for quiz in [block for block in blocks if block.is_quiz and block.name in PREDICTIONS]:
-        blocks.remove(quiz)
-        blocks.insert([block.name for block in blocks].index(PREDICTIONS[quiz.name]), quiz)
-    for block in blocks:
-        if block in selected and block.is_quiz:
-            body.append(block.lines)
-        elif block in selected:
-            body += [conclusion, block.lines]
+    for block in _with_predictions_first(blocks):
+        if block not in selected:
+            continue
+        if not block.is_quiz:  # a new scene concludes the previous one
+            sections.append(conclusion)
             conclusion = block.conclusion
-    return "\n\n".join("\n".join(lines) for lines in [head, *body, conclusion, end] if lines) + "\n"
+        sections.append(block.lines)
+    sections.append(conclusion)
+    points = [f"- {statement.text}" for statement in chapter.statements]
+    sections.append(["card: Summary", *points])
+    return "\n\n".join("\n".join(lines) for lines in sections if lines) + "\n"
+
+
+def _select_blocks(blocks: list[Block]) -> list[Block]:
+    """Select the first quizzes, and then every block that still fits in the time."""
+    quizzes = [block for block in blocks if block.is_quiz][:QUIZZES]
+    selected = list(quizzes)
+    remaining_s = MINUTES * 60 - 2 * CARD_S - QUIZ_S * len(quizzes)
+    for block in blocks:
+        if block not in quizzes and block.seconds <= remaining_s:
+            selected.append(block)
+            remaining_s -= block.seconds
+    return selected
+
+
+def _with_predictions_first(blocks: list[Block]) -> list[Block]:
+    """Move each of the `PREDICTIONS` in front of the scene that answers it."""
+    ordered = list(blocks)
+    for block in blocks:
+        if block.is_quiz and block.name in PREDICTIONS:
+            ordered.remove(block)
+            names = [other.name for other in ordered]
+            ordered.insert(names.index(PREDICTIONS[block.name]), block)
+    return ordered
 
 
 def extract_blocks(chapter: Chapter) -> Iterator[Block]:
     """The scenes and quizzes of the text, in their order."""
-    heading, introduction = chapter.title, ""
+    heading = chapter.title
+    introduction = ""
     for part in chapter.parts():
         match part:
             case lesson.Prose(text):
                 headings = [line for line in text.split("\n") if line.startswith("#")]
-                heading = headings[-1].lstrip("# ") if headings else heading
-                introduction = adapt_for_speech(text) or introduction
+                if headings:
+                    heading = headings[-1].lstrip("# ")
+                if speech := adapt_for_speech(text):
+                    introduction = speech
             case lesson.ScenePart(name) if not chapter.scene(name).incident:
                 scene = chapter.scene(name)
                 chapter_prefix = f"{chapter.number} " if name in chapter.scene_names() else ""
                 seconds = 2 * CARD_S + COMMAND_S * count_key_presses(scene)
                 lines = scene_lines(heading, introduction, chapter_prefix + name, scene)
-                yield Block(name, seconds, lines, False, (f"card: {heading}", f"- {scene.claim}"))
+                conclusion = (f"card: {heading}", f"- {scene.claim}")
+                yield Block(name, seconds, lines, conclusion=conclusion)
             case lesson.QuizPart(name):
                 yield Block(name, QUIZ_S, [f"quiz: {chapter.number} {name}"], is_quiz=True)
 
 
 def adapt_for_speech(text: str) -> str:
     """Adapt the end of a text for speaking: its last paragraph, or more if that is short."""
-    text, speech = lesson.format_for_terminal(ASIDE.sub("", CLAIM.sub("", text))), ""
+    text = lesson.format_for_terminal(ASIDE.sub("", CLAIM.sub("", text)))
+    speech = ""
     for paragraph in reversed(text.split("\n\n")):
         if not paragraph[:1].isalpha() and paragraph[:1] not in '"`':
             continue  # a heading, a list or a quotation
@@ -125,8 +162,8 @@ def adapt_for_speech(text: str) -> str:
 
 def scene_lines(heading: str, introduction: str, name: str, scene: Scene) -> list[str]:
     """Return a scene's introduction, notes, commands and captions."""
-    stop = "" if heading.endswith("?") else "."
-    lines = [f"# {heading}{stop} {introduction}".rstrip(), f"scene: {name}"]
+    period = "" if heading.endswith("?") else "."
+    lines = [f"# {heading}{period} {introduction}".rstrip(), f"scene: {name}"]
     for line in scene.body:
         if line.symbol == "#":
             lines.append(f"# {line.text}")
@@ -139,9 +176,15 @@ def scene_lines(heading: str, introduction: str, name: str, scene: Scene) -> lis
 
 def count_key_presses(scene: Scene) -> int:
     """Count one press for each written beat, and one for each command outside them."""
-    presses = commands = 0
+    presses = 0
+    commands = 0
     for line in scene.body:
-        commands += line.command is not None
+        if line.command is not None:
+            commands += 1
         if line.symbol == CAPTION:
-            presses, commands = presses + (1 if parse_caption(line.text).text else commands), 0
+            if parse_caption(line.text).text:
+                presses += 1
+            else:
+                presses += commands
+            commands = 0
     return presses + commands

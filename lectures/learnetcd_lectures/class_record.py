@@ -24,8 +24,9 @@ from platformdirs import user_state_path
 from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 
-RECORD, RECORDING = ".json", ".recording"
-"""The file extensions. Recordings are written by `class_recordings`."""
+# The file extensions. Recordings are written by `class_recordings`.
+RECORD = ".json"
+RECORDING = ".recording"
 
 RESUME_WITHIN_S = 2 * 60 * 60
 """How long an unfinished class can be resumed. After that, the lecture starts over."""
@@ -74,10 +75,10 @@ class ClassRecord:
         """Write the file atomically."""
         self.written = time.time()
         self.path.parent.mkdir(parents=True, exist_ok=True)
-        new = self.path.with_name(f"{self.path.name}.{os.getpid()}")
-        new.touch(mode=0o600)  # it contains the secret URL of the notes
-        new.write_text(f"{json.dumps(asdict(self), indent=1)}\n", "utf-8")
-        new.replace(self.path)
+        temporary = self.path.with_name(f"{self.path.name}.{os.getpid()}")
+        temporary.touch(mode=0o600)  # it contains the secret URL of the notes
+        temporary.write_text(f"{json.dumps(asdict(self), indent=1)}\n", "utf-8")
+        temporary.replace(self.path)
 
     @staticmethod
     def read(path: Path) -> ClassRecord:
@@ -85,10 +86,10 @@ class ClassRecord:
         try:
             data = json.loads(path.read_text("utf-8"))
             votes = {line: ClassVote.from_dict(vote) for line, vote in data["votes"].items()}
-            names = {each.name for each in fields(ClassRecord)}
-            given = {name: value for name, value in data.items() if name in names}
-            given["votes"] = votes
-            record = ClassRecord(**given)
+            names = {declared.name for declared in fields(ClassRecord)}
+            arguments = {name: value for name, value in data.items() if name in names}
+            arguments["votes"] = votes
+            record = ClassRecord(**arguments)
             record.check()
             return record
         except OSError as error:

@@ -41,7 +41,8 @@ def run(args: argparse.Namespace) -> int:
     elif args.refresh:
         refresh_quotes(args.lecture)
     elif args.results is not None:
-        print_comparison([*filter(None, [args.lecture]), *args.results])
+        names = [args.lecture, *args.results] if args.lecture else args.results
+        print_comparison(names)
     elif args.notes or args.lecture:
         if not has_screen():
             print(NO_TERMINAL, file=sys.stderr)
@@ -56,9 +57,12 @@ def run(args: argparse.Namespace) -> int:
 
 def create_lecture_file(lecture: str | None, path: Path) -> None:
     """Create a new lecture file from the template or as a copy of an existing lecture."""
-    path = path if path.suffix else path.with_suffix(SUFFIX)  # or it might be mistaken for a name
-    template = files("learnetcd_lectures") / "template.txt"
-    text = lecture_text(lecture)[1] if lecture else template.read_text(encoding="utf-8")
+    if not path.suffix:  # it might be mistaken for the name of a lecture
+        path = path.with_suffix(SUFFIX)
+    if lecture:
+        _, text, _ = lecture_text(lecture)
+    else:
+        text = (files("learnetcd_lectures") / "template.txt").read_text(encoding="utf-8")
     try:
         with path.open("x", encoding="utf-8") as file:
             file.write(text)
@@ -79,9 +83,10 @@ def refresh_quotes(lecture: str | None) -> None:
 
 def print_comparison(names: list[str]) -> None:
     """Print how the classes answered, the latest class on the right."""
-    votes, unreadable = collect_votes(
-        [path for name in names or [""] for path in resolve_answer_files(name)]
-    )
+    paths = []
+    for name in names or [""]:  # the empty name selects all classes
+        paths += resolve_answer_files(name)
+    votes, unreadable = collect_votes(paths)
     if unreadable and not votes:
         raise UserError("\n".join(unreadable))
     for reason in unreadable:
@@ -113,7 +118,8 @@ def give_lecture(args: argparse.Namespace) -> int:
     for giveaway in rehearsed.giveaways:
         print(printable(f"Warning: lecture {name}, {giveaway}"), file=sys.stderr)
     record = None if args.anew else find_unfinished(name, text)
-    record = record or ClassRecord.new(name, text, folder)
+    if record is None:
+        record = ClassRecord.new(name, text, folder)
     record.is_open = True
     room = open_room(record)
     try:
@@ -131,7 +137,9 @@ def serve(stack: ExitStack, room: Room, record: ClassRecord, args: argparse.Name
     """Start the room server, and return its address on this machine."""
     from learnetcd_lectures.room_server import PORT, serve_room
 
-    host, port = args.host or "127.0.0.1", args.port or (PORT if args.host or args.url else 0)
+    host = args.host or "127.0.0.1"
+    default_port = PORT if args.host or args.url else 0
+    port = args.port or default_port
     if not port:  # a resumed class prefers its earlier port, so that open pages reconnect
         with suppress(UserError, ValueError):
             return stack.enter_context(serve_room(room, host, urlsplit(record.page).port or 0))

@@ -23,22 +23,24 @@ from learnetcd.text import printable, read_text
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import RECORD, RECORDING, ClassRecord, record_paths
 
-OPTION_WIDTH, COLUMN = 40, 14
+OPTION_WIDTH = 40
+COLUMN = 14
 
 
 # --- the files ------------------------------------------------------------------------------------
 
 
 def resolve_answer_files(name: str) -> list[Path]:
-    """Resolve a word to a file of answers, to all of a lecture's files, or, if empty, to all."""
+    """Resolve a name to a file of answers, to all of a lecture's files, or, if empty, to all."""
     path = Path(name)
-    is_file = bool(name) and path.is_file()
-    if is_file and (
-        path.suffix in (RECORD, RECORDING) or read_text(path, "recording").startswith(HEADER)
-    ):
+    if path.is_file() and _has_answers(path):
         return [path]
     lecture = lecture_text(name)[0] if name else ""
     return [*record_paths(lecture), *record_paths(lecture, RECORDING)]
+
+
+def _has_answers(path: Path) -> bool:
+    return path.suffix in (RECORD, RECORDING) or read_text(path, "recording").startswith(HEADER)
 
 
 def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
@@ -49,7 +51,10 @@ def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
         try:
             votes += [vote for vote in read_votes(path) if sum(vote.counts)]
         except UserError as error:
-            errors.append(str(error) if str(path) in str(error) else f"{path}: {error}")
+            message = str(error)
+            if str(path) not in message:
+                message = f"{path}: {message}"
+            errors.append(message)
         except OSError as error:
             errors.append(f"{path} cannot be read: {error.strerror}.")
     return votes, errors
@@ -70,22 +75,28 @@ def read_votes(path: Path) -> Iterator[ClassVote]:
 def comparison_lines(votes: Sequence[ClassVote]) -> Iterator[str]:
     """Yield each question and its options, with one column per class and the latest last."""
     classes = sorted({vote.began for vote in votes})
-    heads = "".join(f"{format_start_time(began):>{COLUMN}}" for began in classes)
-    for question, options in dict.fromkeys((vote.question, tuple(vote.options)) for vote in votes):
-        yield printable(question)
-        yield " " * OPTION_WIDTH + heads
-        same = [
-            vote for vote in votes if (vote.question, tuple(vote.options)) == (question, options)
-        ]
-        by_class = {vote.began: vote for vote in reversed(same)}  # of several files, the first
-        right = next((vote.right for vote in same if vote.right is not None), None)
-        for index, option in enumerate(options):
-            symbol = "▸" if index == right else " "
-            label = printable(f"{symbol} {ascii_uppercase[index]}  {option}")
-            label = label if len(label) < OPTION_WIDTH else f"{label[: OPTION_WIDTH - 2]}…"
-            shares = [format_vote_share(by_class.get(began), index) for began in classes]
-            yield f"{label:<{OPTION_WIDTH}}" + "".join(f"{cell:>{COLUMN}}" for cell in shares)
+    headings = "".join(format_start_time(began).rjust(COLUMN) for began in classes)
+    by_question: dict[tuple[str, ...], list[ClassVote]] = {}
+    for vote in votes:
+        by_question.setdefault((vote.question, *vote.options), []).append(vote)
+    for group in by_question.values():
+        yield printable(group[0].question)
+        yield " " * OPTION_WIDTH + headings
+        yield from _option_lines(group, classes)
         yield ""
+
+
+def _option_lines(votes: list[ClassVote], classes: list[str]) -> Iterator[str]:
+    """Yield a line for each option of one question."""
+    by_class = {vote.began: vote for vote in reversed(votes)}  # a class's first file wins
+    right = next((vote.right for vote in votes if vote.right is not None), None)
+    for index, option in enumerate(votes[0].options):
+        symbol = "▸" if index == right else " "
+        label = printable(f"{symbol} {ascii_uppercase[index]}  {option}")
+        if len(label) >= OPTION_WIDTH:
+            label = label[: OPTION_WIDTH - 2] + "…"
+        shares = [format_vote_share(by_class.get(began), index) for began in classes]
+        yield label.ljust(OPTION_WIDTH) + "".join(share.rjust(COLUMN) for share in shares)
 
 
 def format_vote_share(vote: ClassVote | None, index: int) -> str:

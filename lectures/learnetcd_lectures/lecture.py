@@ -65,6 +65,9 @@ KEYWORD_LINE = re.compile(r"(\w+):(?: (.*))?")
 LOOSE_KEYWORD = re.compile(r"([A-Za-z]{2,}) *: *(.*)")
 BULLET = re.compile(r"[•◦▪‣·●\u2013—] *|(?:[*+]|\d{1,2}[.)]|[A-Ha-h][.)]) +")
 LINE_HINT = "Start a bullet point with `- `, and a note with `# `."
+DEFAULT_MINUTES = 10
+MAX_MINUTES = 600
+MAX_OPTIONS = 8
 
 
 class InvalidLectureError(UserError):
@@ -72,7 +75,7 @@ class InvalidLectureError(UserError):
 
     def __init__(self, name: str, errors: list[tuple[int, str]]) -> None:
         super().__init__(
-            "\n".join(f"Lecture {name}, line {at}: {message}" for at, message in errors)
+            "\n".join(f"Lecture {name}, line {number}: {message}" for number, message in errors)
         )
 
 
@@ -143,12 +146,14 @@ class AnswerPart(Part):
     def misconception(self, counts: Sequence[int]) -> str:
         """The explanation of the most popular wrong answer, if anyone chose one."""
         wrong = [
-            at for at, explanation in enumerate(self.reasons) if explanation and at != self.right
+            index
+            for index, explanation in enumerate(self.reasons)
+            if explanation and index != self.right
         ]
-        worst = max(wrong, key=counts.__getitem__, default=None)
-        if worst is None or not counts[worst]:
+        most_popular = max(wrong, key=counts.__getitem__, default=None)
+        if most_popular is None or not counts[most_popular]:
             return ""
-        return f"Not {ascii_uppercase[worst]}: {self.reasons[worst]}"
+        return f"Not {ascii_uppercase[most_popular]}: {self.reasons[most_popular]}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,7 +197,7 @@ class ActionPart(ClusterPart):
 
     @property
     def is_keys(self) -> bool:
-        """Whether they are keys."""
+        """Whether the line consists of keys, rather than a scene command."""
         return key_of_label(self.line.split(" ")[0]) is not None
 
 
@@ -214,54 +219,71 @@ def latest_question(parts: Sequence[Part], position: int) -> QuestionPart | None
 
 
 def parse(name: str, text: str) -> Lecture:
-    """Read a lecture; a `InvalidLectureError` names each wrong line."""
-    lines = [
-        normalize_line(line) for line in normalize_newlines(text).expandtabs().rstrip().split("\n")
-    ]
-    head: dict[str, str] = {}
-    parts: list[Part] = []
-    notes: list[str] = []
+    """Parse a lecture; an `InvalidLectureError` names each invalid line."""
+    lines = normalize_newlines(text).expandtabs().rstrip().split("\n")
+    parser = _Parser()
     errors: list[tuple[int, str]] = []
-    beat_start = 0
-    for number, line in enumerate(lines, 1):
+    for number, line in enumerate(map(normalize_line, lines), 1):
         try:
-            if not line:
-                continue
-            keyword, value = split_keyword(line)
-            if keyword in HEADER_KEYWORDS:
-                head[keyword] = read_header(keyword, value, begun=bool(parts))
-            elif keyword == "why":
-                add_option_explanation(parts, value)
-            elif keyword in SCENE_KEYWORDS:
-                add_scene_setting(parts, keyword, value)
-            elif line[0] == scene_file.CAPTION:
-                group_actions_into_part(parts, beat_start, number, line, notes)
-                beat_start = len(parts)
-            elif line[0] == "#":
-                notes.append(line.lstrip("#").strip())
-            elif line[0] == "-" and line[1:].strip() and not (line[1] == ">" and is_key_line(line)):
-                add_bullet_point(parts, number, line[1:].strip())
-            elif line[0] in scene_file.LINE_SYMBOLS and line[1:].strip():
-                add_expected_result(parts, number, line)
-            else:
-                parts += read_parts(number, " ".join(notes), line)
-                notes = []
+            parser.add_line(number, line)
         except UserError as error:
             errors.append((number, str(error)))
-    if "title" not in head:
-        errors.insert(0, (1, "a lecture must begin with a title, such as `title: Elections`."))
-    errors += [
-        (part.number, "a question needs at least two options, such as `- S1: S1 leads`.")
-        for part in parts
-        if isinstance(part, QuestionPart) and len(part.options) < 2
-    ]
-    if not parts:
-        errors.append((len(lines), "the lecture has no card or scene."))
+    errors += parser.omissions(last_line=len(lines))
     if errors:
         raise InvalidLectureError(name, sorted(errors))
-    if head.get("api") != V3:
-        parts = [*keep_scenes_on_v2(parts)]
-    return Lecture(name, head["title"], int(head.get("minutes", "10")), tuple(parts), text)
+    parts = tuple(parser.parts)
+    if parser.header.get("api") != V3:
+        parts = tuple(keep_scenes_on_v2(parts))
+    minutes = int(parser.header.get("minutes", DEFAULT_MINUTES))
+    return Lecture(name, parser.header["title"], minutes, parts, text)
+
+
+class _Parser:
+    """Collects a lecture's header and parts, one normalized line at a time."""
+
+    def __init__(self) -> None:
+        self.header: dict[str, str] = {}
+        self.parts: list[Part] = []
+        self._notes: list[str] = []
+        """The speaker notes that don't belong to a part yet."""
+        self._beat_start = 0
+        """The index of the first part after the last caption."""
+
+    def add_line(self, number: int, line: str) -> None:
+        if not line:
+            return
+        keyword, value = split_keyword(line)
+        symbol = line[0]
+        text = line[1:].strip()
+        if keyword in HEADER_KEYWORDS:
+            self.header[keyword] = read_header(keyword, value, begun=bool(self.parts))
+        elif keyword == "why":
+            add_option_explanation(self.parts, value)
+        elif keyword in SCENE_KEYWORDS:
+            add_scene_setting(self.parts, keyword, value)
+        elif symbol == scene_file.CAPTION:
+            group_actions_into_part(self.parts, self._beat_start, number, line, self._notes)
+            self._beat_start = len(self.parts)
+        elif symbol == "#":
+            self._notes.append(line.lstrip("#").strip())
+        elif symbol == "-" and text and not (line.startswith("->") and is_key_line(line)):
+            add_bullet_point(self.parts, number, text)
+        elif symbol in scene_file.LINE_SYMBOLS and text:
+            add_expected_result(self.parts, number, line)
+        else:
+            self.parts += read_parts(number, " ".join(self._notes), line)
+            self._notes = []
+
+    def omissions(self, last_line: int) -> Iterator[tuple[int, str]]:
+        """Yield a line number and a message for each thing that the lecture lacks."""
+        if "title" not in self.header:
+            yield 1, "a lecture must begin with a title, such as `title: Elections`."
+        for part in self.parts:
+            if isinstance(part, QuestionPart) and len(part.options) < 2:
+                message = "a question needs at least two options, such as `- S1: S1 leads`."
+                yield part.number, message
+        if not self.parts:
+            yield last_line, "the lecture has no card or scene."
 
 
 def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
@@ -269,7 +291,10 @@ def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
 
     If it sends v3 requests, it was written for those scenes of the chapters that always used v3.
     """
-    lines = [line.line for part in parts if isinstance(part, ActionPart) for line in part.actions]
+    lines = []
+    for part in parts:
+        if isinstance(part, ActionPart):
+            lines += [action.line for action in part.actions]
     sends_v3 = any(re.search(r"(?:^|: )(?:v3|kubectl) ", line) for line in lines)
     for part in parts:
         if isinstance(part, ScenePart) and not (sends_v3 and part.scene[:1].isdigit()):
@@ -290,19 +315,23 @@ def normalize_line(line: str) -> str:
         return line
     if bullet := BULLET.match(line):
         return f"- {line[bullet.end() :]}".rstrip()
-    found = LOOSE_KEYWORD.fullmatch(line)
-    if found is None or key_of_label(found[1]):
+    match = LOOSE_KEYWORD.fullmatch(line)
+    if match is None or key_of_label(match[1]):
         return line
-    keyword = found[1].lower()
-    may_have_comment = keyword in ("minutes", "api", "scene", "picture", "quiz")
-    value = without_comment(found[2]) if may_have_comment else found[2]
+    keyword, value = match.groups()
+    keyword = keyword.lower()
+    if keyword in ("minutes", "api", "scene", "picture", "quiz"):  # the others take free text
+        value = without_comment(value)
     return f"{keyword}: {value}".rstrip()
 
 
 def split_keyword(line: str) -> tuple[str, str]:
     """Return a line's keyword and its value. Both are empty if it has no keyword."""
     match = KEYWORD_LINE.fullmatch(line)
-    return (match[1], match[2] or "") if match else ("", "")
+    if match is None:
+        return "", ""
+    keyword, value = match.groups(default="")
+    return keyword, value
 
 
 def has_client_prefix(line: str) -> bool:
@@ -327,8 +356,8 @@ def read_header(keyword: str, value: str, *, begun: bool) -> str:
         raise UserError(f"`{keyword}:` has no value.")
     if keyword == "api" and value not in (V2, V3):
         raise unknown_name_error("API", value, (V2, V3))
-    if keyword == "minutes" and not (value.isdecimal() and 0 < int(value) <= 600):
-        raise UserError(f"`minutes:` must be an integer from 1 to 600, not {value!r}.")
+    if keyword == "minutes" and not (value.isdecimal() and 0 < int(value) <= MAX_MINUTES):
+        raise UserError(f"`minutes:` must be an integer from 1 to {MAX_MINUTES}, not {value!r}.")
     return value
 
 
@@ -337,7 +366,7 @@ def add_bullet_point(parts: list[Part], number: int, text: str) -> None:
     match parts[-1:]:
         case [Card() as card]:
             parts[-1] = replace(card, points=(*card.points, text))
-        case [QuestionPart(options=options) as part] if len(options) < 8:
+        case [QuestionPart(options=options) as part] if len(options) < MAX_OPTIONS:
             parts[-1] = replace(part, options=(*options, read_option(number, text)))
         case [QuestionPart()]:
             raise UserError("a question can have at most eight options.")
@@ -389,8 +418,10 @@ def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
     match parts[-1:]:
         case [ScenePart() as part]:
             scene_file.parse_header(f"{keyword}: {value}")  # raises if the value is invalid
-            is_picture = keyword == "picture"
-            parts[-1] = replace(part, picture=value) if is_picture else replace(part, caption=value)
+            if keyword == "picture":
+                parts[-1] = replace(part, picture=value)
+            else:
+                parts[-1] = replace(part, caption=value)
         case _:
             message = f"`{keyword}:` must directly follow `scene:`."
             if keyword == "question":
@@ -401,7 +432,7 @@ def add_scene_setting(parts: list[Part], keyword: str, value: str) -> None:
 def group_actions_into_part(
     parts: list[Part], start: int, number: int, line: str, notes: list[str]
 ) -> None:
-    """Join the latest actions, from `start` on, into one part with a caption, if there is one."""
+    """Join the latest actions, starting at `start`, into one part if the line has a caption."""
     (written,) = scene_file.parse_body_line(number, line)
     caption, _, until = parse_caption(written.text)
     latest = next((part for part in reversed(parts) if isinstance(part, ClusterPart)), None)

@@ -54,14 +54,15 @@ def figures(students: subprocess.Popen[bytes]) -> Iterator[Figure]:
 def measure_steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Figure]:
     """Show one step after the other."""
     cluster = Session.open(seed=7)
-    waits, cpu_start = [], time.process_time()
+    waits = []
+    cpu_start = time.process_time()
     for _ in range(STEPS):
         cluster.forward(StepSize.MESSAGE)
         news = len(room.public_events) + 1
         began = time.monotonic()
         room.show(cluster)
         waits.append(send_command(students, f"news {news}") - began)
-    used = (time.process_time() - cpu_start) / STEPS
+    cpu_s = (time.process_time() - cpu_start) / STEPS
     longest = 1000 * max(waits)
     yield Figure(
         f"Time for a step to reach {STUDENTS} students",
@@ -69,20 +70,21 @@ def measure_steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Fig
         f"the longest of {STEPS} steps; median {1000 * median(waits):.0f} ms",
         missed_goal=at_most(longest, MAX_MS, "ms"),
     )
-    yield Figure("CPU time per step", f"{1000 * used:.0f} ms", "on one core")
+    yield Figure("CPU time per step", f"{1000 * cpu_s:.0f} ms", "on one core")
 
 
 def measure_vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
     """Have all students vote at the same moment."""
     room.ask(Question("Who leads?", ("S1", "S2")))
     began = time.monotonic()
-    took = send_command(students, "vote 1") - began
+    elapsed_s = send_command(students, "vote 1") - began
     counted = sum(room.counts())
+    missed_goal = "" if counted >= STUDENTS else "all"
     return Figure(
         "Votes counted when all are sent at once",
         f"{counted}",
-        f"of {STUDENTS}, within {1000 * took:.0f} ms",
-        missed_goal="" if counted >= STUDENTS else "all",
+        f"of {STUDENTS}, within {1000 * elapsed_s:.0f} ms",
+        missed_goal=missed_goal,
     )
 
 

@@ -34,6 +34,8 @@ from learnetcd_tui.terminal import is_ascii_only
 from learnetcd_tui.terminal_app import SinglePaneApp
 
 POLLS_PER_SECOND = 5
+LABEL_WIDTH = 7
+OPTION_INDENT = 10
 
 WAIT = "Let the class vote first: what follows may give away the answer."
 
@@ -75,8 +77,9 @@ class NotesApp(SinglePaneApp):
         return visible_lines(lines, self.skipped_rows, height)
 
     def lines(self, width: int) -> list[Line]:
-        """All lines."""
-        paths = sorted(filter(Path.is_file, record_paths()), key=lambda path: -path.stat().st_mtime)
+        """Return the notes for the most recently updated class."""
+        paths = [path for path in record_paths() if path.is_file()]
+        paths.sort(key=lambda path: path.stat().st_mtime, reverse=True)
         record = next(read_records(paths), None)
         if record is None:
             return [Line("No class has started yet. Start one with `learnetcd class election`.")]
@@ -90,16 +93,14 @@ def note_lines(
     rehearsed: RehearsedLecture, record: ClassRecord, width: int, now: Callable[[], float]
 ) -> list[Line]:
     """Return the notes for the record's position in the lecture."""
-    parts, position = rehearsed.parts, min(record.place, len(rehearsed.parts) - 1)
-    is_running = record.is_open and position > 0
-    seconds = record.seconds + (now() - record.written if is_running else 0)
+    parts = rehearsed.parts
+    position = min(record.place, len(parts) - 1)
+    elapsed_s = record.seconds
+    if record.is_open and position > 0:  # the clock is running
+        elapsed_s += now() - record.written
+    time_left = format_time_left(rehearsed.lecture.minutes * 60 - elapsed_s)
     head = Line(rehearsed.lecture.title, "title")
-    head.right(
-        f"{format_time_left(rehearsed.lecture.minutes * 60 - seconds)}   "
-        f"{position + 1} of {len(parts)}",
-        width,
-        "strong",
-    )
+    head.right(f"{time_left}   {position + 1} of {len(parts)}", width, "strong")
     lines = [head, Line()]
     if not (record.is_open or record.is_over):
         lines += [
@@ -126,31 +127,33 @@ def upcoming_lines(
         )
     if position + 1 == len(parts):
         return [Line("The lecture is over.", "strong"), Line()]
-    coming = parts[position + 1]
+    next_part = parts[position + 1]
     note, later = notes_at(parts, position)
-    lines = (
-        format_labelled("wait", WAIT, "warn", width)
-        if isinstance(parts[position], QuestionPart)
-        else []
-    )
-    lines += format_labelled("say", note, "strong", width) if note else []
-    lines += format_labelled("then", f"page down: {describe_part(coming)}", "key", width)
-    return lines + (format_labelled("later", later, "dim", width) if later else [])
+    lines = []
+    if isinstance(parts[position], QuestionPart):
+        lines += format_labelled("wait", WAIT, "warn", width)
+    if note:
+        lines += format_labelled("say", note, "strong", width)
+    lines += format_labelled("then", f"page down: {describe_part(next_part)}", "key", width)
+    if later:
+        lines += format_labelled("later", later, "dim", width)
+    return lines
 
 
 def notes_at(parts: Sequence[Part], position: int) -> tuple[str, str]:
     """The note to say before the next part, and the note after that one."""
     # All other notes were shown one part earlier.
     first = parts[0].speaker_note if position == 0 else ""
-    coming = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
+    next_note = parts[position + 1].speaker_note if position + 1 < len(parts) else ""
     later = next((part.speaker_note for part in parts[position + 2 :] if part.speaker_note), "")
-    return f"{first} {coming}".strip(), later
+    return f"{first} {next_note}".strip(), later
 
 
 def format_time_left(seconds: float) -> str:
     """`4:12 left`, or `0:30 over`."""
     minutes, rest = divmod(abs(round(seconds)), 60)
-    return f"{minutes}:{rest:02} {'left' if seconds >= 0 else 'over'}"
+    suffix = "left" if seconds >= 0 else "over"
+    return f"{minutes}:{rest:02} {suffix}"
 
 
 def describe_part(part: Part) -> str:
@@ -162,9 +165,12 @@ def describe_part(part: Part) -> str:
             return f"the scene {scene}"
         case ActionPart(caption=caption) if caption:
             return f"the beat {caption!r}"
+        case ActionPart(line=""):
+            return "the next beats"
+        case ActionPart(line=line) if part.is_keys:
+            return f"the key {line}" if len(line) == 1 else f"the keys {line}"
         case ActionPart(line=line):
-            keys = "the key " if len(line) == 1 else "the keys "
-            return (keys if part.is_keys else "") + line if line else "the next beats"
+            return line
         case QuestionPart(text=text):
             return f"the question {text!r}"
         case _:
@@ -173,9 +179,10 @@ def describe_part(part: Part) -> str:
 
 def format_labelled(label: str, text: str, style: str, width: int) -> list[Line]:
     """Format a text next to its label."""
-    first, *others = wrap(text, width - 7)
-    rows = [Line(f"{label.upper():<7}", "dim").add(first, style)]
-    return [*rows, *(Line(" " * 7).add(row, style) for row in others), Line()]
+    first, *others = wrap(text, width - LABEL_WIDTH)
+    lines = [Line(label.upper().ljust(LABEL_WIDTH), "dim").add(first, style)]
+    lines += [Line(" " * LABEL_WIDTH).add(row, style) for row in others]
+    return [*lines, Line()]
 
 
 def correct_option(question_part: QuestionPart, parts: Sequence[Part]) -> int:
@@ -197,6 +204,7 @@ def vote_lines(
         symbol = "▸" if index == right else " "
         style = "good" if index == right else ""
         lines.append(Line(f"{symbol} {ascii_uppercase[index]} {count:>4}  {option.text}", style))
-        rows = wrap(option.explanation, width - 10) if option.explanation else []
-        lines += [Line(" " * 10 + row, "dim") for row in rows]
+        if option.explanation:
+            rows = wrap(option.explanation, width - OPTION_INDENT)
+            lines += [Line(" " * OPTION_INDENT + row, "dim") for row in rows]
     return lines

@@ -52,7 +52,8 @@ class Presentation:
     ) -> None:
         """Resume at the position stored in the record."""
         self.rehearsed = rehearsed
-        self.parts, self.states = rehearsed.parts, rehearsed.states
+        self.parts = rehearsed.parts
+        self.states = rehearsed.states
         self.record = record
         self.room = room
         self.controller = controller
@@ -90,10 +91,9 @@ class Presentation:
     @property
     def is_question_pending(self) -> bool:
         """Whether a question or its answer must be shown before the cluster may continue."""
-        coming = self.parts[self.position + 1 : self.position + 2]
-        return self.is_on_script and any(
-            isinstance(part, QuestionPart | AnswerPart) for part in coming
-        )
+        if not self.is_on_script or self.position + 1 >= len(self.parts):
+            return False
+        return isinstance(self.parts[self.position + 1], QuestionPart | AnswerPart)
 
     @property
     def spoilers(self) -> Spoilers:
@@ -104,7 +104,9 @@ class Presentation:
     @property
     def is_at_quiz(self) -> bool:
         """Whether a quiz or its answer is shown. A quiz hides the cluster."""
-        position = self.position - isinstance(self.part, AnswerPart)
+        position = self.position
+        if isinstance(self.part, AnswerPart):
+            position -= 1
         match self.parts[position : position + 2]:
             case [QuestionPart(options=options), AnswerPart()] if not self.record.is_away:
                 return not any(option.condition for option in options)
@@ -114,7 +116,7 @@ class Presentation:
         """The state of the cluster."""
         return self.controller.session.full().digest()
 
-    # --- going ----------------------------------------------------------------------------------
+    # --- navigation -----------------------------------------------------------------------------
 
     def go_forward(self) -> None:
         """Advance to the next part, or to the next beat of a detour."""
@@ -150,20 +152,34 @@ class Presentation:
     def go_to(self, position: int) -> None:
         """Go to any part by replaying its scene up to that point."""
         self._has_left = False
-        scenes = [at for at in range(position + 1) if isinstance(self.parts[at], ScenePart)]
-        for at in range(scenes[-1] if scenes else position, position):
-            self.play(at, ignore_display_effects)
-        earlier = reversed(self.parts[:position])
-        latest = next((p for p in earlier if isinstance(p, QuestionPart | AnswerPart)), None)
-        self.open_question = latest if isinstance(latest, QuestionPart) else None
+        for earlier in range(self._scene_start(position), position):
+            self.play(earlier, ignore_display_effects)
+        self.open_question = self._unanswered_question(position)
         if self.open_question is not None and self.room.question != self.open_question.question:
             self.room.ask(self.open_question.question, self.open_question.number)
         self.show_part(position)
 
+    def _scene_start(self, position: int) -> int:
+        """Return where the scene of a part opens, or the part's own position if none has."""
+        for start in reversed(range(position + 1)):
+            if isinstance(self.parts[start], ScenePart):
+                return start
+        return position
+
+    def _unanswered_question(self, position: int) -> QuestionPart | None:
+        """Return the question that is still open when the lecture reaches a position."""
+        for part in reversed(self.parts[:position]):
+            if isinstance(part, QuestionPart):
+                return part
+            if isinstance(part, AnswerPart):
+                break
+        return None
+
     def show_part(self, position: int) -> None:
         """Show a part, assuming that all earlier parts have been played."""
         self.controller.notice = ""  # left by the previous part
-        self.record.place, self.record.is_away = position, False
+        self.record.place = position
+        self.record.is_away = False
         self.record.is_over = position + 1 == len(self.parts)
         part = self.parts[position]
         self.play(position, self.show)
@@ -212,21 +228,26 @@ class Presentation:
         """Follow the lecturer's manual key presses as long as they match the lecture."""
         if self.is_on_script:
             return
-        now = self.digest()
-        for positions in (
-            range(self.position + 1, len(self.parts)),
-            range(self.position - 1, -1, -1),
-        ):
-            for position in positions:
-                if not isinstance(self.parts[position], ActionPart | ScenePart):
-                    break
-                if self.states[position] == now:
-                    self.record.place = position
-                    self.use_storyboard(position)
-                    return
+        position = self._nearby_position(self.digest())
+        if position is not None:
+            self.record.place = position
+            self.use_storyboard(position)
+            return
         self._has_left = True
         if self.controller.notice in ("", NEW_BRANCH):
             self.controller.notice = LEFT_LECTURE_NOTICE
+
+    def _nearby_position(self, digest: str) -> int | None:
+        """Find a part with this state, without passing a card, a question or an answer."""
+        forward = range(self.position + 1, len(self.parts))
+        backward = range(self.position - 1, -1, -1)
+        for positions in (forward, backward):
+            for position in positions:
+                if not isinstance(self.parts[position], ActionPart | ScenePart):
+                    break
+                if self.states[position] == digest:
+                    return position
+        return None
 
     # --- the room -------------------------------------------------------------------------------
 
@@ -240,7 +261,8 @@ class Presentation:
         with self.room.lock:  # a new picture closes the vote, so no vote may arrive in between
             self.show_cluster()
             part = None if self.record.is_away else self.part
-            self.room.show_card([part.title, *part.points] if isinstance(part, Card) else [])
+            card = [part.title, *part.points] if isinstance(part, Card) else []
+            self.room.show_card(card)
             if isinstance(part, QuestionPart):
                 self.room.ask(part.question, part.number, is_quiz=self.is_at_quiz)
 
@@ -249,7 +271,8 @@ class Presentation:
         assert self.open_question is not None, "a question comes before its answer"
         self.record_counts()
         vote = self.record.votes[str(self.open_question.number)]
-        vote.right, vote.why = part.right, part.explanation
+        vote.right = part.right
+        vote.why = part.explanation
         vote.answered_at = self.rehearsed.steps[self.position]
         if self.room.answer is None:
             why = "\n".join(filter(None, [part.explanation, part.misconception(vote.counts)]))

@@ -17,6 +17,7 @@ from __future__ import annotations
 import webbrowser
 from dataclasses import replace
 from time import monotonic
+from typing import NamedTuple
 
 from learnetcd.controller.controller import NEW_BRANCH
 from learnetcd.controller.keys import Key
@@ -83,6 +84,16 @@ COUNTS = Key(
 
 PROJECTOR_HINT = "Press J to open the projector page in a browser."
 
+MAX_COUNT_DIGITS = 9
+
+
+class _Preview(NamedTuple):
+    """What the next key press will show."""
+
+    place: tuple[int, bool] | None = None
+    """The position for which it was built, and whether the lecturer was on a detour."""
+    screen: object = None
+
 
 class LecturePlayer(Player):
     """The terminal's stage, without the spoilers."""
@@ -130,7 +141,8 @@ class Presenter(Application):
         self.page_notice = ""
         """The response to the last input from a page."""
         self.ascii_only = ascii_only
-        self.ui.is_lecture, self.ui.is_slide_beside_stage = True, self.is_question_shown
+        self.ui.is_lecture = True
+        self.ui.is_slide_beside_stage = self.is_question_shown
         self.ui.player = LecturePlayer(presentation, animates=animates)
         self.began = monotonic() - presentation.record.seconds
         self.address = address
@@ -138,8 +150,7 @@ class Presenter(Application):
         """The address of the projector page."""
         self.cover_key = ""
         """The key of the slide that most recently covered the lecture."""
-        self.preview: tuple[tuple[int, bool] | None, object] = (None, None)
-        """A place in the lecture, whether the lecturer has left it, and what follows."""
+        self.preview = _Preview()
         self.has_warned = False
         """Whether the lecturer knows that the record cannot be written."""
         self.show_slide()
@@ -149,17 +160,16 @@ class Presenter(Application):
 
     def is_question_shown(self) -> bool:
         """A question appears next to the stage, so that the class can still see the cluster."""
-        is_slide = isinstance(self.ui.overlay, Slide) and not self.ui.overlay.is_cover
-        is_question = (
-            isinstance(self.presentation.part, QuestionPart) and not self.presentation.is_at_quiz
-        )
-        return is_slide and is_question
+        if not isinstance(self.ui.overlay, Slide) or self.is_covered:
+            return False
+        return isinstance(self.presentation.part, QuestionPart) and not self.presentation.is_at_quiz
 
     def on_mount(self) -> None:
         """Start polling the room's votes once per second."""
         super().on_mount()
-        self.presentation.room.on_key = lambda key: self.call_later(self.handle_key, key, None)
-        self.presentation.room.on_command = lambda one: self.call_later(self.handle_command, one)
+        room = self.presentation.room
+        room.on_key = lambda key: self.call_later(self.handle_key, key, None)
+        room.on_command = lambda command: self.call_later(self.handle_command, command)
         self.save_record()
         self.set_interval(1.0, self.poll_votes)
 
@@ -175,7 +185,6 @@ class Presenter(Application):
         ui = self.ui
         is_typing = ui.prompt.key is not None or ui.focus_state.jumping or ui.is_console_shown
         is_free = ui.overlay is None and not is_typing
-        is_on_script = self.presentation.is_on_script
         self.page_notice = ""
         if self.would_reveal_answer(pressed, is_typing):
             self.controller.notice = self.page_notice = VOTING_NOTICE
@@ -191,21 +200,29 @@ class Presenter(Application):
             self.dismiss_overlay()
         elif isinstance(ui.overlay, Slide) and pressed not in PASS_THROUGH_KEYS:
             self.handle_slide_key(pressed, character)
-        elif is_free and pressed in PAGE_KEYS:
-            self.navigate(pressed == "pagedown")
-        elif is_free and ui.is_stage_shown and pressed in (*ARROWS, "enter"):
-            self.navigate(pressed != "left")
-        elif is_free and ui.is_stage_shown and pressed in ("space", "full_stop") and is_on_script:
-            self.navigate(True)  # playing would run past the next question
-        elif is_free and pressed in STEP_KEYS and self.presentation.is_question_pending:
-            self.navigate(True)
-        elif is_free and pressed in COVER_KEYS:
+        elif is_free:
+            self._handle_cluster_key(pressed, character)
+        else:
+            self.forward_key(pressed, character)
+        self.update_displays()
+
+    def _handle_cluster_key(self, pressed: str, character: str | None) -> None:
+        """Handle a key while no slide, list or prompt covers the cluster."""
+        is_on_stage = self.ui.is_stage_shown
+        if pressed in PAGE_KEYS:
+            self.navigate(forward=pressed == "pagedown")
+        elif is_on_stage and pressed in (*ARROWS, "enter"):
+            self.navigate(forward=pressed != "left")
+        elif is_on_stage and pressed in ("space", "full_stop") and self.presentation.is_on_script:
+            self.navigate(forward=True)  # playing would run past the next question
+        elif pressed in STEP_KEYS and self.presentation.is_question_pending:
+            self.navigate(forward=True)
+        elif pressed in COVER_KEYS:
             self.show_cover(pressed)
         else:
             self.forward_key(pressed, character)
-            if is_free and pressed == "escape":
+            if pressed == "escape":
                 self.show_slide()
-        self.update_displays()
 
     def would_reveal_answer(self, pressed: str, is_typing: bool) -> bool:
         """Whether a key that may have been pressed by accident would give away an open question."""
@@ -245,8 +262,8 @@ class Presenter(Application):
         elif pressed in COVER_KEYS:
             self.show_cover(pressed)
         elif pressed in FORWARD_KEYS or pressed in BACK_KEYS:
-            self.navigate(pressed in FORWARD_KEYS)
-        elif isinstance(self.presentation.part, QuestionPart) and (character or "").isdigit():
+            self.navigate(forward=pressed in FORWARD_KEYS)
+        elif isinstance(self.presentation.part, QuestionPart) and character and character.isdigit():
             self.ui.prompt.open(COUNTS, self.submit_counts)
             self.ui.prompt.handle_key(pressed, character)
         else:
@@ -276,7 +293,7 @@ class Presenter(Application):
     def submit_counts(self, text: str) -> None:
         """Record the counts of hands that the lecturer has typed."""
         numbers = text.replace(",", " ").split()
-        if all(number.isdecimal() and len(number) < 10 for number in numbers):
+        if all(number.isdecimal() and len(number) <= MAX_COUNT_DIGITS for number in numbers):
             try:
                 self.presentation.enter_counts([int(number) for number in numbers])
                 self.controller.notice = ""
@@ -289,11 +306,11 @@ class Presenter(Application):
 
     def open_projector(self) -> None:
         """Open the projector page in this machine's browser."""
-        self.controller.notice = (
-            "In the browser, press p for the presenter page, and f for full screen."
-            if webbrowser.open(self.projector)
-            else "No browser. For the URL, run `learnetcd class --notes` in a second terminal."
-        )
+        if webbrowser.open(self.projector):
+            notice = "In the browser, press p for the presenter page, and f for full screen."
+        else:
+            notice = "No browser. For the URL, run `learnetcd class --notes` in a second terminal."
+        self.controller.notice = notice
 
     def show_cover(self, pressed: str) -> None:
         """Cover everything with a blank slide or with the address of the students' pages."""
@@ -322,7 +339,8 @@ class Presenter(Application):
 
     def handle_command(self, command: PageCommand) -> None:
         """Handle a click or some text from one of the lecturer's pages."""
-        controller, presentation = self.controller, self.presentation
+        controller = self.controller
+        presentation = self.presentation
         if command.action == "counts":
             self.submit_counts(command.words)
         elif command.action in ("why", "outlook", "show_loss") and presentation.is_voting:
@@ -337,7 +355,8 @@ class Presenter(Application):
         """Execute a command, and uncover the cluster if it has changed."""
         controller = self.controller
         self.close_panes()
-        controller.explanation, controller.explained_target = None, None
+        controller.explanation = None
+        controller.explained_target = None
         if command.target:
             self.bridge.execute(
                 {"do": command.action, "target": command.target, "words": command.words}
@@ -349,7 +368,7 @@ class Presenter(Application):
                 controller.explanation = explain_rejected_logs(command.words, controller.notice)
             controller.notice = ""
         elif command.action == "show_loss" and not controller.was_rejected:
-            controller.do("next_beat")  # it has only recorded the run, which is no detour yet
+            controller.do("next_beat")  # recording the run alone does not begin a detour
         if controller.explanation:
             self.ui.focus_state.focus_pane("explain")
         self.dismiss_overlay()
@@ -385,7 +404,9 @@ class Presenter(Application):
     def close_panes(self) -> None:
         """Stop playing, and close any explanation or pane."""
         self.ui.focus_state.focus_pane("")
-        self.ui.is_peeking = self.ui.player.is_playing = self.ui.player.shows_why = False
+        self.ui.is_peeking = False
+        self.ui.player.is_playing = False
+        self.ui.player.shows_why = False
 
     def show_slide(self) -> None:
         """Show the slide of this part, if it has one. A detour has none."""
@@ -401,8 +422,8 @@ class Presenter(Application):
         if self.ui.prompt.key is COUNTS:
             return f"{COUNTS.prompt} → {self.ui.prompt.editor.with_cursor}"
         notice = self.controller.notice
-        if self.projector and self.presentation.position == 0:
-            notice = notice or PROJECTOR_HINT
+        if not notice and self.projector and self.presentation.position == 0:
+            return PROJECTOR_HINT
         if notice or not isinstance(self.presentation.part, QuestionPart):
             return notice
         answers = sum(self.presentation.room.counts())
@@ -421,8 +442,8 @@ class Presenter(Application):
 
     def poll_votes(self) -> None:
         """Show and record any new votes, and update the remaining time."""
-        has_moved = self.presentation.record.is_away == self.presentation.is_on_script
-        if self.presentation.record_counts() or has_moved:
+        is_away = not self.presentation.is_on_script
+        if self.presentation.record_counts() or is_away != self.presentation.record.is_away:
             self.save_record()
             self.draw()
         else:
@@ -456,17 +477,18 @@ class Presenter(Application):
     def update_projector(self) -> None:
         """Show the current slide on the projector page too."""
         presentation = self.presentation
-        position = (presentation.position, presentation.record.is_away)
-        if self.preview[0] != position:
-            self.preview = (position, preview_next_screen(presentation))
-        screen = build_screen(presentation, self.address, self.cover_key if self.is_covered else "")
+        place = (presentation.position, presentation.record.is_away)
+        if self.preview.place != place:
+            self.preview = _Preview(place, preview_next_screen(presentation))
+        cover_key = self.cover_key if self.is_covered else ""
+        screen = build_screen(presentation, self.address, cover_key)
         screen["notice"] = self.page_notice
         if not self.is_covered and (explanation := self.explanation()):
             screen |= {"kind": "stage", "why": build_why(explanation)}
         switch = self.controller.stage.view().switch
-        presentation.room.set_screen(
-            screen | {"next": self.preview[1], "switch": switch.label if switch else ""}
-        )
+        screen["next"] = self.preview.screen
+        screen["switch"] = switch.label if switch else ""
+        presentation.room.set_screen(screen)
 
     def publish_notes(self) -> None:
         """Show the notes on the lecturer's own page, too."""

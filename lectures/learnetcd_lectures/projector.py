@@ -45,9 +45,12 @@ SIGNS = {"+": "✓ ", "-": "✕ "}
 def build_screen(presentation: Presentation, address: str, cover_key: str = "") -> dict[str, Any]:
     """A slide, the stage with a question, or the stage alone."""
     part = presentation.part
-    screen: dict[str, Any] = {"kind": "stage", "address": address}
-    screen["is_detour"] = not presentation.is_on_script
-    screen["members"] = [member.id for member in presentation.controller.session.view().members]
+    screen: dict[str, Any] = {
+        "kind": "stage",
+        "address": address,
+        "is_detour": not presentation.is_on_script,
+        "members": [member.id for member in presentation.controller.session.view().members],
+    }
     if presentation.open_question is not None:
         screen["option_count"] = len(presentation.open_question.options)
     if address:
@@ -71,9 +74,11 @@ def build_screen(presentation: Presentation, address: str, cover_key: str = "") 
 def build_why(explanation: Explanation) -> dict[str, Any]:
     """An explanation, for the panel beside the stage."""
     lines = []
-    for sign, sentence, citation in explanation.lines:
-        line = SIGNS.get(sign, "") + sentence
-        lines.append(f"{line} ({citation})" if citation else line)
+    for symbol, sentence, citation in explanation.lines:
+        line = SIGNS.get(symbol, "") + sentence
+        if citation:
+            line += f" ({citation})"
+        lines.append(line)
     return {"title": explanation.title, "lines": lines}
 
 
@@ -86,20 +91,22 @@ def explain_beat(beat: Beat) -> Explanation:
 
 def explain_rejected_logs(text: str, reason: str) -> Explanation:
     """A table of logs for which there is no run, with the reason."""
-    table, lines = parse_table(text), []
-    for member, log in enumerate(table.rows, 1):
-        terms = " ".join(map(str, log))
-        lines.append((" ", f"S{member}: {terms or 'empty'}", ""))
+    lines = []
+    for member, log in enumerate(parse_table(text).rows, 1):
+        terms = " ".join(map(str, log)) if log else "empty"
+        lines.append((" ", f"S{member}: {terms}", ""))
     return Explanation("Can these logs happen?", (*lines, (" ", reason, "")))
 
 
 def speaker_notes(presentation: Presentation, elapsed_s: float) -> dict[str, Any]:
     """For the lecturer: the position, the time, what to say, and the question with its answer."""
-    parts, position = presentation.parts, presentation.position
+    parts = presentation.parts
+    position = presentation.position
     lecture = presentation.rehearsed.lecture
     note, later = notes_at(parts, position)
-    if presentation.record.is_away:
-        note, later = "", note or later
+    if presentation.record.is_away and note:  # the note must wait until the detour ends
+        later = note
+        note = ""
     notes: dict[str, Any] = {
         "title": lecture.title,
         "position": position + 1,
@@ -141,17 +148,23 @@ def preview_next_stage(presentation: Presentation) -> dict[str, Any] | None:
     rehearsed = presentation.rehearsed
     for position in range(presentation.position + 1, len(rehearsed.parts)):
         if isinstance(rehearsed.parts[position], ClusterPart):
-            scene = rehearsed.scene_at(position)
-            step, run = rehearsed.steps[position], rehearsed.runs[scene]
-            if rehearsed.storyboards[position] is not run.history.storyboard:
-                # The lecture rewinds, so its final run has no such picture.
-                parts = rehearsed.parts[rehearsed.scenes[scene].start : position + 1]
-                run = replay(parts, Path(presentation.record.folder))
-                run.history.storyboard = rehearsed.storyboards[position]
-            return build_recorded_script(
-                LectureStage(run, rehearsed.spoilers(position)), 0, step, step
-            )
+            stage = LectureStage(_run_at(presentation, position), rehearsed.spoilers(position))
+            step = rehearsed.steps[position]
+            return build_recorded_script(stage, 0, step, step)
     return None
+
+
+def _run_at(presentation: Presentation, position: int) -> Session:
+    """Return a run that includes the state after a part."""
+    rehearsed = presentation.rehearsed
+    scene = rehearsed.scene_at(position)
+    run = rehearsed.runs[scene]
+    if rehearsed.storyboards[position] is not run.history.storyboard:
+        # The lecture rewinds, so its final run has no such picture.
+        parts = rehearsed.parts[rehearsed.scenes[scene].start : position + 1]
+        run = replay(parts, Path(presentation.record.folder))
+        run.history.storyboard = rehearsed.storyboards[position]
+    return run
 
 
 def replay(parts: Sequence[Part], folder: Path) -> Session:

@@ -26,8 +26,9 @@ for a larger code.
 
 def encode_address(address: str) -> segno.QRCode:
     """The smallest code for an address."""
-    has_path = urlsplit(address).path not in ("", "/")
-    return segno.make(address if has_path else address.removesuffix("/").upper(), micro=False)
+    if urlsplit(address).path in ("", "/"):
+        address = address.removesuffix("/").upper()
+    return segno.make(address, micro=False)
 
 
 def qr_code(address: str, *, is_dark: bool) -> tuple[str, ...]:
@@ -35,9 +36,11 @@ def qr_code(address: str, *, is_dark: bool) -> tuple[str, ...]:
     drawing = StringIO()
     encode_address(address).terminal(drawing, border=BORDER, compact=True)
     lines = drawing.getvalue().splitlines()
+    if is_dark:
+        return tuple(lines)
     # The lower half of the last line lies outside the border, where a light terminal is already
     # light.
-    return tuple(lines if is_dark else (line.translate(INVERT_BLOCKS) for line in lines[:-1]))
+    return tuple(line.translate(INVERT_BLOCKS) for line in lines[:-1])
 
 
 @cache

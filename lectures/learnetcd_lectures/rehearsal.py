@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
-from itertools import chain
+from itertools import chain, pairwise
 from pathlib import Path
 
 from learnetcd.controller.controller import ACTIONS, Controller
@@ -80,8 +80,9 @@ class RehearsedLecture:
     @property
     def scenes(self) -> tuple[slice, ...]:
         """The parts of each scene. Those before the first one belong to it."""
-        starts = [at for at, part in enumerate(self.parts) if isinstance(part, ScenePart)]
-        return tuple(map(slice, [0, *starts[1:]], [*starts[1:], len(self.parts)]))
+        starts = [index for index, part in enumerate(self.parts) if isinstance(part, ScenePart)]
+        boundaries = [0, *starts[1:], len(self.parts)]
+        return tuple(slice(start, stop) for start, stop in pairwise(boundaries))
 
     def scene_at(self, position: int) -> int:
         """The index of the scene that a part belongs to."""
@@ -91,18 +92,20 @@ class RehearsedLecture:
         """What would give away the answer to a question at this place, or later in its scene."""
         scene = self.scene_at(position)
         ahead = range(position, self.scenes[scene].stop)
-        questions = [at for at in ahead if isinstance(self.parts[at], QuestionPart)]
-        answers = [at for at in ahead if isinstance(self.parts[at], AnswerPart)]
+        questions = [index for index in ahead if isinstance(self.parts[index], QuestionPart)]
+        answers = [index for index in ahead if isinstance(self.parts[index], AnswerPart)]
         meters: frozenset[str] = frozenset()
         for question in questions:
-            answer = next((at for at in answers if at > question), question)
+            answer = next((index for index in answers if index > question), question)
             meters |= self.majorities[answer] - self.majorities[question]
         is_voting = position in questions
+        if is_voting:
+            meters = METER_KINDS
         title = f"{self.lecture.title}, scene {scene + 1}"
         is_answering = bool(answers and questions) and answers[0] < questions[0]
         return Spoilers(
             title,
-            METER_KINDS if is_voting else meters,
+            meters,
             conflicts=bool(questions),
             is_voting=is_voting,
             warnings=bool(questions) and not is_answering,
@@ -121,9 +124,12 @@ def open_scene(name: str, folder: Path, *, uses_v2: bool = False) -> Session:
             return open_scene_session(library.load_scene(str(folder / name)))
         except OSError as error:
             raise UserError(f"{folder / name} cannot be read: {error.strerror}.") from None
-    on_v2 = replace(bundled, setup=replace(bundled.setup, api=V2))
-    can_use_v2 = uses_v2 and not start_scene(on_v2)[1]  # `start` may have options of v3
-    return open_scene_session(on_v2 if can_use_v2 else bundled)
+    if uses_v2:
+        on_v2 = replace(bundled, setup=replace(bundled.setup, api=V2))
+        _, errors = start_scene(on_v2)  # its `start` commands may need v3
+        if not errors:
+            return open_scene_session(on_v2)
+    return open_scene_session(bundled)
 
 
 def ignore_display_effects(key: Key) -> None:
@@ -166,7 +172,7 @@ def perform(
 
 
 def rehearse(lecture: Lecture, folder: Path = Path()) -> RehearsedLecture:
-    """Run a lecture to its end; raise a `InvalidLectureError` that names any lines that fail."""
+    """Run a lecture to its end; raise an `InvalidLectureError` that names any lines that fail."""
     return Rehearsal(lecture, folder).play()
 
 
@@ -215,14 +221,19 @@ class Rehearsal:
         self.close_question(self.lecture.parts[-1].number)
         if self.errors:
             raise InvalidLectureError(self.lecture.name, sorted(self.errors))
-        parts, states, steps = tuple(self.parts), tuple(self.states), tuple(self.steps)
-        majorities, stale = tuple(self.majorities), tuple(self.stale_quotes)
         storyboards = tuple(chain.from_iterable(map(assign_final_storyboards, self.storyboards)))
         for run, scene in zip(self.runs, self.storyboards[1:], strict=True):
             run.history.storyboard = scene[-1]
-        runs, giveaways = tuple(self.runs), tuple(self.giveaways)
         return RehearsedLecture(
-            self.lecture, parts, states, steps, runs, majorities, stale, storyboards, giveaways
+            self.lecture,
+            parts=tuple(self.parts),
+            states=tuple(self.states),
+            steps=tuple(self.steps),
+            runs=tuple(self.runs),
+            majorities=tuple(self.majorities),
+            stale_quotes=tuple(self.stale_quotes),
+            storyboards=storyboards,
+            giveaways=tuple(self.giveaways),
         )
 
     def play_part(self, part: Part) -> None:
@@ -230,14 +241,8 @@ class Rehearsal:
         if not isinstance(part, ActionPart):
             self.close_question(part.number)
         match part:
-            case ScenePart(scene=scene):
-                self.runs.append(open_scene(scene, self.folder, uses_v2=part.uses_v2))
-                self.controller, self.stage = Controller(self.runs[-1]), Stage(self.runs[-1])
-                self.writer = StoryboardWriter(self.runs[-1], part)
-                self.storyboards.append([])
-                self.resume_step = None
-                # The meters are read from Raft's own beats, whatever the class sees.
-                self.runs[-1].history.storyboard = Storyboard(RAFT)
+            case ScenePart():
+                self._begin_scene(part)
                 self.check_expected(part)
             case ActionPart():
                 part = self.play_actions(part)
@@ -249,11 +254,24 @@ class Rehearsal:
             case ActionPart(caption=caption):
                 self.resolve_question(caption)
 
+    def _begin_scene(self, part: ScenePart) -> None:
+        run = open_scene(part.scene, self.folder, uses_v2=part.uses_v2)
+        self.runs.append(run)
+        self.controller = Controller(run)
+        self.stage = Stage(run)
+        self.writer = StoryboardWriter(run, part)
+        self.storyboards.append([])
+        self.resume_step = None
+        # The meters are read from Raft's own beats, whatever the class sees.
+        run.history.storyboard = Storyboard(RAFT)
+
     def play_actions(self, part: ActionPart) -> ActionPart:
         """Play a part's lines and check what each expects. Return the part with its steps."""
-        controller, writer = self.cluster, self.writer
+        controller = self.cluster
+        writer = self.writer
         assert writer is not None, "a scene is open"
-        part, self.resume_step = replace(part, resume_step=self.resume_step), None
+        part = replace(part, resume_step=self.resume_step)
+        self.resume_step = None
         if part.resume_step is not None:
             writer.seek(part.resume_step)
         for action in part.actions:
@@ -279,27 +297,34 @@ class Rehearsal:
     def add(self, part: Part) -> None:
         """Record a part and the state after it."""
         self.parts.append(part)
-        run = self.runs[-1] if self.runs else None
-        self.states.append(run.digest() if run else "")
-        self.steps.append(run.view().step if run else 0)
-        self.storyboards[-1].append(self.writer.storyboard if self.writer else Storyboard())
-        is_new = isinstance(part, ScenePart) or not self.majorities
-        reached: frozenset[str] = frozenset() if is_new else self.majorities[-1]
+        if self.runs:
+            self.states.append(self.runs[-1].digest())
+            self.steps.append(self.runs[-1].view().step)
+        else:
+            self.states.append("")
+            self.steps.append(0)
+        storyboard = self.writer.storyboard if self.writer else Storyboard()
+        self.storyboards[-1].append(storyboard)
+        self.majorities.append(self._majorities_after(part))
+
+    def _majorities_after(self, part: Part) -> frozenset[str]:
+        reached: frozenset[str] = frozenset()
+        if self.majorities and not isinstance(part, ScenePart):
+            reached = self.majorities[-1]
         if self.stage is not None and isinstance(part, ClusterPart):
-            reached |= {
-                meter.kind for meter in self.stage.view().beat.after.meters if meter.reached
-            }
-        self.majorities.append(reached)
+            meters = self.stage.view().beat.after.meters
+            reached |= {meter.kind for meter in meters if meter.reached}
+        return reached
 
     def check_expected(self, part: ClusterPart) -> None:
         """Check a part's expected lines."""
         for line in part.expected:
-            found = self.find_mismatch(line)
-            if found and line.symbol == "|":
-                current = quotes.closest_sentence(line.text, found)
+            actual_lines = self.find_mismatch(line)
+            if actual_lines and line.symbol == "|":
+                current = quotes.closest_sentence(line.text, actual_lines)
                 self.stale_quotes.append(quotes.StaleQuote(line.number, line.text, current))
-            elif found is not None:
-                nearest = get_close_matches(line.text, found, MAX_NEAREST_LINES, cutoff=0.0)
+            elif actual_lines is not None:
+                nearest = get_close_matches(line.text, actual_lines, MAX_NEAREST_LINES, cutoff=0.0)
                 actual = " / ".join(nearest) or "nothing"
                 self.errors.append(
                     (line.number, f"expected {line.symbol} {line.text}; found {actual}.")
@@ -307,13 +332,14 @@ class Rehearsal:
 
     def find_mismatch(self, line: SceneLine) -> Sequence[str] | None:
         """Return None if the expectation is met, and otherwise the actual lines."""
-        controller, view = self.cluster, self.cluster.session.view()
+        controller = self.cluster
+        view = controller.session.view()
         match line.symbol:
             case ">":
                 world = controller.session.full().history.timeline.world
                 return find_state_mismatch(world, line.text)
             case "|":
-                return find_mismatch(line.text, [each.text for each in self.last_narration()])
+                return find_mismatch(line.text, [event.text for event in self.last_narration()])
             case "!":
                 verdicts = [f"violated: {name}" for name in view.violated]
                 return find_verdict_mismatch(line.text, verdicts or ["safe"])
@@ -322,15 +348,16 @@ class Rehearsal:
 
     def last_narration(self) -> tuple[Narration, ...]:
         """Return the sentences that describe the last command."""
-        since, view = self.cluster.since, self.cluster.session.view()
-        return self.cluster.narration(since + 1, view.step)
+        return self.cluster.narration(self.cluster.since + 1, self.cluster.session.view().step)
 
     def explain_last_command(self) -> str:
         """Return the last command's most informative sentence, preferring a landmark."""
-        narrations = self.last_narration() if self.states[-1] != self.states[-2] else ()
-        notable = [narration for narration in narrations if narration.landmark] or [
-            narration for narration in narrations if not narration.aside
-        ]
+        if self.states[-1] == self.states[-2]:
+            return ""
+        narrations = self.last_narration()
+        notable = [narration for narration in narrations if narration.landmark]
+        if not notable:
+            notable = [narration for narration in narrations if not narration.aside]
         return notable[-1].text if notable else ""
 
     def holds(self, condition: str) -> bool:
@@ -342,7 +369,9 @@ class Rehearsal:
         is_true = []
         for option in part.options:
             try:
-                is_true.append(self.holds(option.condition or "leader") and bool(option.condition))
+                # Evaluate something for every option, so that each reports a missing scene.
+                holds = self.holds(option.condition or "leader")
+                is_true.append(holds and bool(option.condition))
             except UserError as error:
                 self.errors.append((option.number, str(error)))
                 self.open_question = None
@@ -360,8 +389,8 @@ class Rehearsal:
             if option.condition and self.holds(option.condition)
         ]
         if len(right) > 1:
-            letters = " and ".join(f"{self.open_question.options[index].text!r}" for index in right)
-            raise UserError(f"{letters} are both correct here; only one condition may hold.")
+            texts = " and ".join(f"{self.open_question.options[index].text!r}" for index in right)
+            raise UserError(f"{texts} are both correct here; only one condition may hold.")
         if right:
             self.add_answer(right[0], caption or self.explain_last_command())
 
@@ -369,11 +398,11 @@ class Rehearsal:
         """End the open question. An option without a condition is correct if no other is."""
         if self.open_question is None:
             return
-        rest = [
+        defaults = [
             index for index, option in enumerate(self.open_question.options) if not option.condition
         ]
-        if len(rest) == 1:
-            self.add_answer(rest[0], "")
+        if len(defaults) == 1:
+            self.add_answer(defaults[0], "")
             return
         message = (
             f"no option's condition holds by line {number}. Add more steps after the question, or "
@@ -387,10 +416,11 @@ class Rehearsal:
         assert self.open_question is not None
         assert self.at_vote is not None
         answer = self.open_question.answer_part(self.parts[-1].number, right, explanation)
-        (vote, is_true), reveal = self.at_vote, self.cluster.session.view()
-        found = list(find_giveaways(answer, vote, reveal))
+        vote, is_true = self.at_vote
+        reveal = self.cluster.session.view()
+        giveaways = list(find_giveaways(answer, vote, reveal))
         if is_true[right] or vote.step == reveal.step:
-            found.append("the answer is already true during the vote. Ask before it happens.")
-        self.giveaways += [f"line {self.open_question.number}: {text}" for text in found]
+            giveaways.append("the answer is already true during the vote. Ask before it happens.")
+        self.giveaways += [f"line {self.open_question.number}: {text}" for text in giveaways]
         self.add(answer)
         self.open_question = None

@@ -108,9 +108,9 @@ class Room:
         self._stage: LectureStage | None = None
         self._history: History | None = None
         """The run that was shown last. Another one appears without the beats that led to it."""
-        self._look: object = None
+        self._appearance: object = None
         """Everything besides the run that decides what the stage shows."""
-        self._drawn_look = (NO_SPOILERS, "")
+        self._drawn_appearance = (NO_SPOILERS, "")
         self._line = 0
         """The last question's line in the lecture."""
         self._card: list[str] = []
@@ -128,8 +128,9 @@ class Room:
         self.save_warning = ""
         """A warning about what a restart would lose, or "" while all facts are in the file."""
         self._file = file
-        for event in [] if file is None else read_events(file):
-            self._apply(event)
+        if file is not None:
+            for event in read_events(file):
+                self._apply(event)
         if not self.name:
             self._append(secret=token_urlsafe(16))
             self._append(begin=token_urlsafe(6))
@@ -141,10 +142,13 @@ class Room:
         """Show the cluster's current state. The presenter view calls this after each step."""
         if self._stage is None or self._stage.session is not run:
             self._stage = LectureStage(run)
-        look = (spoilers, picture, run.history.storyboard)
-        if (view := run.view()) is self._view and look == self._look:
+        appearance = (spoilers, picture, run.history.storyboard)
+        view = run.view()
+        if view is self._view and appearance == self._appearance:
             return
-        self._look, self._stage.spoilers, self._stage.chosen_picture = look, spoilers, picture
+        self._appearance = appearance
+        self._stage.spoilers = spoilers
+        self._stage.chosen_picture = picture
         self._view = view
         first = min(self._step + 1, view.step)  # after a step back: what led to this step
         first = max(1, first, view.step - MAX_NARRATED_STEPS + 1)
@@ -163,11 +167,18 @@ class Room:
         """
         self.draw()
         is_same = (question, line) == (self.question, self._line) and self.answer is None
-        if not (is_same and self.is_open):
-            details = {"text": question.text, "options": question.options, "line": line}
-            self._append(
-                question={"number": self.number + (not is_same), "is_quiz": is_quiz, **details}
-            )
+        if is_same and self.is_open:
+            return
+        number = self.number if is_same else self.number + 1
+        self._append(
+            question={
+                "number": number,
+                "is_quiz": is_quiz,
+                "text": question.text,
+                "options": question.options,
+                "line": line,
+            }
+        )
 
     @locked
     def show_card(self, lines: list[str]) -> None:
@@ -240,17 +251,22 @@ class Room:
         """Publish the cluster's current state if it has changed."""
         if self._undrawn is None or self._stage is None:
             return
-        (view, narrations), self._undrawn = self._undrawn, None
+        view, narrations = self._undrawn
+        self._undrawn = None
         spoilers = self._stage.spoilers
         update = picture(replace(view, scene=spoilers.title or view.scene), narrations)
         panes = {
             name: html for name, html in update["panes"].items() if self._panes.get(name) != html
         }
-        look = (spoilers, self._stage.chosen_picture)
-        if panes or view.step != self._step or look != self._drawn_look:
-            self._drawn_look = look
-            update |= {"panes": panes, "stage": self._script, "is_voting": spoilers.is_voting}
-            update["is_detour"] = spoilers.is_detour
+        appearance = (spoilers, self._stage.chosen_picture)
+        if panes or view.step != self._step or appearance != self._drawn_appearance:
+            self._drawn_appearance = appearance
+            update |= {
+                "panes": panes,
+                "stage": self._script,
+                "is_voting": spoilers.is_voting,
+                "is_detour": spoilers.is_detour,
+            }
             self._append(shown=update)
 
     # -- the log -----------------------------------------------------------------------------------
@@ -272,6 +288,7 @@ class Room:
             self.save_warning = f"Votes are no longer saved to {self._file}: {error.strerror}."
 
     def _apply(self, event: RoomEvent) -> None:
+        """Update the state from a fact. The private ones return before they are published."""
         match event:
             case {"secret": str(secret)}:
                 self.secret = secret
@@ -285,16 +302,23 @@ class Room:
             case {"begin": str(name)}:
                 self.name = name
             case {"shown": {"step": step, "panes": panes}}:
-                self._step, self.is_open, self._card = step, False, []
+                self._step = step
+                self.is_open = False
+                self._card = []
                 self._panes |= panes
             case {"card": lines}:
                 self._card = lines
             case {"question": {"number": number, "text": text, "options": options}}:
-                self._manual_counts = self._manual_counts if number == self.number else ()
-                self.question, self.number = Question(text, tuple(options)), number
-                self.is_open, self.answer, self._line = True, None, event["question"].get("line", 0)
+                if number != self.number:
+                    self._manual_counts = ()
+                self.question = Question(text, tuple(options))
+                self.number = number
+                self.is_open = True
+                self.answer = None
+                self._line = event["question"].get("line", 0)
             case {"result": {"right": right, "why": explanation}}:
-                self.is_open, self.answer = False, RevealedAnswer(right, explanation)
+                self.is_open = False
+                self.answer = RevealedAnswer(right, explanation)
         self.public_events.append(json.dumps(event, ensure_ascii=False))
 
 

@@ -21,14 +21,18 @@ MAX_SENTENCES = 5
 
 def picture(view: ClusterView, narrations: Sequence[Narration]) -> dict[str, Any]:
     """A cluster, and what has just happened in it."""
-    notable = [narration for narration in narrations if not narration.aside] or narrations
+    notable = [narration for narration in narrations if not narration.aside]
+    if not notable:
+        notable = list(narrations)
     sentences = notable[-MAX_SENTENCES:]
-    where = f"Step {view.step}, at {format_ms(view.now_ms)}."
+    announcement = " ".join(narration.text for narration in sentences)
+    if not announcement:
+        announcement = f"Step {view.step}, at {format_ms(view.now_ms)}."
     return {
         "title": title_of(view),
         "scene": view.scene,
         "step": view.step,
-        "said": for_screen_reader(" ".join(narration.text for narration in sentences) or where),
+        "said": for_screen_reader(announcement),
         "panes": {
             "story": narration_markup(sentences),
             "ring": ring_picture(view),
@@ -41,10 +45,12 @@ def narration_markup(sentences: Sequence[Narration]) -> Markup:
     """Return a sentence for each event, with its citation."""
     if not sentences:
         return paragraph("Nothing has happened yet.", "dim")
-    return html_list([
-        join_markup(
-            span(narration.text, "strong" if narration.landmark else ""),
-            *([span(narration.citation, "cite")] if narration.citation else []),
-        )
-        for narration in sentences
-    ])  # fmt: skip
+    return html_list([_sentence_markup(narration) for narration in sentences])
+
+
+def _sentence_markup(narration: Narration) -> Markup:
+    css_class = "strong" if narration.landmark else ""
+    sentence = span(narration.text, css_class)
+    if narration.citation:
+        return join_markup(sentence, span(narration.citation, "cite"))
+    return sentence

@@ -152,7 +152,7 @@ class RoomServer:
         self._http = HttpServer(self.handle, None, MAX_BODY_BYTES)
         self._http.connect = connect
         self._chunks: list[bytes] = []
-        """The news, ready to be sent."""
+        """The public events, compressed and ready to be sent."""
         self._lecturer_events: list[str] = []
         """The latest events that only the lecturer's pages receive."""
         self._pages: dict[Responder, bool] = {}
@@ -190,7 +190,8 @@ class RoomServer:
             for line in self._room.public_events[len(self._chunks) :]
         ]
         self._chunks += new
-        before, self._lecturer_events = self._lecturer_events, self._build_lecturer_events()
+        before = self._lecturer_events
+        self._lecturer_events = self._build_lecturer_events()
         changed = "".join(text for text in self._lecturer_events if text not in before)
         for page, is_lecturer in list(self._pages.items()):
             if page.unsent > MAX_UNSENT:
@@ -230,19 +231,14 @@ class RoomServer:
         if len(self._pages) >= MAX_PAGES:
             return error_response(503, f"The limit of {MAX_PAGES:,} open pages has been reached.")
         query = {name: values[0] for name, values in parse_qs(request.query).items()}
-        after = query.get("after", "")
-        received = int(after) if re.fullmatch("[0-9]{1,9}", after) else 0
-        available = len(self._room.public_events if "once" in query else self._chunks)
-        is_same = query.get("room") == self._room.name and received <= available
+        first = self._first_missing_event(query)
         is_lecturer = self._matches_secret(query.get("secret", ""))
-        first = received if is_same else 0
-        own_votes = format_event("own", json.dumps(self._room.votes.get(browser, {})))
-        state = "".join([*(self._lecturer_events if is_lecturer else []), own_votes])
+        state = "".join(self._lecturer_events) if is_lecturer else ""
+        state += format_event("own", json.dumps(self._room.votes.get(browser, {})))
         if "once" in query:
-            news = "".join(
-                format_event("message", line) for line in self._room.public_events[first:]
-            )
-            return HttpResponse(200, EVENT_HEADERS, gzip.compress(f"{news}{state}".encode(), 1))
+            missed = self._room.public_events[first:]
+            body = "".join(format_event("message", line) for line in missed) + state
+            return HttpResponse(200, EVENT_HEADERS, gzip.compress(body.encode(), compresslevel=1))
 
         def add_subscriber(page: Responder) -> None:
             self._pages[page] = is_lecturer
@@ -253,6 +249,15 @@ class RoomServer:
 
         return Stream(HttpResponse(200, EVENT_HEADERS), add_subscriber, remove_subscriber)
 
+    def _first_missing_event(self, query: dict[str, str]) -> int:
+        """Return where a page continues. One that followed another room starts over."""
+        after = query.get("after", "")
+        if query.get("room") != self._room.name or not re.fullmatch("[0-9]{1,9}", after):
+            return 0
+        received = int(after)
+        available = len(self._room.public_events) if "once" in query else len(self._chunks)
+        return received if received <= available else 0
+
     # -- requests ----------------------------------------------------------------------------------
 
     def handle(self, request: HttpRequest) -> HttpResponse | Stream:
@@ -260,7 +265,8 @@ class RoomServer:
         browser = browser_id(request)
         match request.method, request.path.split("/")[1:]:
             case "GET", [*_, ""]:
-                return file_response("room.html").with_headers(() if browser else (new_cookie(),))
+                cookies = () if browser else (new_cookie(),)
+                return file_response("room.html").with_headers(cookies)
             case "GET", [*_, "notes", secret] if self._matches_secret(secret):
                 return file_response("presenter.html")
             case "GET", [*_, name] if name in SCRIPTS_AND_STYLES:
@@ -270,11 +276,7 @@ class RoomServer:
             case "GET", [*_, "presenter"]:
                 return file_response("presenter.html")
             case "PUT", [*_, "keys", secret] if self._matches_secret(secret):
-                if request.body not in KEYS:
-                    names = b", ".join(KEYS).decode()
-                    return error_response(400, f"Expected one of the keys {names}.")
-                self._room.on_key(KEYS[request.body])
-                return HttpResponse(204, SECURITY_HEADERS)
+                return self._press_key(request.body)
             case "PUT", [*_, "commands", secret] if self._matches_secret(secret):
                 return self._run_command(request.body)
             case "GET", [*_, "news"]:
@@ -287,6 +289,13 @@ class RoomServer:
 
     def _matches_secret(self, text: str) -> bool:
         return compare_digest(text.encode(), self._room.secret.encode())
+
+    def _press_key(self, body: bytes) -> HttpResponse:
+        if body not in KEYS:
+            names = b", ".join(KEYS).decode()
+            return error_response(400, f"Expected one of the keys {names}.")
+        self._room.on_key(KEYS[body])
+        return HttpResponse(204, SECURITY_HEADERS)
 
     def _run_command(self, body: bytes) -> HttpResponse:
         try:

@@ -21,6 +21,11 @@ from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed
 
 MARGIN = 2
+OPTION_INDENT = 5
+"""The width of an option's marker and letter."""
+BAR_MARGIN = 20
+"""The columns that the longest bar leaves for its indent and its count."""
+CORRECT_LABEL = "   correct"
 
 NO_PHONES_TITLE = "Phones cannot connect"
 NO_PHONES_ADVICE = (
@@ -68,10 +73,10 @@ def invitation_slide(address: str, is_light: Callable[[], bool]) -> Slide:
         rows = [address[start : start + width] for start in range(0, len(address), width)]
         text_lines = [Line("Answer with your phone:", "strong"), *style_rows(rows, "key")]
         code = [Line(row) for row in qr_code(address, is_dark=not is_light())]
+        if lines := center_blocks([code, text_lines], height):
+            return lines
         advice = [Line("Enlarge the terminal to show the QR code.", "dim")]
-        return center_blocks([code, text_lines], height) or center_blocks(
-            [text_lines, advice], height, force=True
-        )
+        return center_blocks([text_lines, advice], height, force=True)
 
     return Slide(draw_body, is_cover=True)
 
@@ -80,7 +85,9 @@ def no_phones_slide() -> Slide:
     """Return the slide that replaces the invitation if only this machine can connect."""
 
     def draw_body(width: int, height: int) -> list[Line]:
-        advice = [Line(row) for point in NO_PHONES_ADVICE for row in wrap(point, width)]
+        advice = []
+        for point in NO_PHONES_ADVICE:
+            advice += [Line(row) for row in wrap(point, width)]
         return center_blocks([[Line(NO_PHONES_TITLE, "strong")], advice], height, force=True)
 
     return Slide(draw_body, is_cover=True)
@@ -92,10 +99,12 @@ def build_slide(
     """The slide of a part; None for a part that the cluster itself shows."""
     match part:
         case Card(title=title, points=points):
-            rows = [("strong", "", title), *(("", "- ", point) for point in points)]
+            rows = [("strong", "", title)]
+            rows += [("", "- ", point) for point in points]
         case QuestionPart():
             lettered = zip(ascii_uppercase, part.question.options, strict=False)
-            rows = [("strong", "", part.text), *(("key", f"{a}  ", text) for a, text in lettered)]
+            rows = [("strong", "", part.text)]
+            rows += [("key", f"{letter}  ", text) for letter, text in lettered]
         case AnswerPart():
             return Slide(
                 lambda width, height: draw_answer(part, counts, width, height, ascii_only), footer
@@ -109,16 +118,15 @@ def lay_out_rows(
     rows: Sequence[tuple[str, str, str]], width: int, height: int, ascii_only: bool
 ) -> list[Line]:
     """Lay out a heading and its lines, using large type for all, the heading, or neither."""
-    small = [
-        style_rows(wrap_with_hanging_indent(symbol + text, len(symbol), width), style)
-        for style, symbol, text in rows
-    ]
-    large = [
-        style_rows(
-            render_large(symbol.lstrip("- ") + text, width, max_lines, ascii_only=ascii_only), style
-        )
-        for max_lines, (style, symbol, text) in zip((2, *[1] * len(rows)), rows, strict=False)
-    ]
+    small = []
+    large = []
+    for index, (style, symbol, text) in enumerate(rows):
+        small_rows = wrap_with_hanging_indent(symbol + text, len(symbol), width)
+        small.append(style_rows(small_rows, style))
+        max_lines = 2 if index == 0 else 1  # only the heading may wrap
+        without_bullet = symbol.lstrip("- ") + text
+        large_rows = render_large(without_bullet, width, max_lines, ascii_only=ascii_only)
+        large.append(style_rows(large_rows, style))
     layouts = []
     if all(large):
         layouts.append(large)
@@ -134,28 +142,37 @@ def draw_answer(
     part: AnswerPart, counts: Sequence[int], width: int, height: int, ascii_only: bool
 ) -> list[Line]:
     """Draw a bar for each option, mark the correct one, and explain why it is correct."""
-    total, max_count = sum(counts), max(counts, default=0)
     blocks = []
     for index, (option, count) in enumerate(zip(part.question.options, counts, strict=True)):
-        is_right = index == part.right
-        style, symbol, suffix = ("good", "▸", "   correct") if is_right else ("", " ", "")
-        text_lines = wrap_with_hanging_indent(
-            f"{symbol} {ascii_uppercase[index]}  {option}", 5, width - len("   correct")
-        )
-        blocks.append(style_rows(text_lines, style))
-        blocks[-1][0].add(suffix, style)
-        if total:
-            bar = "█" * round((width - 20) * count / max_count)
-            share = f"{count} ({100 * count / total:.0f}%)"
-            blocks[-1].append(Line(f"     {bar} " if bar else "     ", style).add(share, style))
+        text = f"{ascii_uppercase[index]}  {option}"
+        blocks.append(_draw_option(text, count, counts, width, is_correct=index == part.right))
     blocks.append(style_rows(wrap(part.explanation, width), "good"))
     if misconception := part.misconception(counts):
         blocks[-1] += style_rows(wrap(misconception, width), "")
     large = style_rows(render_large(part.question.text, width, ascii_only=ascii_only), "strong")
+    if large and (lines := center_blocks([large, *blocks], height)):
+        return lines
     small = style_rows(wrap(part.question.text, width), "strong")
-    return (large and center_blocks([large, *blocks], height)) or center_blocks(
-        [small, *blocks], height, force=True
-    )
+    return center_blocks([small, *blocks], height, force=True)
+
+
+def _draw_option(
+    text: str, count: int, counts: Sequence[int], width: int, *, is_correct: bool
+) -> list[Line]:
+    """Draw an option and, if anyone has voted, a bar for its share of the votes."""
+    style = "good" if is_correct else ""
+    symbol = "▸" if is_correct else " "
+    rows = wrap_with_hanging_indent(f"{symbol} {text}", OPTION_INDENT, width - len(CORRECT_LABEL))
+    lines = style_rows(rows, style)
+    if is_correct:
+        lines[0].add(CORRECT_LABEL, style)
+    if total := sum(counts):
+        bar = "█" * round((width - BAR_MARGIN) * count / max(counts))
+        if bar:
+            bar += " "
+        share = f"{count} ({100 * count / total:.0f}%)"
+        lines.append(Line(" " * OPTION_INDENT + bar, style).add(share, style))
+    return lines
 
 
 def style_rows(rows: Iterable[str], style: str) -> list[Line]:
@@ -169,10 +186,19 @@ def center_blocks(blocks: Sequence[list[Line]], height: int, *, force: bool = Fa
     needed = sum(map(len, blocks)) + len(blocks) - 1
     if needed > height and not force:
         return []
-    gap = 2 if needed + len(blocks) <= height else 1 if needed <= height else 0
-    lines = [line for block in blocks for line in [*block, *[Line()] * gap]]
-    lines = lines[: len(lines) - gap]
-    return [*[Line()] * max(0, (height - len(lines)) // 2), *lines]
+    if needed + len(blocks) <= height:
+        gap = 2
+    elif needed <= height:
+        gap = 1
+    else:
+        gap = 0
+    lines: list[Line] = []
+    for block in blocks:
+        if lines:
+            lines += [Line()] * gap
+        lines += block
+    top_margin = max(0, (height - len(lines)) // 2)
+    return [Line()] * top_margin + lines
 
 
 def wrap_with_hanging_indent(text: str, indent: int, width: int) -> list[str]:

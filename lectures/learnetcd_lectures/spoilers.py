@@ -17,14 +17,17 @@ chapter's quiz hides the whole picture (`Presentation.is_at_quiz`).
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from typing import TypeVar
 
 from learnetcd.session.session import Session
 from learnetcd.stage import Beat, Client, Frame, Stage, StageView
-from learnetcd.stage.board import Board, Row
+from learnetcd.stage.board import Arrow, Board, Line, Row, Tile, Tone
 from learnetcd.stage.labels import Label
 from learnetcd.stage.pictures.picture import describe_rows
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
+
+_Colored = TypeVar("_Colored", Tile, Line, Arrow)
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,22 +47,29 @@ class Spoilers:
 
     def remove_from_view(self, view: StageView) -> StageView:
         """The same view without the spoilers."""
-        layers = [layer for layer in view.layers if layer != "votes" or layer not in self.meters]
+        layers = view.layers
+        if "votes" in self.meters:
+            layers = tuple(layer for layer in layers if layer != "votes")
         beat = self.remove_from_beat(view.beat)
-        return replace(view, title=self.title or view.title, layers=tuple(layers), beat=beat)
+        return replace(view, title=self.title or view.title, layers=layers, beat=beat)
 
     def remove_from_beat(self, beat: Beat) -> Beat:
         """The same beat without the spoilers."""
         if self.is_voting:
             beat = replace(beat, caption="", why="", citation="", subjects=())
-        if self.warnings:
-            board_before, board = (
-                board and without_warnings(board, is_voting=self.is_voting)
-                for board in (beat.board_before, beat.board)
-            )
-            beat = replace(beat, board_before=board_before, board=board)
-        before, ready, after = map(self._remove_from_frame, (beat.before, beat.ready, beat.after))
-        return replace(beat, before=before, ready=ready, after=after)
+        return replace(
+            beat,
+            board_before=self._remove_from_board(beat.board_before),
+            board=self._remove_from_board(beat.board),
+            before=self._remove_from_frame(beat.before),
+            ready=self._remove_from_frame(beat.ready),
+            after=self._remove_from_frame(beat.after),
+        )
+
+    def _remove_from_board(self, board: Board | None) -> Board | None:
+        if board and self.warnings:
+            return without_warnings(board, is_voting=self.is_voting)
+        return board
 
     def _remove_from_frame(self, frame: Frame) -> Frame:
         members = frame.members
@@ -85,14 +95,17 @@ def without_warnings(board: Board, *, is_voting: bool) -> Board:
     neutral = replace(
         board,
         rows=tuple(_row_without_warnings(row, is_voting) for row in board.rows),
-        tiles=tuple(replace(t, tone="good") if t.tone == "bad" else t for t in board.tiles),
-        lines=tuple(
-            replace(line, tone="muted") if line.tone == "bad" else line for line in board.lines
-        ),
+        tiles=tuple(_recolor(tile, "good") for tile in board.tiles),
+        lines=tuple(_recolor(line, "muted") for line in board.lines),
         markers=tuple(marker for marker in board.markers if marker.tone != "bad"),
-        arrows=tuple(replace(a, tone="active") if a.tone == "bad" else a for a in board.arrows),
+        arrows=tuple(_recolor(arrow, "active") for arrow in board.arrows),
     )
     return board if neutral == board else replace(neutral, description=describe_rows(neutral))
+
+
+def _recolor(item: _Colored, tone: Tone) -> _Colored:
+    """Give an item another tone if it is red."""
+    return replace(item, tone=tone) if item.tone == "bad" else item
 
 
 def _client_without_warning(client: Client) -> Client:
@@ -108,7 +121,9 @@ def _row_without_warnings(row: Row, is_voting: bool) -> Row:
         row = replace(row, card=replace(card, lines=lines, tone=tone))
     # A cross or a red note reports a failed request, which the class must see as it happens. It
     # goes with the other notes, because a transaction's branches reveal that its comparison failed.
-    is_spoiler = any(n.tone == "bad" or "✕" in n.text or isinstance(n, Label) for n in row.notes)
+    is_spoiler = any(
+        note.tone == "bad" or "✕" in note.text or isinstance(note, Label) for note in row.notes
+    )
     return replace(row, notes=()) if is_spoiler and is_voting else row
 
 

@@ -26,7 +26,8 @@ class StoryboardWriter:
 
     def __init__(self, run: Session, part: ScenePart) -> None:
         """Start at the opening of a scene."""
-        self._run, self._scene = run, run.history.storyboard
+        self._run = run
+        self._scene = run.history.storyboard
         self._decisions = self._played_decisions()
         self._names = dict(self._scene.for_run(self._decisions).client_names)
         self.storyboard = Storyboard(
@@ -43,9 +44,8 @@ class StoryboardWriter:
         for decision in self._decisions[start:]:
             world.decide(decision)
             if condition.holds(world):
-                syncs = takewhile(
-                    lambda later: isinstance(later, Sync), self._decisions[world.step :]
-                )
+                remaining = self._decisions[world.step :]
+                syncs = takewhile(lambda later: isinstance(later, Sync), remaining)
                 return world.step + len(list(syncs))
         raise UserError("the caption's condition does not become true during the lines above it.")
 
@@ -56,7 +56,8 @@ class StoryboardWriter:
 
     def add_line(self, line: ActionPart) -> None:
         """Note who sent the requests of a line that has just been played."""
-        before, self._decisions = self._decisions, self._played_decisions()
+        before = self._decisions
+        self._decisions = self._played_decisions()
         shared = Storyboard(decisions=before).for_run(self._decisions).decisions
         client = "" if line.is_keys else scene_commands.parse(line.line).client
         in_scene = self._scene.for_run(self._decisions).client_names
@@ -67,7 +68,8 @@ class StoryboardWriter:
     def add_part(self, part: ActionPart) -> None:
         """End a part whose lines have all been added."""
         kept = self.storyboard.for_run(self._decisions)
-        first, last = len(kept.decisions) + 1, len(self._decisions)
+        first = len(kept.decisions) + 1
+        last = len(self._decisions)
         in_scene = self._scene.for_run(self._decisions).captions
         if not part.caption:
             captions = [caption for caption in in_scene if caption.first >= first]
@@ -97,8 +99,8 @@ def assign_final_storyboards(storyboards: Sequence[Storyboard]) -> list[Storyboa
     The captions then also appear when the lecturer presses the lecture's keys manually.
     """
     extended = list(storyboards)
-    for at in reversed(range(len(extended) - 1)):
-        decisions = storyboards[at].decisions
-        if storyboards[at + 1].decisions[: len(decisions)] == decisions:
-            extended[at] = extended[at + 1]
+    for index in reversed(range(len(extended) - 1)):
+        decisions = storyboards[index].decisions
+        if storyboards[index + 1].decisions[: len(decisions)] == decisions:
+            extended[index] = extended[index + 1]
     return extended
