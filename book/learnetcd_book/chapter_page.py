@@ -44,17 +44,19 @@ from learnetcd_lessons.terminal.output import Output, outputs
 
 def chapter_page(chapter: Chapter) -> str:
     """The whole page."""
-    cells_ = [part_cell(chapter, part) for part in chapter.body()]
+    page_cells = [part_cell(chapter, part) for part in chapter.body()]
     if chapter.appendix_text():
-        cells_.append(notebook.markdown_cell(v2_appendix.link()))
+        page_cells.append(notebook.markdown_cell(v2_appendix.link()))
     if next_chapter := chapter.next_chapter:
-        cells_.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
-    return notebook.serialize_notebook(cells_)
+        page_cells.append(notebook.next_chapter_cell(next_chapter, f"{next_chapter.slug}.ipynb"))
+    return notebook.serialize_notebook(page_cells)
 
 
 def appendix_page() -> str:
     """The page of the appendix on the v2 API."""
-    return notebook.serialize_notebook(part_cell(*each) for each in v2_appendix.parts())
+    return notebook.serialize_notebook(
+        part_cell(chapter, part) for chapter, part in v2_appendix.parts()
+    )
 
 
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
@@ -86,15 +88,10 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.FormPart(name):
             return configurations.examples_table(name)
         case lesson.Source(symbol):
-            exercise, listing = chapter.exercise_solved_by(symbol), source_block(symbol)
-            if run := listing_runs.run_element(chapter, symbol):
-                listing += f"\n\n{raw_html(run)}"
-            if exercise is None:
-                return listing
-            advice = f"Solve exercise {chapter.label_of(exercise)} first."
-            return spoiler(f"The reference implementation. {advice}", listing)
+            return _listing_block(chapter, symbol)
         case lesson.ScenePart(name, in_strip=True):
-            figure, claim = cells.picture_of_scene(chapter, part), chapter.scene(name).claim
+            figure = cells.picture_of_scene(chapter, part)
+            claim = chapter.scene(name).claim
             picture = figure_block(figure, claim, open_scene_command(chapter, name))
             return f"{picture}\n\n{raw_html(frames.stage_element(name, has_poster=True))}"
         case lesson.ScenePart(name):
@@ -110,6 +107,18 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return spoiler(worked.warning(chapter, name), worked.markdown(chapter, name))
         case lesson.ExercisePart(name):
             return exercise_block(chapter, chapter.exercise(name))
+
+
+def _listing_block(chapter: Chapter, symbol: str) -> str:
+    """Return a listing and a run of its code, folded if the code solves an exercise."""
+    listing = source_block(symbol)
+    if run := listing_runs.run_element(chapter, symbol):
+        listing += f"\n\n{raw_html(run)}"
+    exercise = chapter.exercise_solved_by(symbol)
+    if exercise is None:
+        return listing
+    advice = f"Solve exercise {chapter.label_of(exercise)} first."
+    return spoiler(f"The reference implementation. {advice}", listing)
 
 
 def spoiler(summary: str, markdown: str) -> str:
@@ -175,10 +184,10 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
 
 def answer_html(text: str, feedback: str, run: str = "", *, is_right: bool) -> str:
     """Return one answer of a quiz. Its color appears when it is opened."""
-    look = "right" if is_right else "wrong"
+    css_class = "right" if is_right else "wrong"
     summary = f"<summary>{inline_html(text)}</summary>"
     explanation = inline_html(feedback).replace("\n", "<br>")
-    return f'<details class="{look}">{summary}<p>{explanation}</p>{run}</details>'
+    return f'<details class="{css_class}">{summary}<p>{explanation}</p>{run}</details>'
 
 
 def inline_html(text: str) -> str:
@@ -219,8 +228,10 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
         case Predict():
             return predictions_block(id_, exercise)
         case MakeIt() | BreakIt():
-            look = 'class="frames work"' if exercise.optional else 'class="frames work stage" open'
-            return f'<details {look} data-tries="{id_}">{summary}</details>'
+            attributes = 'class="frames work"'
+            if not exercise.optional:
+                attributes = 'class="frames work stage" open'
+            return f'<details {attributes} data-tries="{id_}">{summary}</details>'
         case OwnMember(run_simulation=None):
             return ""  # it needs real processes
         case Extension() | LabStage():

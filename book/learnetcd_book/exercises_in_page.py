@@ -1,8 +1,8 @@
 """Exercises in a web page, using a learner's folder that is stored in the browser.
 
     {"exercise": "3.3"}                     the text of the learner's file
-    {"exercise": "3.3", "text": "..."}      keep it, and judge it
-    {"exercise": "3.3", "draft": "...", "base": "..."}    keep it; `base` is what the page last saw
+    {"exercise": "3.3", "text": "..."}      save it, and grade it
+    {"exercise": "3.3", "draft": "...", "base": "..."}    save it; `base` is what the page last saw
     {"exercise": "3.1", "question": 2, "letter": "B"}    an answer for a sheet of questions
     {"exercise": "3.3", "wants": "hint"}    or "check", or "reset": restore the initial file
     {"raft": "open"}                        a chapter's editor (`grading/edited_raft.py`)
@@ -66,10 +66,9 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             chapter, exercise = exercise_by_id(id_)
             return {"said": progress().next_hint(id_, chapter.hints(exercise))}
         case {"exercise": str(id_), "wants": "reset"}:
-            copy = reset(id_)
-            message = (
-                f"Your version is kept as {copy.name}, which an export includes." if copy else ""
-            )
+            message = ""
+            if copy := reset(id_):
+                message = f"Your version is kept as {copy.name}, which an export includes."
             return {"text": exercise_text(id_), "said": message}
         case {"exercise": str(id_)}:
             return {"text": exercise_text(id_), "done": progress().for_exercise(id_).done}
@@ -135,12 +134,15 @@ def save(path: Path, text: str) -> None:
     """Replace the editable text of a file."""
     contents = read_text(path, "answer")
     heading = contents.removesuffix(folder.strip_task_comment(contents))
-    folder.write(path, f"{heading}\n{text}" if heading else text)
+    if heading:
+        text = f"{heading}\n{text}"
+    folder.write(path, text)
 
 
 def save_draft(id_: str, text: str, base: str) -> dict[str, object]:
     """Save an editor's text. If another tab has changed the file since `base`, keep that too."""
-    path, message = folder.path_of(LESSONS_FOLDER, id_), ""
+    path = folder.path_of(LESSONS_FOLDER, id_)
+    message = ""
     if not path.is_file():
         folder.write(path, text)
     elif editable_text(path) not in (base, text) and not folder.is_untouched(LESSONS_FOLDER, id_):
@@ -162,14 +164,15 @@ def grade_and_record(id_: str) -> dict[str, object]:
     """Grade the learner's file, and record the result."""
     verdict = grade(LESSONS_FOLDER, id_)
     progress().record(id_, verdict)
-    exercise, path = exercise_or_none(id_), folder.path_of(LESSONS_FOLDER, id_)
+    exercise = exercise_or_none(id_)
+    path = folder.path_of(LESSONS_FOLDER, id_)
     if isinstance(exercise, Code) and path.is_file():
         with suppress(UserError):  # the result already says that the file is unreadable
             verdict = with_editor_lines(verdict, path, editable_text(path))
     reply = {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
-    if isinstance(exercise, Code) and (
-        run := failing_run(exercise, ensure_exercise_file(id_), verdict)
-    ):
+    if not isinstance(exercise, Code):
+        return reply
+    if run := failing_run(exercise, ensure_exercise_file(id_), verdict):
         message = verdict.sentence.partition("\nWatch it:")[0]
         link = f"{run.share_code()}@{run.view().step}"
         return reply | {"said": message, "run": link, "contrast": verdict.contrast}
@@ -215,11 +218,12 @@ def import_folder(encoded_zip: str) -> str:
                 files.extractall(name)
         except (zipfile.BadZipFile, zlib.error, binascii.Error, RuntimeError) as error:
             raise UserError(f"This is not a zip file that can be read: {error}.") from None
-        found = [*Path(name).rglob(folder.PROGRESS_FILE)]
-        if len(found) != 1:
-            raise UserError(f"Expected one lessons folder in the file, but found {len(found)}.")
-        written, copies = folder_merge.merge(found[0].parent, progress())
+        roots = [path.parent for path in Path(name).rglob(folder.PROGRESS_FILE)]
+        if len(roots) != 1:
+            raise UserError(f"Expected one lessons folder in the file, but found {len(roots)}.")
+        written, copies = folder_merge.merge(roots[0], progress())
     report = f"Imported {count(written, 'file')}."
-    if names := ", ".join(str(copy.relative_to(LESSONS_FOLDER)) for copy in copies):
+    if copies:
+        names = ", ".join(str(copy.relative_to(LESSONS_FOLDER)) for copy in copies)
         report += f" The versions from this browser are kept, and an export includes them: {names}."
     return report

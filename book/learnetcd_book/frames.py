@@ -93,11 +93,13 @@ def record_run(session: Session, fallback_message: str) -> dict[str, object]:
 def record_stage(stage: Stage, fallback_message: str, texts: PaneTexts) -> dict[str, object]:
     """Record the stage, but only the first frame of Inspect: on the site, Python takes over."""
     session = stage.session.full()
-    view, first = session.view(), capture_frame(BrowserBridge(session), texts)
+    view = session.view()
+    first = capture_frame(BrowserBridge(session), texts)
+    # Python finds the title and the captions of a library scene by its name.
+    scene_title = view.scene if view.scene in scene_names() else stage.view().title
     return {
         "code": session.share_code(),
-        # Python finds the title and the captions of a library scene by its name.
-        "title": view.scene if view.scene in scene_names() else stage.view().title,
+        "title": scene_title,
         "stage": build_switchable_script(stage, MAX_STOPS, view.step, view.length),
         "storyboard": storyboard_to_json(session),
         "panes": [
@@ -118,22 +120,30 @@ def record_stage(stage: Stage, fallback_message: str, texts: PaneTexts) -> dict[
 
 def estimate_frame_count(session: Session, action: str) -> int:
     """Return an upper bound on a walk's frames, capped at `MAX_STOPS` + 1."""
-    beginning, count = session.view().step, 1
-    if (at_most := session.view().length - beginning + 1) <= MAX_STOPS:
-        return at_most  # each stop advances the run by at least one step
-    while count <= MAX_STOPS and (view := session.view()).step < view.length:
+    beginning = session.view().step
+    at_most = session.view().length - beginning + 1  # each stop advances by at least one step
+    if at_most <= MAX_STOPS:
+        return at_most
+    count = 1
+    while count <= MAX_STOPS and _has_steps_ahead(session):
         session.forward(STEP_ACTIONS[action])
         count += 1
     session.seek(beginning)
     return count
 
 
+def _has_steps_ahead(session: Session) -> bool:
+    view = session.view()
+    return view.step < view.length
+
+
 def record_walk(session: Session, action: str, texts: PaneTexts) -> list[Frame]:
     """Record up to `MAX_STOPS` frames, one per stop, and then rewind the session."""
-    beginning, label = session.view().step, next(key.label for key in KEYS if key.action == action)
+    beginning = session.view().step
+    label = next(key.label for key in KEYS if key.action == action)
     bridge = BrowserBridge(session)
     frames = [capture_frame(bridge, texts)]
-    while (view := session.view()).step < view.length and len(frames) < MAX_STOPS:
+    while _has_steps_ahead(session) and len(frames) < MAX_STOPS:
         bridge.press(label)
         frames.append(capture_frame(bridge, texts))
     session.seek(beginning)
@@ -161,7 +171,7 @@ def capture_frame(bridge: BrowserBridge, texts: PaneTexts) -> Frame:
 def pack_run(run: object) -> str:
     """Compress a run and encode it in base64."""
     plain = json.dumps(run, ensure_ascii=False)
-    return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
+    return base64.b64encode(zlib.compress(plain.encode(), zlib.Z_BEST_COMPRESSION)).decode()
 
 
 def collapsible_stepper(name: str) -> str:
@@ -174,13 +184,19 @@ def stage_element(name: str, *, following: str = "", has_poster: bool = False) -
     """The open stage of a run.
 
     `following` is the address of the page that it offers at the end. With `has_poster`, it shows
-    the scene's point until the reader starts it.
+    the scene's key moment until the reader starts it.
     """
     summary = element("summary", f"The run {name}")
+    at_start = None if has_poster else ""  # None omits the attribute
     return element(
-        "details", summary, class_="frames stage", open="", data_run=name,
-        data_following=following or None, data_at_start=None if has_poster else "",
-    )  # fmt: skip
+        "details",
+        summary,
+        class_="frames stage",
+        open="",
+        data_run=name,
+        data_following=following or None,
+        data_at_start=at_start,
+    )
 
 
 def run_path(name: str) -> str:
@@ -195,16 +211,17 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
     )
     session = stage.session.full()
     if session.history.is_incident:
-        return incident_script(name, session, "" if has_python else f"To repair it, run {command}")
-    run: dict[str, Any] = (
-        record_stage(stage, fallback_message, PaneTexts())
-        if has_python
-        else record_run(session, fallback_message)
-    )
-    run["stage"]["poster"] = build_poster(stage, len(run["stage"]["stops"]) - 1)
+        notice = "" if has_python else f"To repair it, run {command}"
+        return incident_script(name, session, notice)
+    if has_python:
+        run = record_stage(stage, fallback_message, PaneTexts())
+    else:
+        run = record_run(session, fallback_message)
+    script: Any = run["stage"]
+    script["poster"] = build_poster(stage, len(script["stops"]) - 1)
     if has_python:  # the goals are listed while Python starts
-        run["stage"]["goals"] = [asdict(goal) for goal in stage.goals()]
-    return f'learnetcdRun("{name}", "{pack_run(run)}");\n'
+        script["goals"] = [asdict(goal) for goal in stage.goals()]
+    return _as_script(name, run)
 
 
 def incident_script(name: str, session: Session, notice: str) -> str:
@@ -219,7 +236,7 @@ def incident_script(name: str, session: Session, notice: str) -> str:
         "panes": [],
         "marks": [],
     }
-    return f'learnetcdRun("{name}", "{pack_run(run)}");\n'
+    return _as_script(name, run)
 
 
 def transcript_script(name: str, transcript: Transcript) -> str:
@@ -227,5 +244,8 @@ def transcript_script(name: str, transcript: Transcript) -> str:
     bridge = BrowserBridge.for_transcript(transcript).stage
     script = bridge.script() | {"interactive": False}
     run = record_stage(bridge.stage, "Python is not running.", PaneTexts())
-    packed = pack_run(run | {"stage": script, "transcript": asdict(transcript)})
-    return f'learnetcdRun("{name}", "{packed}");\n'
+    return _as_script(name, run | {"stage": script, "transcript": asdict(transcript)})
+
+
+def _as_script(name: str, run: object) -> str:
+    return f'learnetcdRun("{name}", "{pack_run(run)}");\n'

@@ -47,35 +47,20 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
     """The reply to one request."""
     match request:
         case {"cluster": int(number), "tries": str(id_), "code": str(code), "step": int(step)}:
-            from learnetcd_book import exercises_in_page  # lazy import: most pages have no exercise
-
-            session = exercises_in_page.open_exercise(id_, code)
-            if isinstance(heading := request.get("heading"), str):  # a level of the playground
-                session.history.origin = replace(session.history.origin, heading=heading)
-            clusters[number] = bridge_at_step(step, session)
-            clusters[number].stage.prompt.is_open = True  # for the commands that its task lists
+            clusters[number] = _open_exercise(id_, code, step, request)
         case {"cluster": int(number), "logs": str(text), "code": str(code), "step": int(step)}:
             session = Session.of(read_code(code)) if code else Session(from_logs(text))
             session.history.origin = replace(session.history.origin, heading=table_runs.HEADING)
             clusters[number] = bridge_at_step(step, session)
             table = table_runs.table_of(session.history.timeline)
-            return state_of(clusters[number]) | {"table": table.text() if table else ""}
+            table_text = table.text() if table else ""
+            return state_of(clusters[number]) | {"table": table_text}
         case {"cluster": int(number), "transcript": dict(fields)}:
             clusters[number] = BrowserBridge.for_transcript(Transcript(**fields))
-            if isinstance(picture := request.get("picture"), str):
-                clusters[number].controller.stage.show(picture)
+            _show_requested_picture(clusters[number], request)
         case {"cluster": int(number), "code": str(code), "step": int(step), "title": str(title)}:
-            session = Session.of(replace(read_code(code), title=title))
-            if request.get("disks"):  # a share code does not say that each fsync is a beat
-                history = session.history
-                history.origin = replace(history.origin, step_size=StepSize.EFFECT)
-            if isinstance(storyboard := request.get("storyboard"), dict):
-                session.history.storyboard = storyboard_from_json(storyboard)
-            opening = request.get("opening")
-            first_step = opening if isinstance(opening, int) else 0
-            clusters[number] = bridge_at_step(step, session, first_step)
-            if isinstance(picture := request.get("picture"), str):
-                clusters[number].controller.stage.show(picture)
+            clusters[number] = _open_run(code, title, step, request)
+            _show_requested_picture(clusters[number], request)
         case {"cluster": int(number), "playground": True, "code": str(code), "step": int(step)}:
             sandboxes[number] = PlaygroundBridge(Sandbox.open(code, step), code)
             return sandboxes[number].state()
@@ -89,6 +74,37 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
 
             return exercises_in_page.handle_request(request)
     return state_of(clusters[number])
+
+
+def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -> BrowserBridge:
+    from learnetcd_book import exercises_in_page  # lazy import: most pages have no exercise
+
+    session = exercises_in_page.open_exercise(id_, code)
+    heading = request.get("heading")
+    if isinstance(heading, str):  # a level of the playground
+        session.history.origin = replace(session.history.origin, heading=heading)
+    bridge = bridge_at_step(step, session)
+    bridge.stage.prompt.is_open = True  # for the commands that its task lists
+    return bridge
+
+
+def _open_run(code: str, title: str, step: int, request: dict[str, object]) -> BrowserBridge:
+    session = Session.of(replace(read_code(code), title=title))
+    history = session.history
+    if request.get("disks"):  # a share code does not say that each fsync is a beat
+        history.origin = replace(history.origin, step_size=StepSize.EFFECT)
+    storyboard = request.get("storyboard")
+    if isinstance(storyboard, dict):
+        history.storyboard = storyboard_from_json(storyboard)
+    opening = request.get("opening")
+    first_step = opening if isinstance(opening, int) else 0
+    return bridge_at_step(step, session, first_step)
+
+
+def _show_requested_picture(bridge: BrowserBridge, request: dict[str, object]) -> None:
+    picture = request.get("picture")
+    if isinstance(picture, str):
+        bridge.controller.stage.show(picture)
 
 
 def state_of(bridge: BrowserBridge) -> dict[str, object]:

@@ -85,9 +85,10 @@ def rule_list() -> str:
     for field, rule in rules():
         lines += [f"## To {rule.name}", "", f"{rule.citation}. Checked in `{rule.source}`.", ""]
         for clause in rule.clauses:
-            off = broken.get((field, clause.name))
-            without = f" Without it (`rule {off.name} off`): {off.sentence}" if off else ""
-            lines.append(f"- **{clause.name}.**{without}")
+            item = f"- **{clause.name}.**"
+            if broken_rule := broken.get((field, clause.name)):
+                item += f" Without it (`rule {broken_rule.name} off`): {broken_rule.sentence}"
+            lines.append(item)
         citing_chapters = [
             chapter for chapter in chapters() if rule.source in chapter.text("lesson.md")
         ]
@@ -129,13 +130,14 @@ def claim_list() -> str:
     from learnetcd_book.chapter_page import part_text, raw_html
 
     v2_link = f"[the appendix on the v2 API]({v2_appendix.SLUG}.ipynb)"
-    texts = [
-        raw_html(frames.collapsible_stepper(part.scene))
-        if isinstance(part, lesson.ScenePart)
-        else part_text(chapters()[0], part)
-        for part in claims.parts("[chapter {chapter.number}]({chapter.slug}.ipynb)", v2_link)
-    ]
-    return "\n\n".join(texts).partition("\n\n")[2] + "\n"
+    texts = []
+    for part in claims.parts("[chapter {chapter.number}]({chapter.slug}.ipynb)", v2_link):
+        if isinstance(part, lesson.ScenePart):
+            texts.append(raw_html(frames.collapsible_stepper(part.scene)))
+        else:
+            texts.append(part_text(chapters()[0], part))
+    _, _, without_title = "\n\n".join(texts).partition("\n\n")
+    return without_title + "\n"
 
 
 def misconception_list() -> str:

@@ -6,10 +6,12 @@ They are found by replaying the chapter's scenes under the tracer, so they canno
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache
 from importlib import import_module
 from itertools import islice
+from typing import NamedTuple
 
 from learnetcd.code_view import CodeView, record, view_of
 from learnetcd.core.tracing import Rule, member_name
@@ -27,23 +29,35 @@ MAX_SCENES = 2
 """Of the first scenes that run the code, the one that takes the most paths is shown."""
 MAX_BEATS = 3
 MAX_SEARCHED_STEPS = 40
-"""In each beat. A longer one is mostly heartbeats."""
+"""How many steps of each beat are searched. A longer beat is mostly heartbeats."""
+
+
+class _Run(NamedTuple):
+    stage: Stage
+    beats: list[Beat]
 
 
 def run_element(chapter: Chapter, symbol: str) -> str:
     """A folded stage (`theme/book.js`), or "" if no scene of the chapter runs this code."""
     if not symbol.startswith(PACKAGES):
         return ""
-    names = dict.fromkeys([*chapter.referenced_scenes(), *chapter.scene_names()])
-    ordered = sorted(names, key=lambda name: bool(RULE_IS_OFF.search(chapter.scene_text(name))))
-    stages = (stage_of(chapter.number, name) for name in ordered)
-    runs = ((stage, beats) for stage in stages if (beats := beats_that_run(stage, symbol)))
-    if not (best := max(islice(runs, MAX_SCENES), key=lambda run: len(run[1]), default=None)):
+    runs = list(islice(_runs_of(chapter, symbol), MAX_SCENES))
+    if not runs:
         return ""
-    view, beats = best[0].view(), best[1]
+    stage, beats = max(runs, key=lambda run: len(run.beats))
+    view = stage.view()
     film = build_film_script(heading(view.title), beats) | {"layers": view.layers, "counts_from": 1}
     summary = element("summary", "Watch it run")
     return element("details", summary, class_="listing-run", data_script=frames.pack_run(film))
+
+
+def _runs_of(chapter: Chapter, symbol: str) -> Iterator[_Run]:
+    """Yield the scenes that run this code. Those that disable a rule come last."""
+    names = dict.fromkeys([*chapter.referenced_scenes(), *chapter.scene_names()])
+    for name in sorted(names, key=lambda name: bool(RULE_IS_OFF.search(chapter.scene_text(name)))):
+        stage = stage_of(chapter.number, name)
+        if beats := beats_that_run(stage, symbol):
+            yield _Run(stage, beats)
 
 
 @lru_cache(maxsize=8)
@@ -55,21 +69,37 @@ def stage_of(chapter: int, scene: str) -> Stage:
 def beats_that_run(stage: Stage, symbol: str) -> list[Beat]:
     """For each path through a function or a rule, a beat that takes it, with the code."""
     module, _, name = symbol.partition(":")
-    if isinstance(rule := getattr(import_module(module), name, None), Rule):
-        module, _, name = rule.source.partition(":")
-    timeline, file = stage.session.full().history.timeline, find_module_file(module)
+    definition = getattr(import_module(module), name, None)
+    if isinstance(definition, Rule):
+        module, _, name = definition.source.partition(":")
+    _, _, function = name.rpartition(".")
     by_path: dict[object, Beat] = {}
     for beat in stage.beats(1):
-        world, named = timeline.world_at(beat.first - 1), {*re.findall(r"S\d", beat.caption)}
-        for step in range(beat.first, min(beat.last, beat.first + MAX_SEARCHED_STEPS) + 1):
-            with record([file], only=name.rpartition(".")[2]) as calls:
-                world.decide(timeline.decision(step))
-            calls = [call for call in calls if call.verdicts or not isinstance(rule, Rule)]
-            members = {member_name(id_) for id_, _ in timeline.events(step)} if calls else set()
-            if len(members) == 1 and (not named or members <= named):
-                for code in (view_of(call, *members) for call in calls):
-                    by_path.setdefault(path_through(code), replace(beat, code=code))
-    return [*by_path.values()][:MAX_BEATS]
+        for code in _trace_beat(stage, beat, module, function, isinstance(definition, Rule)):
+            by_path.setdefault(path_through(code), replace(beat, code=code))
+    return list(by_path.values())[:MAX_BEATS]
+
+
+def _trace_beat(
+    stage: Stage, beat: Beat, module: str, function: str, needs_verdict: bool
+) -> Iterator[CodeView]:
+    """Replay a beat, and yield the calls of a function by the members that its caption names."""
+    timeline = stage.session.full().history.timeline
+    world = timeline.world_at(beat.first - 1)
+    file = find_module_file(module)
+    named = set(re.findall(r"S\d", beat.caption))
+    last = min(beat.last, beat.first + MAX_SEARCHED_STEPS)
+    for step in range(beat.first, last + 1):
+        with record([file], only=function) as calls:
+            world.decide(timeline.decision(step))
+        if needs_verdict:
+            calls = [call for call in calls if call.verdicts]
+        if not calls:
+            continue
+        members = {member_name(member) for member, _ in timeline.events(step)}
+        if len(members) == 1 and (not named or members <= named):
+            for call in calls:
+                yield view_of(call, *members)
 
 
 def path_through(code: CodeView) -> tuple[object, ...]:

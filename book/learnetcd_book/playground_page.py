@@ -44,26 +44,28 @@ def levels() -> Iterator[dict[str, str]]:
     for chapter in chapters():
         exercises = {exercise.name: exercise for exercise in chapter.exercises}
         for name in exercise_names_in_text(chapter.package):
-            if isinstance(exercise := exercises.get(name), BreakIt):
-                is_moved = lesson.ExercisePart(name) in chapter.appendix()
+            exercise = exercises.get(name)
+            if isinstance(exercise, BreakIt):
+                is_in_appendix = lesson.ExercisePart(name) in chapter.appendix()
+                slug = v2_appendix.SLUG if is_in_appendix else chapter.slug
                 yield {
                     "id": chapter.id_of(exercise),
                     "title": exercise.title,
                     "task": task_html(exercise.task),
                     "hints": hints_block(chapter, exercise),
                     "chapter": f"Chapter {chapter.number}: {chapter.title}",
-                    "address": f"{v2_appendix.SLUG if is_moved else chapter.slug}.html",
+                    "address": f"{slug}.html",
                 }
 
 
 def task_html(task: str) -> str:
     """Convert a task's paragraphs. An indented one lists commands, each with its meaning."""
-    markup = "".join(
-        commands_html(dedent(paragraph))
-        if paragraph.startswith("    ")
-        else f"<p>{inline_html(paragraph)}</p>"
-        for paragraph in task.strip().split("\n\n")
-    )
+    markup = ""
+    for paragraph in task.strip().split("\n\n"):
+        if paragraph.startswith("    "):
+            markup += commands_html(dedent(paragraph))
+        else:
+            markup += f"<p>{inline_html(paragraph)}</p>"
     linked = re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
     usage = '<p class="usage">Click a command, edit it if you need to, and press Enter.</p>'
     return linked if linked == markup else linked + usage
@@ -71,19 +73,26 @@ def task_html(task: str) -> str:
 
 def as_button_if_command(code: re.Match[str]) -> str:
     """Make a command a button, which copies it to the prompt."""
-    try:
-        if not re.match(r"etcdctl \S+ |sleep \d", line := html.unescape(code[1])):
-            scene_commands.parse(line)
-    except UserError:
+    if not _is_command(html.unescape(code[1])):
         return code[0]
     return f'<button type="button" class="command" title="Copy to the prompt">{code[1]}</button>'
 
 
+def _is_command(line: str) -> bool:
+    if re.match(r"etcdctl \S+ |sleep \d", line):
+        return True
+    try:
+        scene_commands.parse(line)
+    except UserError:
+        return False
+    return True
+
+
 def commands_html(lines: str) -> str:
     """Convert two aligned columns to a list, which can wrap in a narrow panel."""
-    rows = (html.escape(line).partition("  ") for line in lines.splitlines())
-    items = (
-        f"<dt><code>{commands.replace(', ', '</code> <code>')}</code></dt><dd>{text.strip()}</dd>"
-        for commands, _, text in rows
-    )
+    items = []
+    for line in lines.splitlines():
+        commands, _, meaning = html.escape(line).partition("  ")
+        terms = " ".join(f"<code>{command}</code>" for command in commands.split(", "))
+        items.append(f"<dt>{terms}</dt><dd>{meaning.strip()}</dd>")
     return f"<dl>{''.join(items)}</dl>"

@@ -15,8 +15,9 @@ from importlib import import_module
 from importlib.util import MAGIC_NUMBER, cache_from_source, source_hash
 from zipfile import ZIP_DEFLATED, ZipFile
 
-UNCHECKED_HASH, CHECKED_HASH = 0b01, 0b11
-"""The flags of a file of bytecode that say whether Python compares it with its source (PEP 552)."""
+# The flags of a `.pyc` file that say whether Python compares it with its source (PEP 552).
+UNCHECKED_HASH = 0b01
+CHECKED_HASH = 0b11
 
 COMMON_REQUESTS: tuple[dict[str, object], ...] = (
     {"playground": True, "code": "", "step": 0},
@@ -31,7 +32,7 @@ COMMON_REQUESTS: tuple[dict[str, object], ...] = (
 def add_bytecode(standard_library: str, source: str) -> None:
     """Extend these two archives."""
     rehearse_visit()
-    # The standard library never changes, and is imported without unpacking it, by other rules.
+    # The standard library never changes. It stays zipped, so its bytecode goes next to the source.
     with ZipFile(standard_library, "a", ZIP_DEFLATED) as archive:
         for name in list(imported_files(archive)):
             archive.writestr(f"{name}c", compile_to_pyc(archive.read(name), name, UNCHECKED_HASH))

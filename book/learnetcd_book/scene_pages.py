@@ -6,7 +6,7 @@
     run.md                      opens the run in a link: run.html#LE1-...
     lists/files.md              for the course's overview: the reader's answers as a file
 
-A scene with captions rests on the beat that shows its claim. Any other rests on its opening, which
+A scene with captions opens at the beat that shows its claim. Any other opens at its start, which
 its first note describes.
 """
 
@@ -85,14 +85,18 @@ def pages() -> dict[str, str]:
 
 def scene_page(scene: Scene) -> str:
     """Return a scene's page. The introductory scenes link to one another."""
-    next_page = f"{name}.html" if (name := next_scene(scene.name)) else ""
+    following = next_scene(scene.name)
+    next_page = f"{following}.html" if following else ""
     has_poster = any(line.symbol == CAPTION for line in scene.body)
     stage = frames.stage_element(scene.name, following=next_page, has_poster=has_poster)
     note = next(line.text for line in scene.body if line.symbol == "#")
+    introduction = scene.claim
+    if not has_poster:
+        introduction += f"\n**What to watch for:** {note}"
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
-            scene.claim if has_poster else f"{scene.claim}\n**What to watch for:** {note}",
+            introduction,
             raw_html(element("div", stage, class_="scene-page")),
             next_link(scene.name),
             "",
@@ -102,15 +106,15 @@ def scene_page(scene: Scene) -> str:
 
 def next_link(name: str) -> str:
     """Return the link to what a reader should open after a scene."""
-    first = list(START_HERE)
+    introductory = list(START_HERE)
     if other := WITHOUT_THE_RULE.get(name):
         return f"Without this rule: [{title(other)}]({other}.md)"
-    if name not in first:
+    if name not in introductory:
         return "[All scenes](index.md)"
-    if name == first[-1]:
+    if name == introductory[-1]:
         chapter_link = indexes.link(chapters()[0]).replace("](", "](../")
         return f"That was the last of the five. Continue with chapter {chapter_link}."
-    following = first[first.index(name) + 1]
+    following = introductory[introductory.index(name) + 1]
     return f"Next: [{title(following)}]({following}.md) {START_HERE[following]}"
 
 
@@ -136,12 +140,15 @@ def cards(subtitles: Mapping[str, str], root: str) -> str:
         )
         for name, subtitle in subtitles.items()
     ]
-    return f"```{{raw}} html\n{element('div', *links, class_='scene-cards')}\n```"
+    return raw_html(element("div", *links, class_="scene-cards"))
 
 
 def incident_pages() -> dict[str, str]:
     """Return the list of the incidents, and a page for each. None of them names a cause."""
-    incidents = {name: found for name in INCIDENTS if (found := load_scene(name).incident)}
+    incidents = {}
+    for name in INCIDENTS:
+        if incident := load_scene(name).incident:
+            incidents[name] = incident
     cards = (
         element(
             "a",
@@ -158,11 +165,11 @@ def incident_pages() -> dict[str, str]:
         class_="next-step",
         data_continue="incidents",
     )
-    listed = element("p", start) + element("div", *cards, class_="scene-cards alerts")
-    return {
-        "on-call.md": f"{ON_CALL}\n{raw_html(listed)}\n\n{AFTER_ON_CALL}\n",
-        **{f"scenes/{name}.md": incident_page(name, one) for name, one in incidents.items()},
-    }
+    body = element("p", start) + element("div", *cards, class_="scene-cards alerts")
+    texts = {"on-call.md": f"{ON_CALL}\n{raw_html(body)}\n\n{AFTER_ON_CALL}\n"}
+    for name, incident in incidents.items():
+        texts[f"scenes/{name}.md"] = incident_page(name, incident)
+    return texts
 
 
 def first_sentence(text: str) -> Markup:

@@ -62,7 +62,8 @@ def course_link(entry: Entry, source: Path) -> dict[str, str]:
         return {"address": f"glossary.html#{anchor}", "label": "Glossary"}
     if entry.kind == "scene":
         has_page = (source / "scenes" / f"{entry.name}.md").is_file()
-        return {"address": f"scenes/{entry.name}.html" if has_page else "", "label": "Scene"}
+        address = f"scenes/{entry.name}.html" if has_page else ""
+        return {"address": address, "label": "Scene"}
     chapter = chapter_by_number(entry.chapter)
     if v2_appendix.has_heading(chapter, entry.name):
         return {"address": section_address(v2_appendix.SLUG, entry.title), "label": "Appendix"}
@@ -77,17 +78,22 @@ def manual_entries(source: Path) -> Iterator[Entry]:
     appendices = [source / f"{name}.md" for name in APPENDICES]
     for path in (*sorted(source.glob("manual/**/*.md")), *appendices):
         page = str(path.relative_to(source).with_suffix(""))
-        text = INCLUDE.sub(
-            lambda match: (source / match[1]).read_text("utf-8"), path.read_text("utf-8")
-        )
-        sections = [
-            (plain(name), plain(body)) for name, body in split_sections(DIRECTIVE.sub("", text))
-        ]
-        for number, (title, body) in enumerate(sections):
+        sections = split_sections(_visible_text(source, path))
+        page_title = ""
+        for number, (heading, body) in enumerate(sections):
+            title = plain(heading)
             if number == 0:
-                yield Entry("manual", f"{page}.html", title, body)
+                page_title = title
+                yield Entry("manual", f"{page}.html", title, plain(body))
             else:
-                yield Entry("manual", section_address(page, title), title, body, sections[0][0])
+                yield Entry("manual", section_address(page, title), title, plain(body), page_title)
+
+
+def _visible_text(source: Path, page: Path) -> str:
+    """Return a page with its includes expanded and its directives removed."""
+    text = page.read_text("utf-8")
+    text = INCLUDE.sub(lambda match: (source / match[1]).read_text("utf-8"), text)
+    return DIRECTIVE.sub("", text)
 
 
 def section_address(page: str, title: str) -> str:

@@ -36,7 +36,9 @@ def run(args: Namespace) -> int:
 
 def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
     """Add the Python runtime, the code editor and JupyterLite to the pages."""
-    python, origin = html / "_static" / "python", str(pyodide and pyodide.resolve())
+    python = html / "_static" / "python"
+    runtime_folder = pyodide.resolve() if pyodide else None
+    origin = str(runtime_folder)
     notebooks = {path.name: path.read_text("utf-8") for path in work.folder.glob("notebooks/*")}
     add_lab = partial(
         notebook_lab.install_jupyterlite, html / "lab", "../_static/python", notebooks

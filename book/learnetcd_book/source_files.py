@@ -5,6 +5,7 @@ Chapters and scenes take most of a build's time, so each of them is a job of its
 
 from __future__ import annotations
 
+import json
 import shutil
 from functools import partial
 from pathlib import Path
@@ -61,17 +62,7 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
     shutil.copy2(HERE / "conf.py", source)
     shutil.copytree(HERE / "theme", source / "_static", dirs_exist_ok=True)
 
-    chapter_jobs = [
-        Job(
-            chapter.slug,
-            digest_of(list_package_files(chapter.package)),
-            partial(build_chapter, chapter.number, has_python),
-        )
-        for chapter in chapters()
-    ]
-    owners = [path for each in v2_appendix.owners() for path in list_package_files(each.package)]
-    chapter_jobs.append(Job(v2_appendix.SLUG, digest_of(owners), partial(build_v2, has_python)))
-    chapter_jobs.append(Job("evening", "", partial(evening_pages.files, has_python)))
+    chapter_jobs = _chapter_jobs(has_python)
     write_manual(work, source_url)
     work.run("Running the chapters", [*chapter_jobs, Job("reference", "", build_reference)])
     names = LIBRARY if has_python else library_scenes_in_book()
@@ -79,18 +70,37 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
         Job(f"scene {name}", "", partial(build_scene, name, has_python)) for name in names
     ]
     work.run("Recording the scenes", [Job("start page", "", start_page.files), *scene_jobs])
+    work.write({f"source/{name}": text for name, text in _uncached_files(has_python).items()})
 
-    texts = {
-        **indexes.lists(),
-        "lists/walk.md": walk_block(),
-        **({"playground.md": playground_page.page()} if has_python else {}),
-        **(scene_pages.pages() if has_python else {"lists/files.md": "", "lists/explore.md": ""}),
+
+def _chapter_jobs(has_python: bool) -> list[Job]:
+    jobs = []
+    for chapter in chapters():
+        inputs = digest_of(list_package_files(chapter.package))
+        jobs.append(Job(chapter.slug, inputs, partial(build_chapter, chapter.number, has_python)))
+    v2_files = []
+    for chapter in v2_appendix.owners():
+        v2_files += list_package_files(chapter.package)
+    jobs.append(Job(v2_appendix.SLUG, digest_of(v2_files), partial(build_v2, has_python)))
+    jobs.append(Job("evening", "", partial(evening_pages.files, has_python)))
+    return jobs
+
+
+def _uncached_files(has_python: bool) -> Texts:
+    """Make the files that every build generates again, by their paths in Sphinx's source."""
+    texts = indexes.lists()
+    texts["lists/walk.md"] = walk_block()
+    if has_python:
+        texts["playground.md"] = playground_page.page()
+        texts |= scene_pages.pages()
+    else:
+        texts |= {"lists/files.md": "", "lists/explore.md": ""}
+    return texts | {
         "_static/widget.css": styles.page_style_sheet(),
         "_static/book.js": bundle_script(has_python=has_python),
         "_static/progress.js": progress.script(has_python=has_python),
         "_static/version.txt": build_version(),
     }
-    work.write({f"source/{name}": text for name, text in texts.items()})
 
 
 def write_manual(work: Workspace, source_url: str) -> None:
@@ -105,8 +115,9 @@ def write_manual(work: Workspace, source_url: str) -> None:
 
 def library_scenes_in_book() -> list[str]:
     """Return the names of the library's scenes that a chapter or the appendix shows."""
-    names = {name for chapter in chapters() for name in chapter.referenced_scenes()}
-    names |= {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
+    names = {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
+    for chapter in chapters():
+        names.update(chapter.referenced_scenes())
     return [name for name in LIBRARY if name in names]
 
 
@@ -114,7 +125,7 @@ def build_chapter(number: int, has_python: bool) -> Texts:
     """Make a chapter's page, the runs of its own scenes, and its notebook for the site."""
     chapter = chapter_by_number(number)
     texts = {f"source/{chapter.slug}.ipynb": chapter_page(chapter)}
-    for name in {*chapter.referenced_scenes()} - {*LIBRARY}:
+    for name in set(chapter.referenced_scenes()) - set(LIBRARY):
         stage = Stage(played(chapter.scene(name)))
         texts[frames.run_path(name)] = frames.run_script(
             name, stage, open_scene_command(chapter, name), has_python
@@ -129,15 +140,18 @@ def build_chapter(number: int, has_python: bool) -> Texts:
 
 def build_v2(has_python: bool) -> Texts:
     """Make the page and the notebook of the appendix on the v2 API. The chapters make its runs."""
-    texts = {f"notebooks/{notebook.APPENDIX_FILE}": notebook.appendix_text()} if has_python else {}
+    texts = {}
+    if has_python:
+        texts[f"notebooks/{notebook.APPENDIX_FILE}"] = notebook.appendix_text()
     return texts | {f"source/{v2_appendix.SLUG}.ipynb": appendix_page()}
 
 
 def build_scene(name: str, has_python: bool) -> Texts:
     """Make the run of a library scene, and its thumbnail if a page shows it."""
     stage = Stage(played(load_scene(name)))
-    is_listed = has_python and name not in INCIDENTS
-    texts = {f"source/_static/thumbnails/{name}.svg": str(thumbnail(stage))} if is_listed else {}
+    texts = {}
+    if has_python and name not in INCIDENTS:
+        texts[f"source/_static/thumbnails/{name}.svg"] = str(thumbnail(stage))
     command = f"learnetcd tui --scene {name}"
     return texts | {frames.run_path(name): frames.run_script(name, stage, command, has_python)}
 
@@ -160,7 +174,7 @@ def bundle_script(*, has_python: bool) -> str:
         exports += ", Sandbox, drawClientGraph, duration"
         names = ["notices.js", "python.js", "work.js", "book.js", "playground.js"]
     widget = f"const {{ {exports} }} = {scripts.script('stage/page.js')}.default;"
-    flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
+    flag = f"const HAS_PYTHON = {json.dumps(has_python)};"
     version = f'const VERSION = "{build_version()}";'
     theme_scripts = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]
     return "(() => {\n" + "\n".join([widget, flag, version, *theme_scripts]) + "})();\n"

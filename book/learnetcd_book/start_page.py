@@ -16,6 +16,7 @@ import os
 import pickle
 import subprocess
 import sys
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
@@ -23,7 +24,7 @@ from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
 from learnetcd.source_lookup import source_of
-from learnetcd.stage import Beat, Frame, Member, Stage, to_json
+from learnetcd.stage import Beat, Flight, Frame, Member, Stage, to_json
 from learnetcd.stage.nouns import STATUS_LOOKS, link_words
 from learnetcd.stage.sentence import Look, Noun
 from learnetcd.verification.mutation.mutant import LEADER_COMPLETENESS, Mutant
@@ -63,50 +64,74 @@ def deleted_line() -> str:
 
 def acts() -> list[list[Beat]]:
     """Run the story, and return the beats of the opening and of each click."""
-    parts, line = [*BEGINNING, ENDING], deleted_line()
+    parts = [*BEGINNING, ENDING]
+    (opening,) = last_act(parts[:1])
+    clicks = [last_act(parts[:end]) for end in range(2, len(parts) + 1)]
+    return [[replace(opening, subjects=())], *clicks, _ending_without_line()]
+
+
+def _ending_without_line() -> list[Beat]:
+    """Run the alternative ending in a process whose voting rule lacks the deleted line."""
+    line = deleted_line()
     mutant = Mutant("", "", "", LEADER_COMPLETENESS, "core.raft.rules", old=f"{line}\n", new="")
-    command, plain = [sys.executable, "-c", CHILD], os.environ | {"LEARNETCD_COMPILED": "0"}
-    output = subprocess.check_output(command, input=pickle.dumps(mutant), env=plain)
-    (opening,), *clicks = (last_act(parts[: end + 1]) for end in range(len(parts)))
-    return [[replace(opening, subjects=())], *clicks, pickle.loads(output)]
+    output = subprocess.check_output(
+        [sys.executable, "-c", CHILD],
+        input=pickle.dumps(mutant),
+        env=os.environ | {"LEARNETCD_COMPILED": "0"},
+    )
+    beats: list[Beat] = pickle.loads(output)
+    return beats
 
 
 def last_act(parts: list[str]) -> list[Beat]:
     """Run some parts of the story, check their claims, and return the beats of the last one."""
     scene = parse("start", "".join(parts))
-    assert not (mismatches := play(scene).mismatches), "\n".join(map(str, mismatches))
+    mismatches = play(scene).mismatches
+    assert not mismatches, "\n".join(map(str, mismatches))
     session = played(scene)
-    captions = session.history.storyboard.captions[-parts[-1].count('\n" ') :]
-    beats = {beat.last: beat for beat in Stage(session).beats()}
-    return [simplify(beats[caption.last], beats[captions[0].last].before) for caption in captions]
+    caption_count = parts[-1].count('\n" ')
+    captions = session.history.storyboard.captions[-caption_count:]
+    by_last_step = {beat.last: beat for beat in Stage(session).beats()}
+    beats = [by_last_step[caption.last] for caption in captions]
+    return [simplify(beat, opening=beats[0].before) for beat in beats]
 
 
 def simplify(beat: Beat, opening: Frame) -> Beat:
-    """Reduce a beat to writes and votes. An AppendEntries is labeled with the leader's value."""
-    ready, after = (simplify_frame(frame, opening) for frame in (beat.ready, beat.after))
-    labels = {("entry", member.id): member.log[-1].text for member in after.members}
-    flights = [
-        replace(flight, start=0, message=replace(message, label=label))
-        for flight in beat.flights
-        if (message := flight.message).kind in MESSAGE_KINDS
-        and (flight.fate == "arrives" or (flight.fate == "lost" and beat.kind == "timeout"))
-        and (label := labels.get((message.kind, message.sender), message.label))
-    ]
+    """Reduce a beat to writes and votes."""
+    ready = simplify_frame(beat.ready, opening)
+    after = simplify_frame(beat.after, opening)
+    flights = list(_simplify_flights(beat, after))
     caption = link_words(str(beat.caption), nouns(after), links_numbers=True)
     senders = (f"member-{flight.message.sender}" for flight in flights)
     return replace(
-        beat, before=ready, ready=ready, after=after, flights=tuple(flights),
-        caption=caption, subjects=(*caption.elements, *senders),
-    )  # fmt: skip
+        beat,
+        before=ready,
+        ready=ready,
+        after=after,
+        flights=tuple(flights),
+        caption=caption,
+        subjects=(*caption.elements, *senders),
+    )
+
+
+def _simplify_flights(beat: Beat, after: Frame) -> Iterator[Flight]:
+    """Yield the flights of the story. An AppendEntries is labeled with the leader's value."""
+    labels = {("entry", member.id): member.log[-1].text for member in after.members}
+    for flight in beat.flights:
+        message = flight.message
+        label = labels.get((message.kind, message.sender), message.label)
+        is_shown = flight.fate == "arrives" or (flight.fate == "lost" and beat.kind == "timeout")
+        if is_shown and label and message.kind in MESSAGE_KINDS:
+            yield replace(flight, start=0, message=replace(message, label=label))
 
 
 def nouns(frame: Frame) -> dict[str, Noun]:
     """Return the words that name something in the picture. A member includes its value."""
-    found: dict[str, Noun] = {}
+    by_word: dict[str, Noun] = {}
 
     def add(word: str, look: Look, *elements: str) -> None:
-        earlier = found[word].elements if word in found else ()
-        found[word] = Noun(word, look, earlier + elements)
+        earlier = by_word[word].elements if word in by_word else ()
+        by_word[word] = Noun(word, look, earlier + elements)
 
     add("shop", "plain", f"client-{frame.clients[-1].id}")
     for member in frame.members:
@@ -116,21 +141,33 @@ def nouns(frame: Frame) -> dict[str, Noun]:
             add(word, STATUS_LOOKS.get(member.status, "member"), f"member-{member.id}", value)
         add(tile.text.partition("=")[2], "committed", value)
         add(tile.was.partition("=")[2], "fault", value)
-    return found
+    return by_word
 
 
 def simplify_frame(frame: Frame, opening: Frame) -> Frame:
     """Reduce a frame to roles and writes, and mark each write that was lost since `opening`."""
 
     def simplify_member(member: Member, earlier: Member) -> Member:
-        old, new = ([tile for tile in one.log if "=" in tile.text] for one in (earlier, member))
+        old = [tile for tile in earlier.log if "=" in tile.text]
+        new = [tile for tile in member.log if "=" in tile.text]
         was = old[-1].text if len(old) > len(new) else ""
-        log = [replace(tile, index=n, state="committed", was=was) for n, tile in enumerate(new, 1)]
+        log = [
+            replace(tile, index=index, state="committed", was=was)
+            for index, tile in enumerate(new, 1)
+        ]
         member = replace(member, was_term=0, was_leader=False)
         return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=())
 
     members = tuple(map(simplify_member, frame.members, opening.members))
     return replace(
-        frame, members=members, messages=(), lost=(), arrived=(), meters=(), shows_terms=False,
-        first_index=1, last_index=2, diverges_at=0,
-    )  # fmt: skip
+        frame,
+        members=members,
+        messages=(),
+        lost=(),
+        arrived=(),
+        meters=(),
+        shows_terms=False,
+        first_index=1,
+        last_index=2,
+        diverges_at=0,
+    )

@@ -69,7 +69,8 @@ class Workspace:
     def write(self, texts: Texts) -> None:
         """Write the files that differ, so that Sphinx does not read the others again."""
         for name, text in texts.items():
-            path, data = self.folder / name, text.encode(errors="surrogateescape")
+            path = self.folder / name
+            data = text.encode(errors="surrogateescape")
             if not path.is_file() or path.read_bytes() != data:
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(data)
@@ -102,7 +103,8 @@ def workspace(name: str) -> Iterator[Workspace]:
     with lock:
         with show_elapsed("Waiting for another build"):
             fcntl.flock(lock, fcntl.LOCK_EX)
-        if not work.is_up_to_date("learnetcd", common := common_inputs_digest()):
+        common = common_inputs_digest()
+        if not work.is_up_to_date("learnetcd", common):
             shutil.rmtree(work.folder, ignore_errors=True)
             work.write({"stamps/learnetcd": common})
         yield work
@@ -110,13 +112,8 @@ def workspace(name: str) -> Iterator[Workspace]:
 
 def common_inputs_digest() -> str:
     """Return a digest of everything but the contents of the chapters."""
-    chapter_files = {path for chapter in chapters() for path in list_package_files(chapter.package)}
-    code = [
-        path
-        for package in PACKAGES
-        for path in list_package_files(package)
-        if path not in chapter_files
-    ]
+    chapter_files = set(_files_of(chapter.package for chapter in chapters()))
+    code = [path for path in _files_of(PACKAGES) if path not in chapter_files]
     outline = [(chapter.slug, chapter.title, chapter.summary) for chapter in chapters()]
     installed = sorted(
         f"{distribution.name} {distribution.version}" for distribution in distributions()
@@ -126,13 +123,18 @@ def common_inputs_digest() -> str:
 
 def build_version() -> str:
     """Return a digest of the code and the chapters, which identifies a build to browsers."""
-    return digest_of(path for package in PACKAGES for path in list_package_files(package))[:8]
+    return digest_of(_files_of(PACKAGES))[:8]
+
+
+def _files_of(packages: Iterable[str]) -> Iterator[Path]:
+    for package in packages:
+        yield from list_package_files(package)
 
 
 def list_package_files(package: str) -> list[Path]:
     """Return the source and data files of a package."""
-    found = Path(str(files(package))).rglob("*")
-    return sorted(path for path in found if path.is_file() and "__pycache__" not in path.parts)
+    paths = Path(str(files(package))).rglob("*")
+    return sorted(path for path in paths if path.is_file() and "__pycache__" not in path.parts)
 
 
 def digest_of(paths: Iterable[Path], extra: str = "") -> str:

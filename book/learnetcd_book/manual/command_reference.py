@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import argparse
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import redirect_stdout, suppress
-from functools import partial
 from io import StringIO
 from textwrap import dedent
 
@@ -28,25 +27,19 @@ from learnetcd_lessons.cli import parser as lesson
 WIDTH = 80
 """The width of usage lines, whatever the terminal of the build."""
 
+NEEDS_MARKUP = re.compile(
+    r"(?P<code>`[^`]+`)|(?<![\w-])(?P<flag>--[a-z][\w-]*)|(?P<punctuation>[][*_<>|\\#])"
+)
+
 
 def reference_pages() -> dict[str, str]:
     """Return the pages by their paths in Sphinx's source."""
     root = build_parser()
-    own_parsers: dict[str, Callable[[], Iterable[str]]] = {
-        "lesson": lesson_blocks,
-        "tiny": lambda: [code_block(tiny_help())],
-        "serve": serve_blocks,
-        "ctl": partial(client_blocks, "learnetcd ctl", client_help.program_help(), VERBS),
-        **{
-            name: partial(client_blocks, str(program), format_help(program, ""), program.verbs)
-            for name, program in PROGRAMS.items()
-            if name != "ctl"
-        },
-    }
     has_own_parser = {command.name for command in COMMANDS if command.parses_own_args}
-    texts, rows = {}, []
+    texts = {}
+    rows = []
     for name, summary, parser in subcommands(root):
-        blocks = own_parsers[name]() if name in has_own_parser else parser_blocks(parser)
+        blocks = _own_parser_blocks(name) if name in has_own_parser else parser_blocks(parser)
         texts[name] = "\n\n".join([f"# learnetcd {name}", *blocks]) + "\n"
         rows.append(f"| [`{name}`]({name}.md) | {prose(summary)} |")
     table = "\n".join(["| command | purpose |", "|---|---|", *rows])
@@ -55,10 +48,26 @@ def reference_pages() -> dict[str, str]:
     return {f"manual/commands/{name}.md": text for name, text in texts.items()}
 
 
+def _own_parser_blocks(name: str) -> Iterable[str]:
+    """Return the blocks of a command that parses its own arguments."""
+    match name:
+        case "lesson":
+            return lesson_blocks()
+        case "tiny":
+            return [code_block(tiny_help())]
+        case "serve":
+            return serve_blocks()
+        case "ctl":
+            return client_blocks("learnetcd ctl", client_help.program_help(), VERBS)
+        case _:
+            program = PROGRAMS[name]
+            return client_blocks(str(program), format_help(program, ""), program.verbs)
+
+
 def subcommands(
     parser: argparse.ArgumentParser,
 ) -> Iterator[tuple[str, str, argparse.ArgumentParser]]:
-    """Yield the name, summary and parser of each subcommand. argparse has no public way."""
+    """Yield the name, summary and parser of each subcommand, using argparse's private API."""
     for action in parser._actions:
         if isinstance(action, argparse._SubParsersAction):
             for listed in action._choices_actions:
@@ -71,8 +80,11 @@ def parser_blocks(parser: argparse.ArgumentParser) -> Iterator[str]:
     formatter.add_usage(parser.usage, parser._actions, parser._mutually_exclusive_groups, "")
     description = (parser.description or "").strip()
     for paragraph in filter(None, description.split("\n\n")):
-        is_laid_out = re.search(r"^ |\S   ", paragraph, re.M)
-        yield code_block(paragraph) if is_laid_out else prose(as_sentence(paragraph))
+        is_preformatted = re.search(r"^ |\S   ", paragraph, re.M)
+        if is_preformatted:
+            yield code_block(paragraph)
+        else:
+            yield prose(as_sentence(paragraph))
     yield code_block(formatter.format_help())
     for action in parser._actions:
         is_listed = not isinstance(action, argparse._HelpAction | argparse._SubParsersAction)
@@ -118,7 +130,9 @@ def client_blocks(program: str, overview: str, verbs: Iterable[Verb]) -> Iterato
 
 def as_sentence(text: str) -> str:
     """Give a summary a capital letter and a period."""
-    return text[0].upper() + text[1:] + ("" if text[-1] in ".:" else ".")
+    if not text.endswith((".", ":")):
+        text += "."
+    return text[0].upper() + text[1:]
 
 
 def code_block(text: str) -> str:
@@ -128,8 +142,12 @@ def code_block(text: str) -> str:
 
 def prose(text: str) -> str:
     """Convert help text to Markdown. Backticks and flags are code, and the rest is literal."""
-    return re.sub(
-        r"(`[^`]+`)|(?<![\w-])(--[a-z][\w-]*)|([][*_<>|\\#])",
-        lambda match: match[1] or (f"`{match[2]}`" if match[2] else f"\\{match[3]}"),
-        " ".join(text.split()),
-    )
+    return NEEDS_MARKUP.sub(_mark_up, " ".join(text.split()))
+
+
+def _mark_up(match: re.Match[str]) -> str:
+    if match["flag"]:
+        return f"`{match['flag']}`"
+    if match["punctuation"]:
+        return "\\" + match["punctuation"]
+    return match["code"]

@@ -29,7 +29,8 @@ PLAIN_CODE = "```{highlight} text\n```\n\n"
 
 def manual_pages(root: Path, source_url: str = "") -> dict[str, str]:
     """Return the pages, their pictures and the menu, by their paths in Sphinx's source."""
-    names, parts = contents.page_names(root), contents.parts(root)
+    names = contents.page_names(root)
+    parts = contents.parts(root)
     texts = {f"manual/{part.name}.md": part_page(part) for part in parts}
     for path, name in names.items():
         text = (root / path).read_text("utf-8")
@@ -52,7 +53,10 @@ def adapt_links(
     pictures = []
 
     def adapt(link: re.Match[str]) -> str:
-        if link["code"] or not (target := urlsplit(link["target"])).path or target.scheme:
+        if link["code"]:
+            return link[0]
+        target = urlsplit(link["target"])
+        if target.scheme or not target.path:  # another site, or a section of this page
             return link[0]
         linked = posixpath.normpath(posixpath.join(posixpath.dirname(path), target.path))
         fragment = f"#{target.fragment}" if target.fragment else ""
@@ -72,11 +76,13 @@ def adapt_links(
 
 def part_page(part: contents.Part) -> str:
     """Return the page that introduces a part and lists its pages."""
-    rows = [
-        f"- **{{doc}}`{name}`**{f': {summary}.' if summary else ''}"
-        for name, summary in part.summaries.items()
-    ]
-    menu = toctree([*part.summaries])
+    rows = []
+    for name, summary in part.summaries.items():
+        row = f"- **{{doc}}`{name}`**"
+        if summary:
+            row += f": {summary}."
+        rows.append(row)
+    menu = toctree(list(part.summaries))
     return "\n\n".join([f"# {part.title}", part.purpose, "\n".join(rows), menu])
 
 

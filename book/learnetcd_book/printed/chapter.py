@@ -58,8 +58,9 @@ def chapter_files(
     number: int, repeats: Mapping[lesson.ScenePart, int] | None = None
 ) -> dict[str, str]:
     """Return the Typst files of a chapter, its section on the v2 API and its answers, by name."""
-    printer = ChapterPrinter(chapter_by_number(number), repeats or {})
-    chapter, text = printer.chapter, printer.text()
+    chapter = chapter_by_number(number)
+    printer = ChapterPrinter(chapter, repeats or {})
+    text = printer.text()
     appendix = "".join(map(printer.part, chapter.appendix()))
     answers = call("heading.with(level: 2)", inline(f"{number} {chapter.title}"))
     return {
@@ -89,7 +90,8 @@ class ChapterPrinter:
         opening = call(
             f"chapter.with({chapter.number})", inline(chapter.title), inline(chapter.summary)
         )
-        introduction = self.prose(first.text.partition("\n")[2])
+        _, _, after_heading = first.text.partition("\n")
+        introduction = self.prose(after_heading)
         return opening + introduction + "".join(map(self.part, others))
 
     def part(self, part: lesson.Part) -> str:
@@ -123,16 +125,20 @@ class ChapterPrinter:
                 assert_never(part)
 
     def prose(self, text: str) -> str:
-        """Return paragraphs. Those that explain an incident are kept out of its sight."""
-        lead, cause, self.open_incident = "", self.open_incident, ""
+        """Return paragraphs. Those that explain an incident are moved off its page."""
+        cause = self.open_incident
+        self.open_incident = ""
+        lead = ""
         explanation, heading, rest = f"\n{text}".partition("\n## ")
         if cause and heading:
             link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
-            lead, text = call("aside", f'#"The explanation is on "{link}#"."'), heading + rest
+            lead = call("aside", f'#"The explanation is on "{link}#"."')
+            text = heading + rest
         elif cause:  # the rest of the section builds on the explanation
             lead = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
             text = f"{cause}\n\n{text}"
-        self.section = [self.section, *re.findall("^## (.+)", text, re.M)][-1]
+        if headings := re.findall("^## (.+)", text, re.M):
+            self.section = headings[-1]
         return lead + blocks(text)
 
     def cell(self, cell: lesson.Cell) -> str:
@@ -141,9 +147,15 @@ class ChapterPrinter:
             return ""
         output = outputs(self.chapter)[cell]
         svg = output.value.svg if isinstance(output.value, Figure) else ""
-        printed = (output.printed if svg else output.text).rstrip()
-        code = listing(cell.code, "python") if printed or not svg else ""
-        return code + (listing(printed, "output") if printed else "") + (image(svg) if svg else "")
+        printed = output.printed.rstrip() if svg else output.text.rstrip()
+        if svg and not printed:
+            return image(svg)
+        markup = listing(cell.code, "python")
+        if printed:
+            markup += listing(printed, "output")
+        if svg:
+            markup += image(svg)
+        return markup
 
     def source(self, symbol: str) -> str:
         """Return a listing of our code, or a reference to the answers if it solves an exercise."""
@@ -164,15 +176,16 @@ class ChapterPrinter:
         warning = worked.warning(self.chapter, stage)
         text = blocks(f"**{warning}**\n\n{worked.markdown(self.chapter, stage)}")
         link = self.add_answer(f"Exercise {label}, worked version", text)
-        return call("aside", f'{inline(f"{warning} It is printed on ")}{link}#"."')
+        note = inline(f"{warning} It is printed on ")
+        return call("aside", f'{note}{link}#"."')
 
     def scene(self, part: lesson.ScenePart) -> str:
         """Return a scene's figure: its decisive frame, or its strip."""
         scene = self.chapter.scene(part.scene)
         if incident := scene.incident:  # its picture and its name would give the cause away
             self.open_incident = scene.claim
-            words = f"{self.chapter.number} --section {shlex.quote(self.section)}"
-            footer = f"To respond, run `learnetcd lesson {words}`."
+            arguments = f"{self.chapter.number} --section {shlex.quote(self.section)}"
+            footer = f"To respond, run `learnetcd lesson {arguments}`."
             texts = "Alert", incident.alert_title, incident.alert_text, footer
             return call("exercise", *map(inline, texts))
         number = self.repeats.get(part, self.chapter.number)
@@ -204,16 +217,20 @@ class ChapterPrinter:
 
     def exercise(self, exercise: Exercise) -> str:
         """Return an exercise's task, with the questions or the code that it starts from."""
-        label, body = self.chapter.label_of(exercise), blocks(exercise.task.strip())
+        label = self.chapter.label_of(exercise)
+        body = blocks(exercise.task.strip())
         if isinstance(exercise, Predict):
             body += predictions(exercise)
-            kind, answer = "Answers", call("enum", *prediction_answers(exercise))
+            kind = "Answers"
+            answer = call("enum", *prediction_answers(exercise))
         else:
             hints = self.chapter.hints(exercise)[:2]  # the third is nearly the solution
-            kind, answer = "Hints", call("enum", *map(blocks, hints))
+            kind = "Hints"
+            answer = call("enum", *map(blocks, hints))
         if isinstance(exercise, Code) and not isinstance(exercise, OwnMember):
             stub = folder.strip_task_comment(folder.stub(self.chapter, exercise))
-            body += listing(stub, "python") if stub.count("\n") <= MAX_STUB_LINES else ""
+            if stub.count("\n") <= MAX_STUB_LINES:
+                body += listing(stub, "python")
         link = self.add_answer(f"Exercise {label}, {kind.lower()}", answer)
         footer = inline(f"Check your work with `learnetcd lesson check {label}`. {kind} on ")
         title = inline(title_with_note(exercise))
@@ -232,17 +249,21 @@ def predictions(exercise: Predict) -> str:
         call("choices", *(inline(option.text) for option in round_.options))
         for round_ in exercise.rounds
     ]
-    is_shared = len({*choices}) == 1
-    texts = [inline("The options for each question are:") + choices[0]] if is_shared else []
+    has_shared_options = len(set(choices)) == 1
+    texts = []
+    if has_shared_options:
+        texts.append(inline("The options for each question are:") + choices[0])
     picture = image(next(notebook.static_questions(exercise))["image/svg+xml"].strip("\n"))
     tables = [state_table(exercise, round_) for round_ in exercise.rounds]
     for index, round_ in enumerate(exercise.rounds):
-        table = tables[index] if tables[index] not in tables[:index] else ""
-        outlook = summarize_commands(answer_sheet.question_to_scene(round_))
-        situation = (
-            table + call("note", f"#{string(outlook)}") if index else f"#pad(x: 12%)[{picture}]"
-        )
-        body = situation if is_shared else situation + choices[index]
+        if index == 0:
+            body = f"#pad(x: 12%)[{picture}]"
+        else:
+            table = "" if tables[index] in tables[:index] else tables[index]
+            commands = summarize_commands(answer_sheet.question_to_scene(round_))
+            body = table + call("note", f"#{string(commands)}")
+        if not has_shared_options:
+            body += choices[index]
         texts.append(call(f"prediction.with({index + 1})", inline(round_.question), body))
     return "".join(texts)
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from string import ascii_uppercase
 
 from learnetcd import __version__
 from learnetcd.figures.stage.stage_still import thumbnail
@@ -30,25 +31,41 @@ files. Where an exercise asks for commands, write them in its file, or type them
 
 
 def main_file(printed: Sequence[Chapter], paper: str) -> str:
-    """Return the file that includes all others. Only the complete book has the common claims."""
+    """Return the file that includes all others."""
     cover = image(thumbnail(Stage(played(load_scene(COVER_SCENE)))))
     edition = inline(f"Made with learnetcd {__version__}. Licensed under Apache-2.0.")
-    is_complete = len(printed) == len(chapters())
-    owners, letters = [each for each in printed if each.appendix_text()], iter("ABCD")
     return "".join(
         [
             IMPORT,
             f"#show: book.with(paper: {string(paper)})\n\n",
             call("front-matter", cover, blocks(ABOUT), edition),
             *(f'#include "{chapter.slug}.typ"\n\n' for chapter in printed),
-            v2_api(next(letters), owners) if owners else "",
-            call("appendix", next(letters), inline("Hints and answers")),
-            call("answers", "\n".join(f'#include "{each.slug}_answers.typ"' for each in printed)),
-            common_claims(next(letters)) if is_complete else "",
-            call("appendix", next(letters), inline("Glossary")),
-            call("glossary", *(inline(text) for entry in GLOSSARY.items() for text in entry)),
+            *_appendices(printed),
         ]
     )
+
+
+def _appendices(printed: Sequence[Chapter]) -> Iterator[str]:
+    """Yield the appendices. Only the complete book has the common claims."""
+    letters = iter(ascii_uppercase)
+    if v2_chapters := [chapter for chapter in printed if chapter.appendix_text()]:
+        yield v2_api(next(letters), v2_chapters)
+    yield _answers(next(letters), printed)
+    if len(printed) == len(chapters()):
+        yield common_claims(next(letters))
+    yield _glossary(next(letters))
+
+
+def _answers(letter: str, printed: Sequence[Chapter]) -> str:
+    includes = "\n".join(f'#include "{chapter.slug}_answers.typ"' for chapter in printed)
+    return call("appendix", letter, inline("Hints and answers")) + call("answers", includes)
+
+
+def _glossary(letter: str) -> str:
+    cells = []
+    for term, definition in GLOSSARY.items():
+        cells += [inline(term), inline(definition)]
+    return call("appendix", letter, inline("Glossary")) + call("glossary", *cells)
 
 
 def v2_api(letter: str, owners: Sequence[Chapter]) -> str:

@@ -33,7 +33,8 @@ TOOL_COMMENT = re.compile(r"  # (?:noqa|fmt:|type: ignore|pragma:).*")
 
 def blocks(markdown: str) -> str:
     """Convert paragraphs, lists, tables and code."""
-    return render(SyntaxTreeNode(PARSER.parse(strip_markup_roles(without_screen_only(markdown)))))
+    plain = strip_markup_roles(without_screen_only(markdown))
+    return render(SyntaxTreeNode(PARSER.parse(plain)))
 
 
 def without_screen_only(markdown: str) -> str:
@@ -60,7 +61,8 @@ def listing(code: str, language: str = "", caption: str = "") -> str:
 
 def call(function: str, *contents: str) -> str:
     """Return a call of a function with content arguments, as a block of its own."""
-    return f"#{function}({', '.join(f'[{content.strip()}]' for content in contents)})\n\n"
+    arguments = ", ".join(f"[{content.strip()}]" for content in contents)
+    return f"#{function}({arguments})\n\n"
 
 
 def render(node: SyntaxTreeNode) -> str:
@@ -86,7 +88,8 @@ def render(node: SyntaxTreeNode) -> str:
         case "heading":
             return f"#heading(level: {node.tag[1]})[{inside}]\n\n"
         case "fence" | "code_block":
-            return listing(node.content, "python" if node.info == "python" else "")
+            language = "python" if node.info == "python" else ""
+            return listing(node.content, language)
         case "blockquote":
             return call(WRAPPERS[node.type], inside)
         case "bullet_list":
@@ -94,8 +97,8 @@ def render(node: SyntaxTreeNode) -> str:
         case "ordered_list":
             return call(f"enum.with(start: {node.attrs.get('start', 1)})", *children)
         case "table":
-            rows = [row for group in node.children for row in group.children]
-            cells = [render(cell) for row in rows for cell in row.children]
-            return call(f"data-table.with({len(rows[0].children)})", *cells)
+            header = next(row for row in node.walk() if row.type == "tr")
+            cells = [render(cell) for cell in node.walk() if cell.type in ("th", "td")]
+            return call(f"data-table.with({len(header.children)})", *cells)
         case _:
             return inside
