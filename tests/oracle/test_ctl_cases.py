@@ -54,6 +54,11 @@ def running_cluster(folder, command, size=1):
         shutil.rmtree(folder)
 
 
+def runner_for(program):
+    """Starting Python for each of many short commands would take most of the time."""
+    return run_in_process if program is CTL else run_in_subprocess
+
+
 def test_every_case_is_run_or_listed_as_unsupported():
     assert sorted(
         [*ONE_MEMBER, *THREE_MEMBERS, *WITH_ACCOUNTS, *WITH_CERTIFICATES, *UNSUPPORTED_CASES]
@@ -64,7 +69,7 @@ def test_every_case_is_run_or_listed_as_unsupported():
 @PROGRAMS
 @pytest.mark.parametrize("name", ONE_MEMBER)
 def test_output_matches_the_recording(single_etcd, program, name, tmp_path):
-    Player(program, single_etcd, CASES[name], tmp_path).play()
+    Player(program, single_etcd, CASES[name], tmp_path, runner_for(program)).play()
 
 
 @pytest.mark.parametrize("name", ONE_MEMBER)
@@ -85,8 +90,7 @@ def test_auth_command_output_matches_the_recording(program, server, name, tmp_pa
         case = CASES.get(name, accounts.CASE)
         if program is THEIRS:
             case = {**case, "steps": [step for step in case["steps"] if "stdin" not in step]}
-        runner = run_in_process if program is CTL else run_in_subprocess
-        Player(program, single, case, tmp_path, runner).play()
+        Player(program, single, case, tmp_path, runner_for(program)).play()
     finally:
         single.kill_all()
         shutil.rmtree(tmp_path)
