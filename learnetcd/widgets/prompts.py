@@ -62,7 +62,7 @@ def render_prediction(card: PredictionCard) -> Markup:
         join_markup(element("strong", card.question), span(card.score, "dim"), close_button()),
     )
     if card.verdict:
-        css_class = "commit" if card.verdict.startswith("Right") else "fault"
+        css_class = "commit" if card.is_correct else "fault"
         verdict = join_markup(
             span(card.verdict, css_class), span("n continues, A stops the questions", "dim")
         )

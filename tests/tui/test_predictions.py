@@ -9,6 +9,7 @@ from test_narrate import narration_output
 from learnetcd.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.widgets import Cluster
+from learnetcd.widgets.prompts import render_prediction
 from learnetcd_tui.app import Application
 from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.saved_score import SavedScore
@@ -127,3 +128,10 @@ def test_only_a_wrong_answer_has_the_color_of_a_fault(pane: str, letter: str, st
     press_keys(app, f"A {letter}")
     spans = [span for line in CONTENTS[pane].draw(app.ui.picture, 80, 24) for span in line.spans]
     assert [span.style for span in spans if "correct: s2" in span.text.lower()] == [style]
+
+
+@pytest.mark.parametrize(("letter", "css_class"), [("b", "commit"), ("c", "fault")])
+def test_the_widget_colors_an_answer_as_the_tui_does(letter: str, css_class: str):
+    app = new_app()
+    press_keys(app, f"A {letter}")
+    assert f'class="{css_class}"' in str(render_prediction(app.controller.card))
