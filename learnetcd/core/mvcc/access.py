@@ -67,6 +67,7 @@ def check(accounts: Accounts, leases: Leases, caller: Caller, request: Message) 
         case RangeRequest():
             require_keys(accounts, caller, READ, request.key, request.range_end)
         case WatchCreateRequest():
+            # In a watch, an empty key stands for the lowest valid key.
             require_keys(accounts, caller, READ, request.key or b"\0", request.range_end)
         case TxnRequest():
             check_txn(accounts, caller, request)
@@ -84,7 +85,7 @@ def check(accounts: Accounts, leases: Leases, caller: Caller, request: Message) 
 
 
 ROOT_ONLY_REQUESTS = {
-    *RESPONSE_TYPES,
+    *RESPONSE_TYPES,  # its keys are the requests that modify the accounts
     auth.AuthUserGetRequest,
     auth.AuthUserListRequest,
     auth.AuthRoleGetRequest,

@@ -3,7 +3,7 @@
     rule                              checked when
     ADD_USER, ADD_ROLE                a user or a role is created
     FIND_USER, FIND_ROLE              a request names a user or a role
-    ENABLE_AUTH                         authentication is enabled
+    ENABLE_AUTH                       authentication is enabled
     KEEP_ROOT                         a user or a role is deleted, or a role is revoked
     REVOKE_ROLE, REVOKE_PERMISSION    a grant is revoked
     LOG_IN                            a user requests a token
@@ -29,7 +29,7 @@ from learnetcd.core.tracing import Clause, Rule
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.auth import PermissionType
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.text import printable
+from learnetcd.text import printable, text_to_bytes
 
 ROOT = "root"
 """The name of the required administrator, and of the role that may do anything."""
@@ -92,7 +92,7 @@ def _build_add_rule(kind: str) -> Rule[NameFacts]:
             ),
             Clause(
                 f"name of the {kind} is short enough",
-                lambda facts: len(facts.name.encode("utf-8", "surrogateescape")) <= MAX_NAME_BYTES,
+                lambda facts: len(text_to_bytes(facts.name)) <= MAX_NAME_BYTES,
                 lambda _: f"the name is at most {MAX_NAME_BYTES} bytes",
                 lambda _: f"the name is longer than {MAX_NAME_BYTES} bytes",
             ),
@@ -152,6 +152,7 @@ class RemovalFacts:
     what: str
     """A description, such as `the user root`."""
     is_of_root: bool
+    """Whether it is the root user, the root role, or the grant of that role to that user."""
 
 
 KEEP_ROOT: Rule[RemovalFacts] = Rule(
@@ -176,7 +177,9 @@ class GrantedFacts:
     """A user's role or a role's permission that is about to be revoked."""
 
     what: str
+    """The name of the role, or the key of the permission."""
     owner: str
+    """The user or role that it is revoked from."""
     is_granted: bool
 
 

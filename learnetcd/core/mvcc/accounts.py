@@ -185,11 +185,10 @@ class Accounts:
         """Grant a role to a user. The role must exist, unless it is root."""
         user = self.user(name)
         if role != ROOT:
-            self.role(role)
+            self.role(role)  # raises if there is no such role
         if role not in user.roles:
-            self.put_user(
-                replace(user, roles=tuple(sorted((*user.roles, role), key=text_to_bytes)))
-            )
+            roles = sorted((*user.roles, role), key=text_to_bytes)
+            self.put_user(replace(user, roles=tuple(roles)))
 
     def revoke_role(self, name: str, role: str) -> None:
         """Revoke a role from a user."""
@@ -246,9 +245,8 @@ class Accounts:
             if (permission.key, permission.range_end) != keys
         )
         is_granted = len(remaining) < len(role.keyPermission)
-        require(
-            REVOKE_PERMISSION, GrantedFacts(format_bytes(request.key), request.role, is_granted)
-        )
+        facts = GrantedFacts(format_bytes(request.key), request.role, is_granted)
+        require(REVOKE_PERMISSION, facts)
         self.put_role(replace(role, keyPermission=remaining))
 
     def put_role(self, role: Role) -> None:

@@ -47,7 +47,7 @@ def check(store: Mvcc, caller: Caller, request: Message) -> None:
     accounts = store.accounts
     leases = store.leases
     if isinstance(request, AuthRoleGrantPermissionRequest) and has_empty_range(request.perm):
-        access.require_root(accounts, caller)
+        access.require_root(accounts, caller)  # a lack of permission is reported first
         raise RpcError(AUTH_INVALID_MANAGEMENT)
     if not accounts.enabled or access.has_role(accounts, caller, ROOT):
         return
@@ -83,9 +83,10 @@ def has_empty_range(permission: Permission | None) -> bool:
     """Whether a permission is given, but for a range that contains no valid key."""
     if permission is None:
         return False
-    return not permission.key or permission.key not in key_range(
-        permission.key, permission.range_end
-    )
+    if not permission.key:
+        return True
+    # A range that is not empty contains its own first key.
+    return permission.key not in key_range(permission.key, permission.range_end)
 
 
 def is_expensive_to_check(store: Mvcc, caller: Caller, request: Message, limit: int) -> bool:

@@ -30,7 +30,9 @@ from learnetcd.core.wire.rpcpb.maintenance import (
 )
 
 PUT_OVERHEAD = 256
+"""etcd's estimate of the bytes that a put needs besides its key and value."""
 LEASE_OVERHEAD = 64
+"""etcd's estimate of the bytes that a lease needs."""
 
 
 def apply_request(
@@ -39,7 +41,7 @@ def apply_request(
     """Apply an alarm request, returning the resulting active alarms and the response."""
     requested = AlarmMember(request.memberID, request.alarm)
     match request.action:
-        case AlarmAction.GET:
+        case AlarmAction.GET:  # the type NONE asks for alarms of every type
             matching = [alarm for alarm in alarms if request.alarm in {AlarmType.NONE, alarm.alarm}]
             return alarms, AlarmResponse(alarms=tuple(matching))
         case AlarmAction.ACTIVATE if requested != AlarmMember():  # an empty alarm cannot be stored

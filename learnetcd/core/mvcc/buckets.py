@@ -39,7 +39,7 @@ from learnetcd.core.mvcc.accounts import Accounts
 from learnetcd.core.mvcc.alarms import sort_alarms
 from learnetcd.core.mvcc.hash_kv import encode_record, encode_record_key
 from learnetcd.core.mvcc.key_space import NEVER_COMPACTED, KeySpace
-from learnetcd.core.mvcc.leases import MIN_TTL
+from learnetcd.core.mvcc.leases import MIN_TTL, Leases
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.revision import Revision, read_revision
 from learnetcd.core.wire.rpcpb.auth import Role, User
@@ -81,32 +81,55 @@ class BucketWrite(NamedTuple):
 def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
     """Return the writes that bring a database containing `since` up to date with `store`."""
     since = since or empty_database()
-    keys = store.keys
-    before = since.keys
+    writes = _record_changes(store.keys, since.keys)
+    writes += _lease_changes(store.leases, since.leases)
+    writes += _alarm_changes(store.alarms, since.alarms)
+    writes += _compaction_changes(store.keys, since.keys)
+    writes += account_changes(store.accounts, since.accounts)
+    writes.append(BucketWrite(META, CONSISTENT_INDEX, UNSIGNED.pack(store.consistent_index)))
+    return writes
+
+
+def _record_changes(keys: KeySpace, since: KeySpace) -> list[BucketWrite]:
+    """Return the writes that add new records and delete compacted ones."""
     writes = []
-    for revision, record in keys.records.changes_since(before.records):
+    for revision, record in keys.records.changes_since(since.records):
         if record is None:
-            removed = before.records.get(revision)
+            removed = since.records.get(revision)
             assert removed is not None
             writes.append(BucketWrite(KEY, encode_record_key(removed), None))
         else:
             writes.append(BucketWrite(KEY, *encode_record(record)))
-    for lease_id, lease in store.leases.by_id.changes_since(since.leases.by_id):
+    return writes
+
+
+def _lease_changes(leases: Leases, since: Leases) -> list[BucketWrite]:
+    """Return the writes that add granted leases and delete revoked ones."""
+    writes = []
+    for lease_id, lease in leases.by_id.changes_since(since.by_id):
         # The remaining TTL is not persisted: see `Leases.checkpoint`.
         value = None if lease is None else Lease(lease.ID, lease.TTL).encode()
         writes.append(BucketWrite(LEASE, SIGNED.pack(lease_id), value))
-    for alarm in {**dict.fromkeys(since.alarms), **dict.fromkeys(store.alarms)}:
-        if (alarm in store.alarms) != (alarm in since.alarms):
-            value = b"" if alarm in store.alarms else None
-            writes.append(BucketWrite(ALARM, alarm.encode(), value))
-    is_newer = keys.compact_revision != before.compact_revision
-    if is_newer or before.is_compacting:
-        compacted = Revision(keys.compact_revision).encode()
-        writes.append(BucketWrite(META, SCHEDULED_COMPACTION, compacted))
-        if not keys.is_compacting:
-            writes.append(BucketWrite(META, FINISHED_COMPACTION, compacted))
-    writes += account_changes(store.accounts, since.accounts)
-    writes.append(BucketWrite(META, CONSISTENT_INDEX, UNSIGNED.pack(store.consistent_index)))
+    return writes
+
+
+def _alarm_changes(
+    alarms: tuple[AlarmMember, ...], since: tuple[AlarmMember, ...]
+) -> list[BucketWrite]:
+    """Return the writes that delete disarmed alarms and add raised ones."""
+    disarmed = [BucketWrite(ALARM, alarm.encode(), None) for alarm in since if alarm not in alarms]
+    raised = [BucketWrite(ALARM, alarm.encode(), b"") for alarm in alarms if alarm not in since]
+    return disarmed + raised
+
+
+def _compaction_changes(keys: KeySpace, since: KeySpace) -> list[BucketWrite]:
+    """Return the writes that record that a compaction has begun, and whether it has finished."""
+    if keys.compact_revision == since.compact_revision and not since.is_compacting:
+        return []
+    compacted = Revision(keys.compact_revision).encode()
+    writes = [BucketWrite(META, SCHEDULED_COMPACTION, compacted)]
+    if not keys.is_compacting:
+        writes.append(BucketWrite(META, FINISHED_COMPACTION, compacted))
     return writes
 
 
@@ -176,6 +199,7 @@ def load(
         if is_tombstone:
             kv = KeyValue(kv.key, mod_revision=revision.main)
         store.keys.restore(revision, kv)
+    # The file does not list a lease's keys. Instead, each key's newest record names its lease.
     for _, record in store.keys.newest.items(b""):
         if record.kv.lease in store.leases and not record.is_tombstone:
             store.leases.attach(record.kv.lease, record.kv.key)

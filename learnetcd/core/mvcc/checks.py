@@ -47,6 +47,7 @@ from learnetcd.core.wire.rpcpb.kv import (
     TxnRequest,
 )
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
+from learnetcd.text import text_to_bytes
 
 DEFAULT_MAX_OPERATIONS = 128
 """The default limit on each list in a transaction (`--max-txn-ops`)."""
@@ -76,7 +77,7 @@ def check(request: Message, max_operations: int = DEFAULT_MAX_OPERATIONS) -> Non
         case AuthRoleGrantPermissionRequest(perm=None):
             raise RpcError(PERMISSION_NOT_GIVEN)
         case AuthUserAddRequest(name=name) | AuthRoleAddRequest(name=name):
-            reject_if(len(name.encode("utf-8", "surrogateescape")) > MAX_NAME_BYTES, NAME_TOO_LONG)
+            reject_if(len(text_to_bytes(name)) > MAX_NAME_BYTES, NAME_TOO_LONG)
 
 
 def reject_if(wrong: bool, status: Status) -> None:
@@ -94,6 +95,7 @@ def check_operations(request: TxnRequest, max_operations: int) -> None:
         if operation.request is None:
             raise RpcError(KEY_NOT_FOUND)  # etcd's error for an empty operation
         if isinstance(operation.request, TxnRequest):
+            # A nested transaction gets only what its parent has left of the limit.
             check_operations(operation.request, max_operations - longest)
         else:
             check(operation.request)
@@ -104,21 +106,20 @@ def check_operations(request: TxnRequest, max_operations: int) -> None:
 
 def check_intervals(operations: tuple[RequestOp, ...]) -> tuple[set[bytes], list[KeyRange]]:
     """Reject a branch that could write a key twice. Return its puts and deleted ranges."""
-    deleted = [
-        key_range(operation.request_delete_range.key, operation.request_delete_range.range_end)
-        for operation in operations
+    deleted: list[KeyRange] = []
+    for operation in operations:
+        delete = operation.request_delete_range
         # etcd 3.4 overlooks open-ended deletes. Such a transaction can delete a key and put it
         # again, and watchers then get both events at the same revision.
-        if operation.request_delete_range is not None
-        and operation.request_delete_range.range_end != OPEN_END
-    ]
+        if delete is not None and delete.range_end != OPEN_END:
+            deleted.append(key_range(delete.key, delete.range_end))
     put: set[bytes] = set()
     for operation in operations:
         if operation.request_txn is None:
             continue
-        success, deleted_by_success = check_intervals(operation.request_txn.success)
-        failure, deleted_by_failure = check_intervals(operation.request_txn.failure)
-        add_put_keys(put, success | failure, deleted)
+        put_by_success, deleted_by_success = check_intervals(operation.request_txn.success)
+        put_by_failure, deleted_by_failure = check_intervals(operation.request_txn.failure)
+        add_put_keys(put, put_by_success | put_by_failure, deleted)
         # etcd allows a nested transaction to delete a key that an earlier one put.
         deleted += deleted_by_success + deleted_by_failure
     for operation in operations:

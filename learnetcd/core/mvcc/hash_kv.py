@@ -28,17 +28,19 @@ def hash_kv(keys: KeySpace, revision: int = 0) -> HashKVResponse:
     """The checksum at a revision, or at the current one if it is 0."""
     if revision > 0:
         require(HASH, RevisionFacts(revision, keys.revision, keys.compact_revision))
-    keys = keys.after_compaction().fork()
+    keys = keys.after_compaction().fork()  # a copy, because the next line modifies it
     keys.drop_tombstones()
-    at = revision if revision > 0 else keys.revision
-    surviving = {(kv.mod_revision, kv.key) for kv in keys.in_range(KeyRange(b"", None), at)}
+    last = revision if revision > 0 else keys.revision
+    all_keys = KeyRange(low=b"", high=None)
+    surviving = {(kv.mod_revision, kv.key) for kv in keys.in_range(all_keys, last)}
     crc = crc32c.extend(0, b"key")
-    for record in keys.changes(0, at):
+    for record in keys.changes(0, last):
         is_compacted = record.revision.main <= keys.compact_revision
-        # etcd skips nothing if a compaction would leave nothing.
+        # A compacted record counts only if it survives. But if none survives, etcd counts them all.
         if not (is_compacted and surviving) or (record.kv.mod_revision, record.kv.key) in surviving:
             key, value = encode_record(record)
-            crc = crc32c.extend(crc32c.extend(crc, key), value)
+            crc = crc32c.extend(crc, key)
+            crc = crc32c.extend(crc, value)
     header = ResponseHeader(revision=keys.revision)
     return HashKVResponse(header, crc, keys.compact_revision)
 

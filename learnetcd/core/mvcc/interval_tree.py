@@ -59,22 +59,22 @@ def find_containing(tree: Tree | None, key: bytes) -> list[int]:
 
 
 def insert(tree: Tree | None, interval: Interval) -> Tree | None:
-    """The tree with one more interval."""
+    """Return a new tree with an interval added."""
     # A hash instead of a random number: the core is deterministic.
     priority = blake2b(b"%d" % interval.number, digest_size=8).digest()
-    leaf = Tree(interval, priority, None, None, interval.keys.high)
+    leaf = Tree(interval, priority, left=None, right=None, reach=interval.keys.high)
     left, right = split(tree, interval)
     return join(join(left, leaf), right)
 
 
 def remove(tree: Tree | None, interval: Interval) -> Tree | None:
-    """The tree without an interval."""
+    """Return a new tree without an interval."""
     left, right = split(tree, interval)
     return join(left, right)
 
 
 def split(tree: Tree | None, at: Interval) -> tuple[Tree | None, Tree | None]:
-    """The intervals before `at`, and those after it."""
+    """Split a tree into the intervals before `at` and those after it. `at` itself is dropped."""
     if tree is None:
         return None, None
     current = tree.interval
@@ -88,7 +88,7 @@ def split(tree: Tree | None, at: Interval) -> tuple[Tree | None, Tree | None]:
 
 
 def join(left: Tree | None, right: Tree | None) -> Tree | None:
-    """One tree made of two. All intervals of `left` come before those of `right`."""
+    """Join two trees. All intervals of `left` must come before those of `right`."""
     if left is None or right is None:
         return left or right
     if left.priority > right.priority:
@@ -97,7 +97,7 @@ def join(left: Tree | None, right: Tree | None) -> Tree | None:
 
 
 def with_children(node: Tree, left: Tree | None, right: Tree | None) -> Tree:
-    """A copy of a node, with other subtrees."""
+    """Return a copy of a node with other subtrees, and with its reach recomputed."""
     reach = node.interval.keys.high
     for child in (left, right):
         if child is not None and reach is not None:

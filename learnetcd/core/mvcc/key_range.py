@@ -52,6 +52,7 @@ def end_of_prefix(prefix: bytes) -> bytes:
     >>> end_of_prefix(b"a\xff")
     b'b'
     """
+    # Increment the last byte that can be incremented, and drop the bytes after it.
     stripped = prefix.rstrip(b"\xff")
     if not stripped:
         return OPEN_END

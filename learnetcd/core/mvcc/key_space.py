@@ -74,9 +74,9 @@ class KeySpace:
     """
 
     __slots__ = (
-        "_changes",
+        "_change_count",
         "_checksum",
-        "_summed",
+        "_checksum_revision",
         "compact_revision",
         "keeps_tombstones",
         "key_count",
@@ -85,7 +85,7 @@ class KeySpace:
         "revision",
         "unswept",
     )
-    NOT_STATE = ("keeps_tombstones",)
+    NOT_STATE = ("keeps_tombstones",)  # attributes that `simulator.digest` leaves out
 
     def __init__(self) -> None:
         self.revision = FIRST_REVISION
@@ -101,11 +101,11 @@ class KeySpace:
         self.records: SortedMap[Revision, Record] = SortedMap()
         self.newest: SortedMap[bytes, Record] = SortedMap()
         """The index: the newest record of each key."""
-        self._changes = 0
+        self._change_count = 0
         """How many changes the open transaction has made."""
         self._checksum = 0
-        """The running checksum of all records up to revision `_summed`."""
-        self._summed = 0
+        """The running checksum of all records up to revision `_checksum_revision`."""
+        self._checksum_revision = 0
 
     # -- reading ------------------------------------------------------------------------------
 
@@ -113,7 +113,7 @@ class KeySpace:
     def current_revision(self) -> int:
         """The newest readable revision, including the open transaction's changes."""
         # etcd 3.4 mvcc/kvstore_txn.go, storeTxnWrite.Range
-        return self.revision + 1 if self._changes else self.revision
+        return self.revision + 1 if self._change_count else self.revision
 
     def get(self, key: bytes, revision: int | None = None) -> KeyValue | None:
         """Find a key as it was at a revision, or as it is now."""
@@ -125,6 +125,7 @@ class KeySpace:
     def in_range(self, keys: KeyRange, revision: int | None = None) -> list[KeyValue]:
         """Return the keys in a range, in key order, as of `revision` or the present."""
         newest = self.newest.values(keys.low, keys.high)
+        # Only a tombstone has version 0. Testing that directly saves a call for each key.
         if revision is None or revision == self.current_revision:
             return [record.kv for record in newest if record.kv.version]
         records_then = (self.record_at(revision, record) for record in newest)
@@ -155,6 +156,7 @@ class KeySpace:
         record = self.newest.get(key)
         main = self.revision + 1
         if record is None or record.is_tombstone:
+            # A new generation: created and modified at this revision, with version 1.
             self._add(KeyValue(key, main, main, 1, value, lease), record)
             return None
         old = record.kv
@@ -167,12 +169,14 @@ class KeySpace:
         record = self.newest.get(key)
         assert record is not None, f"{key!r} was never there"
         assert not record.is_tombstone, f"{key!r} is deleted"
-        self._add(KeyValue(record.kv.key, 0, self.revision + 1), record)
+        tombstone = KeyValue(record.kv.key, mod_revision=self.revision + 1)
+        self._add(tombstone, record)
         return record.kv
 
     def _add(self, kv: KeyValue, before: Record | None) -> None:
-        revision = Revision(kv.mod_revision, self._changes)
-        self._changes += 1
+        """Add the open transaction's next change. `before` is the key's newest record so far."""
+        revision = Revision(kv.mod_revision, self._change_count)
+        self._change_count += 1
         self._store_record(revision, kv, before)
 
     def _store_record(self, revision: Revision, kv: KeyValue, before: Record | None) -> None:
@@ -187,10 +191,10 @@ class KeySpace:
 
     def finish(self) -> bool:
         """End the transaction. If it changed anything, advance the revision and return True."""
-        changed = self._changes > 0
+        changed = self._change_count > 0
         if changed:
             self.revision += 1
-            self._changes = 0
+            self._change_count = 0
         return changed
 
     def restore(self, revision: Revision, kv: KeyValue) -> None:
@@ -213,6 +217,8 @@ class KeySpace:
             start = Revision(self.compact_revision)
         else:
             start = Revision(self.compact_revision + 1)
+        # An unfinished sweep continues where it was, unless it has passed records at its own
+        # revision. It had to keep those, so the new one goes back for them.
         if self.unswept is None or (self.keeps_tombstones and start < self.unswept):
             self.unswept = start
         self.compact_revision = revision
@@ -235,12 +241,22 @@ class KeySpace:
         size = len(self.records) if limit is None else min(limit, len(self.records))
         batch = [record for _, record in islice(self.records.items(self.unswept, stop), size)]
         if batch:
-            self.unswept = Revision(batch[-1].revision.main, batch[-1].revision.sub + 1)
-        if next(self.records.items(self.unswept, end), None) is None:
+            last = batch[-1].revision
+            self.unswept = Revision(last.main, last.sub + 1)
+        is_last_batch = next(self.records.items(self.unswept, end), None) is None
+        if is_last_batch:
             self.unswept = None
-        count = len(self.records)
-        removed_keys = []
+        count_before = len(self.records)
         first_kept = Revision(self.compact_revision) if self.keeps_tombstones else end
+        removed_keys = self._remove_obsolete(batch, first_kept)
+        return count_before - len(self.records), removed_keys
+
+    def _remove_obsolete(self, batch: list[Record], first_kept: Revision) -> list[bytes]:
+        """Remove a batch's tombstones and the records it replaced, if older than `first_kept`.
+
+        Return the keys that have no records left.
+        """
+        removed_keys = []
         for record in batch:
             replaced = None if record.previous is None else self.records.get(record.previous)
             if replaced is not None and replaced.revision < first_kept:
@@ -249,7 +265,7 @@ class KeySpace:
                 if self.newest.get(record.kv.key) is record:
                     removed_keys.append(record.kv.key)
                 self._remove_record(record)
-        return count - len(self.records), removed_keys
+        return removed_keys
 
     def has_changes_from(self, revision: int) -> bool:
         """Whether all records from this revision onward are still present."""
@@ -274,7 +290,7 @@ class KeySpace:
 
     def _remove_record(self, record: Record) -> None:
         del self.records[record.revision]
-        if record.revision.main <= self._summed:
+        if record.revision.main <= self._checksum_revision:
             self._checksum -= checksum_of(record)
         if self.newest.get(record.kv.key) is record:
             del self.newest[record.kv.key]
@@ -293,14 +309,15 @@ class KeySpace:
         """
         if self.is_compacting:
             return self.after_compaction().digest()  # members sweep at different times
-        self._checksum += sum(map(checksum_of, self.changes(self._summed + 1)))
-        self._summed = self.revision
-        content = f"{self.revision} {self.compact_revision} {self._checksum % (1 << 128)}"
+        self._checksum += sum(map(checksum_of, self.changes(self._checksum_revision + 1)))
+        self._checksum_revision = self.revision
+        checksum = self._checksum % (1 << 128)
+        content = f"{self.revision} {self.compact_revision} {checksum}"
         return blake2b(content.encode(), digest_size=16).hexdigest()
 
     def fork(self) -> KeySpace:
         """Return a copy that shares all records."""
-        assert not self._changes, "a transaction is open"
+        assert not self._change_count, "a transaction is open"
         copy = KeySpace.__new__(KeySpace)
         copy.revision = self.revision
         copy.compact_revision = self.compact_revision
@@ -309,9 +326,9 @@ class KeySpace:
         copy.key_count = self.key_count
         copy.records = self.records.fork()
         copy.newest = self.newest.fork()
-        copy._changes = 0
+        copy._change_count = 0
         copy._checksum = self._checksum
-        copy._summed = self._summed
+        copy._checksum_revision = self._checksum_revision
         return copy
 
 
@@ -319,5 +336,6 @@ def checksum_of(record: Record) -> int:
     """Hash one record to 128 bits."""
     kv = record.kv
     numbers = b"%d %d %d %d %d " % (*record.revision, kv.create_revision, kv.version, kv.lease)
+    # The key's length marks where it ends, so that different records never give the same bytes.
     content = b"%b%d %b%b" % (numbers, len(kv.key), kv.key, kv.value)
     return int.from_bytes(blake2b(content, digest_size=16).digest())

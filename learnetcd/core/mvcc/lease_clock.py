@@ -33,6 +33,7 @@ from learnetcd.core.wire.rpcpb.lease import Lease
 SECOND_NS = 1_000_000_000
 MAX_REVOKE_BATCH = 500
 """The maximum number of leases that a leader revokes in one batch."""
+_LOWEST_LEASE_ID = -(1 << 63)
 
 
 class LeaseClock:
@@ -49,9 +50,11 @@ class LeaseClock:
         `extra_ns` is the election timeout, during which clients may have been unable to renew.
         """
         self._deadlines: SortedMap[int, int] = SortedMap()
+        """The deadline of each lease, by lease ID."""
         self._by_deadline: SortedMap[tuple[int, int], Lease] = SortedMap()
+        """The leases, keyed by (deadline, lease ID)."""
         for lease in leases:
-            remaining_s = lease.RemainingTTL or lease.TTL
+            remaining_s = lease.RemainingTTL or lease.TTL  # the former is 0 without a checkpoint
             self._set(lease, now_ns + extra_ns + remaining_s * SECOND_NS)
 
     def __len__(self) -> int:
@@ -91,15 +94,16 @@ class LeaseClock:
 
     def expired(self, now_ns: int) -> list[int]:
         """Return the expired leases, oldest first, for the leader to revoke."""
-        due = self._by_deadline.items((0, 0), (now_ns + 1, -(1 << 63)))
+        first_not_due = (now_ns + 1, _LOWEST_LEASE_ID)
+        due = self._by_deadline.items(low=(0, 0), high=first_not_due)
         return [lease_id for (_, lease_id), _ in islice(due, MAX_REVOKE_BATCH)]
 
     def ids_by_expiry(self) -> list[int]:
         """Return all lease IDs, soonest to expire first."""
-        return [lease_id for (_, lease_id), _ in self._by_deadline.items((0, 0))]
+        return [lease_id for (_, lease_id), _ in self._by_deadline.items(low=(0, 0))]
 
     def fork(self) -> LeaseClock:
-        """Copy it, for time travel."""
+        """Return an independent copy, for time travel."""
         copy = LeaseClock.__new__(LeaseClock)
         copy._deadlines = self._deadlines.fork()
         copy._by_deadline = self._by_deadline.fork()

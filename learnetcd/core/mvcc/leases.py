@@ -50,7 +50,7 @@ class Leases:
         self.shortest_ttl = shortest_ttl
         self.by_id: SortedMap[int, Lease] = SortedMap()
         self.attached: SortedMap[tuple[int, bytes], bool] = SortedMap()
-        """Keyed by (lease ID, key)."""
+        """A sorted set of (lease ID, key) pairs. The values are always True."""
 
     def __contains__(self, lease_id: object) -> bool:
         assert isinstance(lease_id, int)
@@ -86,11 +86,12 @@ class Leases:
 
     def keys_of(self, lease_id: int) -> list[bytes]:
         """Return the keys attached to a lease, in key order."""
-        return [key for (_, key), _ in self.attached.items((lease_id, b""), (lease_id + 1, b""))]
+        attachments = self.attached.items(low=(lease_id, b""), high=(lease_id + 1, b""))
+        return [key for (_, key), _ in attachments]
 
     def key_count(self, lease_id: int) -> int:
         """Count the keys attached to a lease."""
-        return self.attached.count((lease_id, b""), (lease_id + 1, b""))
+        return self.attached.count(low=(lease_id, b""), high=(lease_id + 1, b""))
 
     def attach(self, lease_id: int, key: bytes) -> None:
         """Attach a key to a lease."""

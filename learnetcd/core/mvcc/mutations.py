@@ -2,7 +2,7 @@
 
     put a lease=7        a is attached to lease 7, and to no other
     put a                a is attached to none: the last put decides
-    delete a             a is gone, and from its lease as well
+    delete a             a is deleted, and detached from its lease
 
 An invalid request is rejected before it writes anything. These functions only record changes;
 `KeySpace.finish` ends the transaction and advances the revision.
@@ -38,7 +38,7 @@ def check_key(keys: KeySpace, request: PutRequest) -> None:
 
 
 def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
-    """Write a key. Both checks must have passed."""
+    """Write a key. `check_lease` and `check_key` must have passed."""
     value = request.value
     lease = request.lease
     if request.ignore_value or request.ignore_lease:

@@ -107,8 +107,9 @@ class Mvcc:
     def is_new(self) -> bool:
         """Whether the store has never been written to, as in a cluster that uses only v2."""
         keys = self.keys
-        touched = keys.revision > FIRST_REVISION or keys.compact_revision != NEVER_COMPACTED
-        return not (touched or self.alarms or len(self.leases.by_id)) and self.accounts.is_new
+        if keys.revision > FIRST_REVISION or keys.compact_revision != NEVER_COMPACTED:
+            return False
+        return not self.alarms and len(self.leases.by_id) == 0 and self.accounts.is_new
 
     # -- from the log -------------------------------------------------------------------------
 
@@ -183,11 +184,10 @@ class Mvcc:
         branch = choose_branch(self.keys, request)
         writes = not is_read_only(request)
         try:
-            return ApplyResult(
-                execute_branch(self.keys, self.leases, branch, writes=writes), branch
-            )
+            response = execute_branch(self.keys, self.leases, branch, writes=writes)
         except RuleViolationError as error:
             return ApplyResult(error.with_traceback(None), branch)
+        return ApplyResult(response, branch)
 
     def check_txn(self, request: TxnRequest) -> None:
         """Check, before proposing it, that a transaction would be accepted in this state."""
@@ -213,7 +213,7 @@ class Mvcc:
 
     def revoke(self, request: LeaseRevokeRequest) -> LeaseRevokeResponse:
         """Revoke a lease, deleting all its keys in one revision."""
-        self.leases.find(request.ID)
+        self.leases.find(request.ID)  # raises if there is no such lease
         for key in self.leases.keys_of(request.ID):
             kv = self.keys.get(key)
             assert kv is not None, f"lease {request.ID} has {key!r}, which is not there"

@@ -36,13 +36,16 @@ def bcrypt_input(password: str) -> bytes:
 
 
 def password_hash(password: str, hashed: str, name: str, index: int) -> bytes:
-    """Return the hash to store for a password in the log entry at `index`."""
+    """Return the hash to store for a password in the log entry at `index`.
+
+    `hashed` is the Base64-encoded hash in the request, or empty if the request has none.
+    """
     if hashed:
         return b64decode(hashed)
     import bcrypt  # imported lazily: only etcd 3.4's requests need it
 
-    salt_bytes = blake2b(
-        f"{index} {name}".encode("utf-8", "surrogateescape"), digest_size=16
-    ).digest()
+    seed = f"{index} {name}".encode("utf-8", "surrogateescape")
+    salt_bytes = blake2b(seed, digest_size=16).digest()
+    # bcrypt expects `$version$cost$salt`, with the salt in unpadded Base64 of its own alphabet.
     salt = b64encode(salt_bytes).rstrip(b"=").translate(TO_BCRYPT)
     return bcrypt.hashpw(bcrypt_input(password), b"$2a$%02d$%b" % (COST, salt))

@@ -41,7 +41,7 @@ def allow(roles: Iterable[Role], kind: PermissionType, wanted: KeyRange) -> bool
 
 def covers(ranges: Iterable[KeyRange], wanted: KeyRange) -> bool:
     """Whether the union of `ranges` covers `wanted`."""
-    low, high = wanted
+    low, high = wanted  # `low` advances: it is the first key that is not covered yet
     for interval in sorted(ranges, key=lambda interval: interval.low):
         if interval.low > low:
             return False  # no later range can contain `low`
@@ -57,8 +57,10 @@ def covers(ranges: Iterable[KeyRange], wanted: KeyRange) -> bool:
 def with_permission(permissions: tuple[Permission, ...], new: Permission) -> tuple[Permission, ...]:
     """Add or replace a permission, keeping the permissions sorted by key."""
     # etcd 3.4 auth/store.go, RoleGrantPermission: it only looks at the first one with this key.
-    at = next((at for at, permission in enumerate(permissions) if permission.key >= new.key), None)
-    if at is not None:
+    at = 0
+    while at < len(permissions) and permissions[at].key < new.key:
+        at += 1
+    if at < len(permissions):
         first = permissions[at]
         if (first.key, first.range_end) == (new.key, new.range_end):
             return (*permissions[:at], new, *permissions[at + 1 :])

@@ -78,7 +78,7 @@ def sort_kvs(kvs: list[KeyValue], request: RangeRequest) -> list[KeyValue]:
             # fetch them all. The result may therefore miss the lowest values in the range.
             kvs = kvs[: request.limit + 1]
     descending = request.sort_order == SortOrder.DESCEND
-    # `checks` refuses others.
+    # `checks` rejects an unknown target, but only in the requests of this member's own clients.
     sort_key = SORT_KEYS.get(request.sort_target, SORT_KEYS[SortTarget.KEY])
     return sorted(kvs, key=sort_key, reverse=descending)
 

@@ -25,7 +25,7 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from learnetcd.core.mvcc.errors import enforce_rule
 from learnetcd.core.tracing import Clause, Rule
@@ -228,20 +228,35 @@ WRITE: Rule[AlarmFacts] = Rule(
 
 # --- comparisons --------------------------------------------------------------------------------
 
-RELATIONS: dict[int, tuple[str, Callable[[Any, Any], bool]]] = {
-    CompareResult.EQUAL: ("equal to", operator.eq),
-    CompareResult.GREATER: ("greater than", operator.gt),
-    CompareResult.LESS: ("less than", operator.lt),
-    CompareResult.NOT_EQUAL: ("different from", operator.ne),
+
+class Relation(NamedTuple):
+    """A comparison operator."""
+
+    description: str
+    holds: Callable[[Any, Any], bool]
+
+
+class Target(NamedTuple):
+    """The part of a key's state that a comparison examines."""
+
+    description: str
+    field: str
+    """The attribute that holds it, in both `KeyValue` and `Compare`."""
+
+
+RELATIONS: dict[int, Relation] = {
+    CompareResult.EQUAL: Relation("equal to", operator.eq),
+    CompareResult.GREATER: Relation("greater than", operator.gt),
+    CompareResult.LESS: Relation("less than", operator.lt),
+    CompareResult.NOT_EQUAL: Relation("different from", operator.ne),
 }
 TARGETS = {
-    CompareTarget.VERSION: ("version", "version"),
-    CompareTarget.CREATE: ("create revision", "create_revision"),
-    CompareTarget.MOD: ("mod revision", "mod_revision"),
-    CompareTarget.VALUE: ("value", "value"),
-    CompareTarget.LEASE: ("lease", "lease"),
+    CompareTarget.VERSION: Target("version", "version"),
+    CompareTarget.CREATE: Target("create revision", "create_revision"),
+    CompareTarget.MOD: Target("mod revision", "mod_revision"),
+    CompareTarget.VALUE: Target("value", "value"),
+    CompareTarget.LEASE: Target("lease", "lease"),
 }
-"""For each comparison target: its description, and its field in `KeyValue` and `Compare`."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -266,7 +281,7 @@ def _holds_for(compare: Compare, kv: KeyValue) -> bool:
     actual, expected = _operands(compare, kv)
     if compare.result not in RELATIONS:
         return True  # etcd 3.4 treats an unknown operator as true
-    _, holds = RELATIONS[compare.result]
+    holds = RELATIONS[compare.result].holds
     return holds(actual, expected)
 
 
@@ -274,19 +289,24 @@ def _operands(compare: Compare, kv: KeyValue) -> tuple[Any, Any]:
     """Return the key's actual value for the target, and the value in the request."""
     if compare.target not in TARGETS:
         return 0, 0  # etcd 3.4 treats an unknown target as equal
-    _, name = TARGETS[compare.target]
-    actual = getattr(kv, name)
-    # An operand that is missing, or set in another target's field, counts as 0 or empty.
-    return actual, getattr(compare, name) or type(actual)()
+    field = TARGETS[compare.target].field
+    expected = getattr(compare, field)
+    if expected is None:  # the operand is missing, or set in another target's field
+        expected = b"" if field == "value" else 0
+    return getattr(kv, field), expected
 
 
 def _describe_comparison(facts: CompareFacts) -> str:
+    """Explain a comparison by the first key that fails it, or else by the first key."""
     compare = facts.compare
     key = format_bytes(compare.key)
-    target = TARGETS[compare.target][0] if compare.target in TARGETS else "nothing"
-    relation = RELATIONS[compare.result][0] if compare.result in RELATIONS else "related to"
+    target = TARGETS[compare.target].description if compare.target in TARGETS else "nothing"
+    relation = "related to"
+    if compare.result in RELATIONS:
+        relation = RELATIONS[compare.result].description
     failing = [kv for kv in facts.kvs if not _holds_for(compare, kv)]
-    kv = next(iter(failing or facts.kvs), None)
+    examples = failing or list(facts.kvs)
+    kv = examples[0] if examples else None
     actual, expected = _operands(compare, kv or KeyValue())
     if isinstance(expected, bytes):
         actual, expected = format_bytes(actual), format_bytes(expected)

@@ -30,7 +30,7 @@ from typing import Any, Generic, Protocol, TypeVar
 class Sortable(Protocol):
     """A valid key type: bytes, numbers, or tuples of them."""
 
-    def __lt__(self, other: Any, /) -> bool: ...  # noqa: ANN401 (each only with its own kind)
+    def __lt__(self, other: Any, /) -> bool: ...  # noqa: ANN401 (keys of one map share a type)
 
 
 Key = TypeVar("Key", bound=Sortable)
@@ -55,7 +55,7 @@ class SortedMap(Generic[Key, Value]):
     """A dictionary ordered by key.
 
     Invariants: the keys ascend within a row and from row to row; no row is empty, unless the map
-    is; `_starts` holds the first key of each row but the first, or a smaller one after deletions.
+    is; `_starts[i]` is above every key in row i, and not above any key in row i + 1.
     """
 
     __slots__ = ("_count", "_owner", "_rows", "_starts")
@@ -114,7 +114,8 @@ class SortedMap(Generic[Key, Value]):
         keys = self._rows[last].keys
         end = len(keys) if high is None else bisect_left(keys, high)
         whole_rows = sum([len(row.keys) for row in self._rows[first:last]])
-        return max(0, whole_rows + end - bisect_left(self._rows[first].keys, low))
+        below_low = bisect_left(self._rows[first].keys, low)
+        return max(0, whole_rows + end - below_low)
 
     # -- writing ------------------------------------------------------------------------------
 
@@ -142,7 +143,8 @@ class SortedMap(Generic[Key, Value]):
         del row.keys[at], row.values[at]
         self._count -= 1
         if not row.keys and len(self._rows) > 1:
-            del self._rows[row_index], self._starts[max(0, row_index - 1)]
+            del self._rows[row_index]
+            del self._starts[max(0, row_index - 1)]  # the first row has no entry in `_starts`
 
     def _writable_row(self, row_index: int) -> Row[Key, Value]:
         """Return a row for writing, copying it first if this map does not own it."""
@@ -165,6 +167,7 @@ class SortedMap(Generic[Key, Value]):
         copy._rows = self._rows.copy()
         copy._starts = self._starts.copy()
         copy._count = self._count
+        # Both maps get new tokens, so that neither owns the rows that they now share.
         copy._owner = object()
         self._owner = object()
         return copy
@@ -185,5 +188,5 @@ class SortedMap(Generic[Key, Value]):
                 for key, value in zip(row.keys, row.values, strict=True):
                     if before.pop(key, None) is not value:
                         yield key, value
-        for key in before:
+        for key in before:  # the keys that no new row contains
             yield key, None

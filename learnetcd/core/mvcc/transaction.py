@@ -120,8 +120,12 @@ def check_reads(keys: KeySpace, branch: Branch) -> None:
 
 
 def execute_branch(keys: KeySpace, leases: Leases, branch: Branch, *, writes: bool) -> TxnResponse:
-    """Execute a branch as one revision, raising `RuleViolationError` if it is rejected."""
+    """Execute a branch as one revision, raising `RuleViolationError` if it is rejected.
+
+    `writes` is False for a read-only transaction, which does not go through the log.
+    """
     check_puts(keys, leases, branch)
+    # etcd removes only top-level reads, so a bad nested read stops the writes on every member.
     for inner in branch.nested:
         check_reads(keys, inner)
     rejection = None
@@ -153,10 +157,9 @@ def run_operations(
             range_response = read_range(keys, operation.request_range) if reads else None
             response = ResponseOp(response_range=range_response)
         elif inner is not None:
+            inner_responses = run_operations(keys, leases, inner)
             # A nested response has a header, but it is empty.
-            nested_response = TxnResponse(
-                ResponseHeader(), inner.succeeded, run_operations(keys, leases, inner)
-            )
+            nested_response = TxnResponse(ResponseHeader(), inner.succeeded, inner_responses)
             response = ResponseOp(response_txn=nested_response)
         else:
             response = ResponseOp()

@@ -13,7 +13,9 @@ change as it happens. If the history it needs has been compacted, it is notified
 
 **Bounded work.** A hub has a budget, in the units of `work`, that its member refills for each step.
 When the budget is spent, reading stops, even in the middle of a revision, and `catch_up` continues
-in a later step. The events of such a revision are held back until it is complete.
+in a later step. The events of such a revision are held back until it is complete. If this
+happens to the latest changes, the hub itself is *lagging*. *Unsynced*, which is etcd's term, refers
+to watchers that are behind, and in `has_unsynced` also to a lagging hub.
 
 **Fairness.** One batch reads one stretch of history, for all watchers whose position is in it. A
 fair `catch_up` rotates where that stretch begins, so that no watcher can starve another:
@@ -50,6 +52,8 @@ from learnetcd.fast_dataclass import fast_dataclass
 MAX_BATCH_REVISIONS = 1000
 """The maximum number of revisions read in one catch-up batch."""
 NO_LIMIT = 1 << 62
+"""A budget that is never spent."""
+_FILTERED_TYPES = {FilterType.NOPUT: EventType.PUT, FilterType.NODELETE: EventType.DELETE}
 
 __all__ = ["MAX_BATCH_REVISIONS", "Notice", "Watcher", "WatcherHub", "build_event", "previous_kv"]
 
@@ -95,7 +99,7 @@ class WatcherHub:
         "_watchers",
         "budget",
     )
-    NOT_STATE = ("budget",)
+    NOT_STATE = ("budget",)  # attributes that `simulator.digest` leaves out
 
     def __init__(self, revision: int = 0) -> None:
         """Create an empty hub for a store at this revision."""
@@ -151,29 +155,29 @@ class WatcherHub:
 
     def notified_watchers(self, record: Record) -> list[int]:
         """The watchers that were notified of a change when it happened."""
-        watchers = (
-            self._group.watchers_of(record.kv.key) if record.revision < self._position else []
-        )
+        if record.revision >= self._position:
+            return []
         return [
-            watcher.id for watcher in watchers if self._is_next_event_for(watcher, record, None)
+            watcher.id
+            for watcher in self._group.watchers_of(record.kv.key)
+            if self._is_next_event_for(watcher, record, replay_from=None)
         ]
 
     def _position_of(self, watcher_id: int) -> Revision:
         cursor = self._behind.get(watcher_id)
         return self._position if cursor is None else cursor.position
 
-    # -- coming and going ---------------------------------------------------------------------
+    # -- adding and removing watchers ---------------------------------------------------------
 
     def watch(self, watcher_id: int, request: WatchCreateRequest, keys: KeySpace) -> None:
         """Add a watcher, raising `RpcError` if its key range is empty."""
         assert watcher_id not in self._watchers, f"watcher {watcher_id} already exists"
+        # An empty key stands for the lowest valid key.
         watched = key_range(request.key or b"\0", request.range_end)
         if watched.high is not None and watched.high <= watched.low:
             raise RpcError(EMPTY_WATCH)
-        names = {FilterType.NOPUT: EventType.PUT, FilterType.NODELETE: EventType.DELETE}
-        unwanted = frozenset(
-            names[filter_type] for filter_type in request.filters if filter_type in names
-        )
+        known_filters = [kind for kind in request.filters if kind in _FILTERED_TYPES]
+        unwanted = frozenset(_FILTERED_TYPES[kind] for kind in known_filters)
         watcher = Watcher(watcher_id, watched, unwanted, request.prev_kv)
         self._watchers[watcher_id] = watcher
         self._group.add(watcher, is_range=bool(request.range_end))
@@ -197,19 +201,22 @@ class WatcherHub:
         self._behind[watcher_id] = Cursor(Revision(next_revision))
         self._held.pop(watcher_id, None)
 
-    # -- telling ------------------------------------------------------------------------------
+    # -- notifying watchers -------------------------------------------------------------------
 
     def notify(self, keys: KeySpace) -> list[Notice]:
         """Return notices for the latest changes. Call this after applying each entry."""
         first = self._position.main
         if first > keys.revision:
             return []
-        has_gap = not keys.has_changes_from(first) if self._is_lagging else first < keys.revision
+        # An entry adds at most one revision, so only a lagging hub expects to find several.
+        has_gap = first < keys.revision
+        if self._is_lagging:
+            has_gap = not keys.has_changes_from(first)
         if has_gap:
             # A snapshot replaced the store, so the watchers must catch up from where they were.
             for watcher_id in self._watchers.keys() - self._behind.keys():
                 self.mark_unsynced(watcher_id, max(first, self._next[watcher_id]))
-        if len(self._watchers) == len(self._behind):
+        if len(self._watchers) == len(self._behind):  # no watcher waits for the latest changes
             self._position = Revision(keys.revision + 1)
             self._is_lagging = False
             return []
@@ -227,15 +234,14 @@ class WatcherHub:
         notices = self._cancel_compacted(keys)
         if not self._behind:
             return notices
-        positions = [cursor.position for cursor in self._behind.values()]
-        start = (min(positions), max(positions), positions[0])[self._turn % 3]
+        start = self._choose_batch_start()
         last = min(start.main + MAX_BATCH_REVISIONS - 1, keys.revision)
         stopped_at = self._read(keys, start, last, behind=True)
         for watcher_id, cursor in list(self._behind.items()):
             if start <= cursor.position < stopped_at:
                 cursor.position = stopped_at
                 self._next[watcher_id] = stopped_at.main
-                if fair:
+                if fair:  # move it to the end of the line
                     self._behind[watcher_id] = self._behind.pop(watcher_id)
         notices += self._deliver(keys)
         for watcher_id, cursor in list(self._behind.items()):
@@ -243,8 +249,17 @@ class WatcherHub:
                 del self._behind[watcher_id]
         return notices
 
+    def _choose_batch_start(self) -> Revision:
+        """Return, in turn, the oldest position, the newest, and the one that has waited longest."""
+        positions = [cursor.position for cursor in self._behind.values()]
+        if self._turn % 3 == 0:
+            return min(positions)
+        if self._turn % 3 == 1:
+            return max(positions)
+        return positions[0]
+
     def _cancel_compacted(self, keys: KeySpace) -> list[Notice]:
-        """Cancel the watchers whose next events have been compacted."""
+        """Cancel the watchers whose next events have been compacted, and mark the rest begun."""
         notices = []
         for watcher_id, cursor in sorted(self._behind.items()):
             # A watcher that has begun may finish, as long as the sweep waits for it.
@@ -261,12 +276,13 @@ class WatcherHub:
         return None if self.is_behind(watcher_id) else Notice(watcher_id, (), keys.revision)
 
     def _read(self, keys: KeySpace, start: Revision, last: int, *, behind: bool) -> Revision:
-        """Collect events up to revision `last`, for the watchers that are behind or for the others.
+        """Read the records up to revision `last`, and hold their events for `_deliver`.
 
-        Return the position of the first record that was not read.
+        They are read either for the watchers that are `behind` or for the others, for as long as
+        the budget lasts. Return the position of the first record that was not read.
         """
         end = Revision(last + 1)
-        catch_up_start = start if behind else None
+        replay_from = start if behind else None
         for position, record in keys.records.items(start, end):
             if self.budget <= 0:
                 return position
@@ -275,7 +291,7 @@ class WatcherHub:
             # Watchers share the event, with or without `prev_kv`.
             events_by_prev_kv: dict[bool, Event] = {}
             for watcher in watchers:
-                if not self._is_next_event_for(watcher, record, catch_up_start):
+                if not self._is_next_event_for(watcher, record, replay_from):
                     continue
                 if watcher.prev_kv not in events_by_prev_kv:
                     event = build_event(record, keys) if watcher.prev_kv else build_event(record)
@@ -301,7 +317,10 @@ class WatcherHub:
     def _is_next_event_for(
         self, watcher: Watcher, record: Record, replay_from: Revision | None
     ) -> bool:
-        """Whether a record is a watcher's next event, in a replay or else as a recent change."""
+        """Whether a record is a watcher's next event.
+
+        `replay_from` is where a batch of history began, or None if the record is a recent change.
+        """
         if watcher.unwanted and event_type_of(record) in watcher.unwanted:
             return False
         cursor = self._behind.get(watcher.id)
@@ -310,7 +329,7 @@ class WatcherHub:
         return replay_from is not None and replay_from <= cursor.position <= record.revision
 
     def fork(self) -> WatcherHub:
-        """Copy it, for time travel."""
+        """Return an independent copy, for time travel."""
         copy = WatcherHub.__new__(WatcherHub)
         copy._position = self._position
         copy._is_lagging = self._is_lagging

@@ -27,6 +27,7 @@ class Watcher:
     """Chosen by the caller, for the notices."""
     keys: KeyRange
     unwanted: frozenset[EventType]
+    """The types of event that the client has filtered out."""
     prev_kv: bool
     """Whether events should include the previous key-value pair."""
 
@@ -43,7 +44,7 @@ class WatcherGroup:
         """Range watchers are numbered in the order in which they were added."""
         self._by_number: dict[int, Watcher] = {}
         self._intervals: dict[int, Interval] = {}
-        """By watcher id."""
+        """Each range watcher's interval in the tree, by watcher ID."""
 
     def add(self, watcher: Watcher, *, is_range: bool) -> None:
         """Add a watcher of one key, or of a range."""
@@ -70,13 +71,12 @@ class WatcherGroup:
     def watchers_of(self, key: bytes) -> list[Watcher]:
         """Return this key's single-key watchers, then its range watchers, each oldest first."""
         numbers = sorted(interval_tree.find_containing(self._tree, key))
-        return [
-            *self._by_key.get(key, {}).values(),
-            *[self._by_number[number] for number in numbers],
-        ]
+        key_watchers = list(self._by_key.get(key, {}).values())
+        range_watchers = [self._by_number[number] for number in numbers]
+        return key_watchers + range_watchers
 
     def fork(self) -> WatcherGroup:
-        """Copy it, for time travel."""
+        """Return an independent copy, for time travel."""
         copy = WatcherGroup.__new__(WatcherGroup)
         copy._by_key = {key: key_watchers.copy() for key, key_watchers in self._by_key.items()}
         copy._tree = self._tree

@@ -52,7 +52,7 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
 def finish(member: Member, entry: Entry, execution: Execution, effects: list[Effect]) -> None:
     """Adopt the store of an executed command, and notify its client and the watchers."""
     member.v3.store = execution.store
-    member.v3.shares_store = False
+    member.v3.shares_store = False  # the next write need not fork it first
     command = execution.command
     result = execution.result
     request = command.request.message
@@ -68,6 +68,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     leases.update_clock(member, request, result)
     if not isinstance(result, RpcError):
         emit_token_effects(request, result, effects)
+    # With `alarm_on_apply`, a member also checks its quota for other members' clients.
     is_waiting = command.request_id in member.waiting
     checks_quota = is_waiting or (member.config.alarm_on_apply and not member.v3.store.alarms)
     if checks_quota and v3_clients.is_over_quota(member, command.raft_request):

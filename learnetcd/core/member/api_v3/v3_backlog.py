@@ -41,13 +41,12 @@ def do_batch(member: Member, effects: list[Effect]) -> None:
 def can_remove_compacted(member: Member) -> bool:
     """Whether compacted records remain, and the store is free to change."""
     # A driver may be executing the next entry on a fork, which then replaces the store.
-    return member.v3.store.keys.is_compacting and not len(member.apply_queue)
+    return member.v3.store.keys.is_compacting and len(member.apply_queue) == 0
 
 
 def remove_compacted_batch(member: Member) -> None:
     """Remove a batch of compacted records, except those that a watcher is still reading."""
     keys = member.v3.writable_store().keys
-    removed, removed_keys = keys.sweep(
-        member.config.step_work, member.v3.watchers.oldest_needed_revision()
-    )
+    oldest_needed = member.v3.watchers.oldest_needed_revision()
+    removed, removed_keys = keys.sweep(limit=member.config.step_work, keep=oldest_needed)
     member.trace(KeysCompacted(keys.compact_revision, keys.revision, tuple(removed_keys), removed))

@@ -46,6 +46,8 @@ from learnetcd.core.wire.rpcpb.values import Response, ResponseHeader
 if TYPE_CHECKING:
     from learnetcd.core.member.member import Member
 
+_MAX_INT64 = (1 << 63) - 1
+
 
 def submit(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> Handling:
     """Propose a write, such as a Put, and pass any other request to `v3_reads`."""
@@ -72,7 +74,8 @@ def propose(member: Member, request_id: int, request: V3Request, effects: list[E
     if isinstance(request.message, LeaseGrantRequest) and not request.message.ID:
         # The lease ID must be the same on every member, so choose it before proposing. Negative IDs
         # are valid, but etcd never generates them.
-        request = V3Request(replace(request.message, ID=request_id & (1 << 63) - 1), request.caller)
+        grant = replace(request.message, ID=request_id & _MAX_INT64)
+        request = V3Request(grant, request.caller)
     command = V3Command(request_id, request)
     if is_over_quota(member, command.raft_request):
         raise_alarm(member)
@@ -93,9 +96,10 @@ def propose(member: Member, request_id: int, request: V3Request, effects: list[E
 def is_plain_put(request: V3Request) -> bool:
     """Whether this is a put that encoding and decoding leave unchanged."""
     put = request.message
-    return (
-        isinstance(put, PutRequest) and abs(put.lease) < 1 << 63 and request.caller.name.isascii()
-    )
+    if not isinstance(put, PutRequest):
+        return False
+    # A larger lease ID wraps around, and escaped bytes in a name may decode to other characters.
+    return abs(put.lease) <= _MAX_INT64 and request.caller.name.isascii()
 
 
 def is_over_quota(member: Member, request: InternalRaftRequest) -> bool:
@@ -106,12 +110,11 @@ def is_over_quota(member: Member, request: InternalRaftRequest) -> bool:
 
 def bypasses_nospace_alarm(member: Member, request: InternalRaftRequest) -> bool:
     """Whether NOSPACE is active, but would not stop this request because its puts are nested."""
-    return (
-        request.txn is not None
-        and any(alarm.alarm == AlarmType.NOSPACE for alarm in member.v3.store.alarms)
-        and member.config.count_nested_puts
-        and alarms.cost(request) == 0 < alarms.cost(request, nested=True)
-    )
+    if request.txn is None or not member.config.count_nested_puts:
+        return False
+    if not any(alarm.alarm == AlarmType.NOSPACE for alarm in member.v3.store.alarms):
+        return False
+    return alarms.cost(request) == 0 and alarms.cost(request, nested=True) > 0
 
 
 def raise_alarm(member: Member) -> None:
@@ -122,17 +125,18 @@ def raise_alarm(member: Member) -> None:
 
 
 def propose_internal(member: Member, *messages: LoggedRequest) -> None:
-    """Propose internal requests. If the proposal is rejected, a later attempt will retry."""
+    """Propose the member's own requests, for which no client waits. Raft may drop them."""
     root = access.root_caller(member.v3.store.accounts)
+    commands = [V3Command(request_id=0, request=V3Request(message, root)) for message in messages]
+    payloads = [command.encode() for command in commands]
     with suppress(ProposalDroppedError):
-        member.raft.propose(
-            *(V3Command(0, V3Request(message, root)).encode() for message in messages)
-        )
+        member.raft.propose(*payloads)
 
 
 def build_response(member: Member, result: Message | RpcError) -> V3MemberResponse:
     """Wrap a result in a `V3MemberResponse`, along with this member's applied index and term."""
-    index, term = member.applied_index, member.raft.term
+    index = member.applied_index
+    term = member.raft.term
     if isinstance(result, RpcError):
         return V3MemberResponse(Outcome.REFUSED, raft_index=index, raft_term=term, refused=result)
     response = with_full_header(member, result)

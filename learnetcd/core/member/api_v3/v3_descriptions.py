@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from learnetcd.core.kubernetes import objects, writes
-from learnetcd.core.mvcc.key_range import end_of_prefix
+from learnetcd.core.mvcc.key_range import OPEN_END, end_of_prefix
 from learnetcd.core.mvcc.rules import TARGETS, format_bytes
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import auth
@@ -52,6 +52,7 @@ from learnetcd.core.wire.rpcpb.watch import (
 from learnetcd.text import format_lease_id, join_truncated, printable
 
 MAX_LISTED = 1000
+"""The most keys or events that the description of a response lists."""
 
 COMPARE_SYMBOLS = {
     CompareResult.EQUAL: "=",
@@ -76,7 +77,9 @@ def describe_request(message: Message) -> str:
         case DeleteRangeRequest():
             return f"delete {describe_key_range(message.key, message.range_end)}"
         case TxnRequest():
-            return str(writes.parse_write(message) or " ".join(describe_txn(message)))
+            if kubernetes_write := writes.parse_write(message):
+                return str(kubernetes_write)
+            return " ".join(describe_txn(message))
         case CompactionRequest():
             return f"compact revision {message.revision}"
         case WatchCreateRequest():
@@ -97,35 +100,37 @@ def describe_request(message: Message) -> str:
 
 
 def describe_permission(permission: Permission) -> str:
-    """What a role may do: `write a to c`."""
+    """Describe what a role may do: `write a to c`."""
     kind = getattr(permission.permType, "name", "nothing")  # an unknown type grants nothing
     return f"{kind.lower()} {describe_key_range(permission.key, permission.range_end)}"
 
 
 def describe_key_range(key: bytes, end: bytes) -> str:
-    """A key, or a range of keys: `a`, `a*`, `a to c`."""
+    """Describe a key, or a range of keys: `a`, `a*`, `a to c`."""
     if not end:
         return format_bytes(key)
     if end == end_of_prefix(key):
         return f"{format_bytes(key)}*"
-    if end == b"\0":
+    if end == OPEN_END:
         return f"all keys from {format_bytes(key)}"
     return f"{format_bytes(key)} to {format_bytes(end)}"
 
 
 def describe_txn(request: TxnRequest) -> Iterator[str]:
-    """A transaction: `if value(a)=1 then put a=2 else get a`, `atomically put a=1`."""
+    """Yield the parts of a transaction's description: `if value(a)=1`, `then put a=2`."""
+    success = ", ".join(map(describe_operation, request.success)) or "nothing"
     if request.compare:
-        yield f"if {' and '.join(map(describe_compare, request.compare))}"
-    first = "then" if request.compare else "atomically"
-    for keyword, operations in ((first, request.success), ("else", request.failure)):
-        if operations or keyword == first:
-            yield f"{keyword} {', '.join(map(describe_operation, operations)) or 'nothing'}"
+        yield "if " + " and ".join(map(describe_compare, request.compare))
+        yield f"then {success}"
+    else:
+        yield f"atomically {success}"
+    if request.failure:
+        yield "else " + ", ".join(map(describe_operation, request.failure))
 
 
 def describe_compare(compare: Compare) -> str:
-    """A condition, as `etcdctl txn` has it: `version(a)=0`."""
-    _, field = TARGETS.get(compare.target, ("nothing", "version"))
+    """Describe a condition, as `etcdctl txn` has it: `version(a)=0`."""
+    field = TARGETS[compare.target].field if compare.target in TARGETS else "version"
     if field == "value":
         operand = format_bytes(compare.value or b"")
     else:
@@ -144,7 +149,7 @@ def describe_operation(operation: RequestOp) -> str:
 
 
 def describe_alarm_request(request: AlarmRequest) -> str:
-    """List, raise or disarm alarms."""
+    """Describe a request to list, raise or disarm alarms."""
     if request.action == AlarmAction.GET:
         return "list alarms"
     kind = getattr(request.alarm, "name", request.alarm)  # show an unknown type as a number
@@ -231,20 +236,20 @@ def describe_response_body(message: Message | None) -> str:
 
 
 def describe_key_value(kv: KeyValue) -> str:
-    """A key and its value."""
+    """Describe a key and its value."""
     if name := objects.format_object_name(kv.key, kv.value):
         return f"{name} (resourceVersion {kv.mod_revision})"
     return f"{format_bytes(kv.key)}={describe_value(kv.key, kv.value)}"
 
 
 def describe_value(key: bytes, value: bytes) -> str:
-    """A value. A Kubernetes object is named, because its bytes are unreadable."""
+    """Describe a value. A Kubernetes object is named, because its bytes are unreadable."""
     name = objects.format_object_name(key, value) or objects.describe_contents(value)
     return f"<{name}>" if name else format_bytes(value)
 
 
 def describe_event(event: Event) -> str:
-    """An event: `put a=1`, `delete a`."""
+    """Describe an event: `put a=1`, `delete a`."""
     if object_text := writes.describe_watch_event(event):
         return object_text
     if event.type == EventType.DELETE:

@@ -31,19 +31,21 @@ class Execution:
     """The store after the command."""
     result: Message | RpcError | None
     event: BranchTaken | LeaseEnded | None
-    """For the trace."""
+    """The trace event to emit, for a transaction or a revoked lease."""
 
 
 def execute(store: Mvcc, index: int, command: V3Command) -> Execution:
     """Execute a log entry's command on a store. A compaction is started but not finished."""
     request = command.request.message
-    leased = store.leases.keys_of(request.ID) if isinstance(request, LeaseRevokeRequest) else []
+    leased_keys: list[bytes] = []
+    if isinstance(request, LeaseRevokeRequest):
+        leased_keys = store.leases.keys_of(request.ID)  # before the revocation deletes them
     applied = store.apply(command.raft_request, index, sweep=False)
     event: BranchTaken | LeaseEnded | None = None
     if applied.branch is not None:
         event = explain_txn_branch(applied.branch)
     elif isinstance(request, LeaseRevokeRequest) and not isinstance(applied.answer, RpcError):
-        event = LeaseEnded(request.ID, tuple(leased), store.revision)
+        event = LeaseEnded(request.ID, tuple(leased_keys), store.revision)
     return Execution(index, command, store, applied.answer, event)
 
 

@@ -62,9 +62,10 @@ def read_lease_clock(
     member: Member, request_id: int, request: V3Request, effects: list[Effect]
 ) -> None:
     """Renew a lease or report its TTL, which only the leader can do."""
-    leases.require_clock(member)
+    leases.require_clock(member)  # raises "not leader" on any other member
     clients.register_pending(member, request_id, request)
     if member.config.confirm_renewals and isinstance(request.message, LeaseKeepAliveRequest):
+        # A read index proves that this member still leads, and so may extend the lease.
         clients.request_read_index(member, request_id)
     else:  # the lease's grant may be committed but not yet applied on this member
         member.fresh_reads[request_id] = member.raft.log.commit_index
@@ -102,8 +103,8 @@ def is_serializable(message: RangeRequest | TxnRequest) -> bool:
     """Whether the client accepts stale data, that is, all its reads are serializable."""
     if isinstance(message, RangeRequest):
         return message.serializable
-    reads = [operation.request_range for operation in (*message.success, *message.failure)]
-    return all(read is not None and read.serializable for read in reads)
+    gets = [operation.request_range for operation in (*message.success, *message.failure)]
+    return all(get is not None and get.serializable for get in gets)
 
 
 def reads_at_revision(request: TxnRequest) -> bool:
@@ -118,7 +119,7 @@ def reads_at_revision(request: TxnRequest) -> bool:
 
 
 def read(member: Member, request: V3Request) -> Message | RpcError:
-    """Read from this member's store, subject to the client's permissions."""
+    """Read from this member's store. For a transaction, also record and trace its branch."""
     result, branch = read_from(member.v3.store, request)
     if branch is not None:
         member.v3.last_branch = explain_txn_branch(branch)
@@ -127,7 +128,7 @@ def read(member: Member, request: V3Request) -> Message | RpcError:
 
 
 def read_from(store: Mvcc, request: V3Request) -> tuple[Message | RpcError, Branch | None]:
-    """The result of a read, and the branch that it took if it is a transaction."""
+    """Check permissions and read. Return the result and, for a transaction, its branch."""
     message = request.message
     try:
         check_access(store, request)

@@ -89,6 +89,7 @@ UnloggedRequest: TypeAlias = (
     | WatchCreateRequest
     | WatchProgressRequest
 )
+"""Requests that a member serves without a log entry."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -118,7 +119,7 @@ class V3Command:
         message = self.request.message
         caller = self.request.caller
         fields: dict[str, Any] = {FIELDS[type(message)]: message}
-        header = RequestHeader(self.request_id, *caller)
+        header = RequestHeader(self.request_id, caller.name, caller.auth_revision)
         self.raft_request = InternalRaftRequest(header=header, **fields)
 
     def encode(self) -> bytes:
@@ -137,4 +138,5 @@ def extract_command(raft_request: InternalRaftRequest) -> V3Command | None:
         return None
     caller = Caller(header.username, header.auth_revision)
     request = V3Request(cast("LoggedRequest", message), caller)
-    return V3Command(raft_request.ID or header.ID, request)
+    request_id = raft_request.ID or header.ID  # etcd 3.4 writes only the latter
+    return V3Command(request_id, request)

@@ -4,7 +4,7 @@
     ... put a=1 applied     NotifyV3Watcher(put a=1)               and so on, until it is cancelled
     watch a from 3          Reply(WAITING), NotifyV3Watcher        revisions 3 to now, and on
     watch a from 1          Reply(WAITING), NotifyV3Watcher(done)  compacted: the watch ends
-    how far is the store?   Reply(DONE, revision 9)                all events up to 9 have left
+    request progress        Reply(DONE, revision 9)                all events up to 9 were sent
 
 A gRPC client multiplexes many watchers on one stream, each with its own watch ID. The driver maps
 these to requests.
@@ -61,7 +61,8 @@ def handle_request(
     )
     effects.append(Reply(request_id, waiting_response))
     member.trace(WatchBegan(request_id, request))
-    # Otherwise wait for the timer, so that watchers that resume together can share batches.
+    # A watcher that is the only one behind, and not by much, catches up at once. Any other waits
+    # for the timer, so that watchers that resume together can share batches.
     if others_are_synced and v3.watchers.has_unsynced:
         missed = v3.store.keys.records.count(Revision(request.message.start_revision))
         if missed <= member.config.step_work // CATCH_UP_DIVISOR:
