@@ -26,6 +26,7 @@ from learnetcd.core.store.event import Event
 from learnetcd.core.store.node import Node
 
 _SPECIAL = re.compile(r'[\x00-\x1f"\\<>&\u2028\u2029\ud800-\udfff]')
+"""The characters to escape: those in the table above, quotes and backslashes."""
 _CHUNK_LENGTH = 1 << 18
 """Long strings are encoded in chunks of this many characters, so that other threads can run."""
 _SHORT_ESCAPES = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t"}
@@ -36,17 +37,17 @@ _SHORT_ESCAPES = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t
 
 def encode_string(text: str) -> str:
     """Encode a string."""
-    if len(text) > _CHUNK_LENGTH:
-        parts = (
-            text[begin : begin + _CHUNK_LENGTH] for begin in range(0, len(text), _CHUNK_LENGTH)
-        )
-        return f'"{"".join([_SPECIAL.sub(_escape, part) for part in parts])}"'
-    return f'"{_SPECIAL.sub(_escape, text)}"'
+    if len(text) <= _CHUNK_LENGTH:
+        return f'"{_SPECIAL.sub(_escape, text)}"'
+    starts = range(0, len(text), _CHUNK_LENGTH)
+    chunks = (text[start : start + _CHUNK_LENGTH] for start in starts)
+    escaped = "".join([_SPECIAL.sub(_escape, chunk) for chunk in chunks])
+    return f'"{escaped}"'
 
 
 def _escape(match: re.Match[str]) -> str:
     character = match[0]
-    if 0xD800 <= ord(character) <= 0xDFFF:
+    if 0xD800 <= ord(character) <= 0xDFFF:  # a lone surrogate
         return "\\ufffd"
     return _SHORT_ESCAPES.get(character) or f"\\u{ord(character):04x}"
 
@@ -63,7 +64,7 @@ def encode_value(value: object) -> str:
     if isinstance(value, dict):
         return encode_object((name, encode_value(item)) for name, item in value.items())
     if isinstance(value, (list, tuple)):
-        return f"[{','.join(encode_value(item) for item in value)}]"
+        return "[" + ",".join(encode_value(item) for item in value) + "]"
     return format_float(value) if isinstance(value, float) else json.dumps(value)
 
 
@@ -74,6 +75,7 @@ def format_float(value: float) -> str:
     mantissa, _, exponent = repr(value).partition("e")
     if not exponent:
         return mantissa.removesuffix(".0")
+    # Python uses an exponent sooner than Go does, so write out the zeros.
     digits = mantissa.replace(".", "")
     power = int(exponent)
     if power < 0:
@@ -98,12 +100,13 @@ def encode_node(node: Node) -> str:
     if node.ttl:
         parts.append(f'"ttl":{node.ttl}')
     if node.nodes:
-        parts.append(f'"nodes":[{",".join([encode_node(child) for child in node.nodes])}]')
+        children = ",".join([encode_node(child) for child in node.nodes])
+        parts.append(f'"nodes":[{children}]')
     if node.modified_index:
         parts.append(f'"modifiedIndex":{node.modified_index}')
     if node.created_index:
         parts.append(f'"createdIndex":{node.created_index}')
-    return f"{{{','.join(parts)}}}"
+    return "{" + ",".join(parts) + "}"
 
 
 def encode_event(event: Event) -> str:

@@ -69,6 +69,7 @@ class Deadlines:
         return max(0, bisect_right(self._rows, due, key=lambda row: row[0]) - 1)
 
     def _with_row(self, row_index: int, row: list[Deadline]) -> Deadlines:
+        """Return a copy with one row replaced. A long row is split, and an empty one dropped."""
         half = len(row) // 2
         rows = (row[:half], row[half:]) if len(row) > MAX_ROW_LENGTH else (row,)
         new = [tuple(part) for part in rows if part]

@@ -59,9 +59,8 @@ class History:
         return self.last_index - self.start_index + 1 if self.last_index else 0
 
     def __iter__(self) -> Iterator[Event]:
-        return (
-            self.event(index) for index in range(self.start_index, self.start_index + len(self))
-        )
+        indexes = range(self.start_index, self.start_index + len(self))
+        return (self.event(index) for index in indexes)
 
     def add(self, event: Event) -> None:
         """Append the next event, discarding the oldest if the history is full."""

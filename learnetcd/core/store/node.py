@@ -78,4 +78,4 @@ def seconds_left(left_ns: int) -> int:
     """Convert the remaining time to seconds, rounding up."""
     # etcd 2.3 store/node.go, expirationAndTTL. As in etcd, a deadline that passed less than a
     # second ago gives 0, and an earlier one gives a negative number.
-    return -(-left_ns // SECOND_NS)
+    return (left_ns + SECOND_NS - 1) // SECOND_NS

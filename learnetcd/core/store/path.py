@@ -19,19 +19,23 @@ ROOT = "/"
 MAX_DEPTH = 200
 """The maximum depth of a key. The limit makes it safe to walk or load a tree recursively."""
 
-
 MAX_CACHED_LENGTH = 512
+"""Longer paths are not cached, which bounds the memory that the cache can hold."""
 
 
 def clean(path: str) -> str:
     """Normalize a path: make it absolute, resolve `.` and `..`, and drop extra slashes."""
     if len(path) > MAX_CACHED_LENGTH:
-        return _clean_cached.__wrapped__(path)  # bypass the cache
+        return _clean(path)
     return _clean_cached(path)
 
 
 @lru_cache(maxsize=4096)  # every member sees the same few keys in request after request
 def _clean_cached(path: str) -> str:
+    return _clean(path)
+
+
+def _clean(path: str) -> str:
     names: list[str] = []
     for name in path.split("/"):
         if name == "..":
@@ -59,4 +63,5 @@ def is_below(key: str, directory: str) -> bool:
 
 def is_hidden_from(watched: str, key: str) -> bool:
     """Whether any component of `key` below the watched key begins with `_`."""
-    return "/_" in key[len(watched) - (watched == ROOT) :]
+    below_watched = key if watched == ROOT else key[len(watched) :]
+    return "/_" in below_watched

@@ -86,7 +86,7 @@ def _encode_item(item: Item) -> Iterator[str]:
         ("ExpireTime", f'"{expires}"'),
         ("Value", event_json.encode_string(node.value or "")),
     ]
-    yield event_json.encode_object(pairs)[:-1]
+    yield event_json.encode_object(pairs).removesuffix("}")  # left open for the children
     if isinstance(item, Directory):
         yield ',"Children":{'
         comma = ""
@@ -115,7 +115,9 @@ def _encode_history(history: History) -> Iterator[str]:
 
 def _encode_event(event: Event) -> str:
     encoded = event_json.encode_event(event)
-    return f'{encoded[:-1]},"refresh":true}}' if event.is_refresh else encoded
+    if event.is_refresh:
+        return encoded.removesuffix("}") + ',"refresh":true}'
+    return encoded
 
 
 def _ring_buffer_slot(etcd_index: int) -> int:
@@ -153,23 +155,30 @@ def decode_store(data: bytes) -> Store:
 
 
 def _read_json(data: bytes) -> Any:  # noqa: ANN401
-    """Decode long strings one by one, then the rest, with `{"":7}` in place of long string 7."""
+    """Decode JSON in many short calls, so that other threads can run in between.
+
+    Each long string is decoded on its own, and replaced in the data by a numbered placeholder such
+    as `{"":7}`. Decoding the rest of the data then puts the strings back.
+    """
     rest: list[bytes] = []
-    long: dict[int, str] = {}
+    long_strings: dict[int, str] = {}
     at = 0
     for string in STRING.finditer(data):
         begin, end = string.span()
-        # Leave object keys in place.
+        # A string before a colon is an object's key, where a placeholder would be invalid.
         if end - begin > LONG_STRING_BYTES and data[end : end + 1] != b":":
-            rest += [data[at:begin], b'{"":%d}' % len(long)]
-            long[len(long)] = json.loads(str(string[0], "utf-8"))
+            number = len(long_strings)
+            long_strings[number] = json.loads(str(string[0], "utf-8"))
+            rest += [data[at:begin], b'{"":%d}' % number]
             at = end
+    rest.append(data[at:])
 
     def restore_long_string(document: dict[str, Any]) -> Any:  # noqa: ANN401
         # The C decoder calls this hook after each object, which lets Python switch threads.
-        return long[document[""]] if "" in document else document
+        return long_strings[document[""]] if "" in document else document
 
-    return json.loads(str(b"".join([*rest, data[at:]]), "utf-8"), object_hook=restore_long_string)
+    text = b"".join(rest).decode("utf-8")
+    return json.loads(text, object_hook=restore_long_string)
 
 
 def _read_item(document: dict[str, Any], key: str) -> Item:
@@ -238,7 +247,7 @@ def _read_string(document: dict[str, Any], name: str) -> str:
 
 def _read_number(document: dict[str, Any], name: str) -> int:
     value = document[name]
-    if type(value) is not int or value < 0:
+    if type(value) is not int or value < 0:  # `isinstance` would accept true and false
         raise ValueError(f"{name} is not a valid index or count: {value!r}")
     return value
 

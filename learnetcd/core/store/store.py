@@ -70,6 +70,7 @@ YEAR_2000_NS = 946_684_800_000_000_000
 """2000-01-01. Earlier deadlines mean "never" (etcd 2.3 store/store.go, minExpireTime)."""
 
 Request = ParamSpec("Request")
+"""The parameters of a store method."""
 Method: TypeAlias = "Callable[Concatenate[Store, Request], Event]"
 
 
@@ -162,8 +163,8 @@ class Store:
         key = clean(path)
         # etcd 2.3 store/store.go, Set: the node is replaced, so it gets a new created index. Unlike
         # an update, this happens even with `refresh`, which preserves only the value.
-        existing = self._require_item(key) if refresh else None
-        if existing is not None:
+        if refresh:
+            existing = self._require_item(key)
             value = node_of(existing).value or ""
         return self._put("set", key, value, is_dir, expires_ns, refresh, now_ns)
 
@@ -185,8 +186,9 @@ class Store:
         """
         key = clean(path)
         if in_order:
-            key = child(key, f"{self.etcd_index + 1:020}")
-        return self._put("create", key, value, is_dir, expires_ns, False, now_ns)
+            index = self.etcd_index + 1
+            key = child(key, f"{index:020}")
+        return self._put("create", key, value, is_dir, expires_ns, refresh=False, now_ns=now_ns)
 
     @counted("update")
     def update(
@@ -252,10 +254,13 @@ class Store:
         Once the cluster has agreed that the time is `cutoff_ns`, call this until it returns None.
         """
         due = self.deadlines.first()
-        if due is None or due[0] > cutoff_ns:
+        if due is None:
             return None
-        item = find(self.root, due[1])
-        assert item is not None, f"{due[1]} has a deadline and is not there"
+        expires_ns, key = due
+        if expires_ns > cutoff_ns:
+            return None
+        item = find(self.root, key)
+        assert item is not None, f"{key} has a deadline and is not there"
         self.statistics.record_success("expire")
         return self._remove("expire", item, now_ns)
 
@@ -282,11 +287,11 @@ class Store:
         stored_value = None if is_dir else value
         node = Node(key, stored_value, index, index, is_dir, expires_ns)
         item: Item = empty_directory(node) if is_dir else node
-        for missing in range(len(names) - 1, depth, -1):
-            parent = Node("/" + "/".join(names[:missing]), None, index, index, is_dir=True)
-            item = Directory(
-                parent, empty_directory(parent).children.with_item(names[missing], item)
-            )
+        # Wrap the item in each missing parent, from the innermost to the outermost.
+        for parent_depth in range(len(names) - 1, depth, -1):
+            parent_key = "/" + "/".join(names[:parent_depth])
+            parent = Node(parent_key, None, index, index, is_dir=True)
+            item = with_item(empty_directory(parent), [names[parent_depth]], item)
             self._track_node(parent)
         self.root = with_item(self.root, names[: depth + 1], item)
         self._track_node(node)
@@ -300,9 +305,9 @@ class Store:
     ) -> None:
         """Raise if a node cannot be put here.
 
-        `existing` is the deepest existing item on the path.
+        `existing` is the deepest existing item on the path, and `previous` the node at its end.
         """
-        if previous is not None and previous.created_index == 0:
+        if previous is not None and previous.created_index == 0:  # the root or a namespace
             raise self._error(ROOT_READ_ONLY, ROOT)
         if len(names) > MAX_DEPTH:
             raise self._error(INVALID_FIELD, f"a key of more than {MAX_DEPTH} parts")
@@ -337,9 +342,8 @@ class Store:
         self.root = with_item(self.root, split_key(old.key), item)
         self._untrack_node(old)
         self._track_node(node)
-        return self._record(
-            Event(action, changed.with_ttl_at(now_ns), old.with_ttl_at(now_ns), refresh)
-        )
+        event = Event(action, changed.with_ttl_at(now_ns), old.with_ttl_at(now_ns), refresh)
+        return self._record(event)
 
     def _remove(self, action: Action, item: Item, now_ns: int) -> Event:
         """Remove a node and all its descendants."""
@@ -467,7 +471,8 @@ class Store:
 @lru_cache(maxsize=64)  # a cluster's members reach the same contents in quick succession
 def digest_of(etcd_index: int, checksum: int) -> str:
     """The digest of a store with this index and this sum of node checksums."""
-    return blake2b(f"{etcd_index} {checksum % (1 << 128)}".encode(), digest_size=16).hexdigest()
+    low_bits = checksum % (1 << 128)
+    return blake2b(f"{etcd_index} {low_bits}".encode(), digest_size=16).hexdigest()
 
 
 def checksum_of(node: Node) -> int:

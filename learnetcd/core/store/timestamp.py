@@ -20,12 +20,16 @@ import re
 from learnetcd.core.store.node import SECOND_NS
 
 DAY = 86_400
+"""In seconds."""
 NEVER = "0001-01-01T00:00:00Z"
 """Go's zero time, which means that there is no deadline."""
 
-_MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
+_DAYS_PER_MONTH = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 _PATTERN = re.compile(
-    r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(?:Z|([+-])(\d\d):(\d\d))",
+    r"(\d{4})-(\d\d)-(\d\d)"  # year, month, day
+    r"T(\d\d):(\d\d):(\d\d)"  # hour, minute, second
+    r"(?:\.(\d{1,9}))?"  # a fraction of a second
+    r"(?:Z|([+-])(\d\d):(\d\d))",  # UTC, or the time zone's sign, hours and minutes
     re.ASCII,
 )
 
@@ -33,10 +37,12 @@ _PATTERN = re.compile(
 def format_ns(at_ns: int) -> str:
     """Format a time given in nanoseconds since the Unix epoch."""
     seconds, fraction_ns = divmod(at_ns, SECOND_NS)
-    days, second = divmod(seconds, DAY)
+    days, second_of_day = divmod(seconds, DAY)
+    minute_of_day, second = divmod(second_of_day, 60)
+    hour, minute = divmod(minute_of_day, 60)
     year, month, day = _date_from_days(days + _days_before_year(1970))
     fraction = f".{fraction_ns:09}".rstrip("0") if fraction_ns else ""
-    clock = f"{second // 3600:02}:{second // 60 % 60:02}:{second % 60:02}"
+    clock = f"{hour:02}:{minute:02}:{second:02}"
     return f"{year:04}-{month:02}-{day:02}T{clock}{fraction}Z"
 
 
@@ -47,7 +53,8 @@ def parse_ns(text: str) -> int:
         raise ValueError(f"{text!r} is not a valid timestamp")
     year, month, day, hour, minute, second = (int(part) for part in match.groups()[:6])
     fraction, sign, zone_hours, zone_minutes = match.groups()[6:]
-    if not (year and 1 <= month <= 12 and 1 <= day <= _days_in_month(year, month)) or hour > 23:
+    is_valid_date = year >= 1 and 1 <= month <= 12 and 1 <= day <= _days_in_month(year, month)
+    if not is_valid_date or hour > 23:
         raise ValueError(f"{text!r} has an invalid date or time of day")
     days = _days_before_year(year) - _days_before_year(1970) + day - 1
     days += sum(_days_in_month(year, earlier) for earlier in range(1, month))
@@ -58,7 +65,8 @@ def parse_ns(text: str) -> int:
             seconds -= offset_s
         else:
             seconds += offset_s
-    return seconds * SECOND_NS + int((fraction or "0").ljust(9, "0"))
+    fraction_ns = int(fraction.ljust(9, "0")) if fraction else 0
+    return seconds * SECOND_NS + fraction_ns
 
 
 # -- the calendar -----------------------------------------------------------------------------
@@ -66,8 +74,13 @@ def parse_ns(text: str) -> int:
 
 def _date_from_days(days: int) -> tuple[int, int, int]:
     """The year, month and day that fall `days` days after January 1 of year 1."""
-    year = 1 + days * 400 // _days_before_year(401)  # off by at most one
-    year += (_days_before_year(year + 1) <= days) - (_days_before_year(year) > days)
+    # The calendar repeats every 400 years. An estimate from their average length is off by at most
+    # one year.
+    year = 1 + days * 400 // _days_before_year(401)
+    if days >= _days_before_year(year + 1):
+        year += 1
+    elif days < _days_before_year(year):
+        year -= 1
     days -= _days_before_year(year)
     month = 1
     while days >= _days_in_month(year, month):
@@ -84,4 +97,6 @@ def _days_before_year(year: int) -> int:
 
 def _days_in_month(year: int, month: int) -> int:
     is_leap = year % 4 == 0 and (year % 100 != 0 or year % 400 == 0)
-    return _MONTHS[month - 1] + (is_leap and month == 2)
+    if is_leap and month == 2:
+        return 29
+    return _DAYS_PER_MONTH[month - 1]

@@ -63,7 +63,8 @@ class HashTrie(Generic[Value]):
     def with_item(self, key: str, value: Value) -> HashTrie[Value]:
         """Return a copy in which `key` has this value."""
         count = self.count if self.get(key) is not None else self.count + 1
-        return HashTrie(_with_item(self._root, hash_key(key), 0, key, value), count)
+        root = _with_item(self._root, hash_key(key), depth=0, key=key, value=value)
+        return HashTrie(root, count)
 
     def without(self, key: str) -> HashTrie[Value]:
         """Return a copy without `key`, which must be present."""
@@ -80,6 +81,7 @@ def hash_key(key: str) -> int:
 
 
 def _with_item(tree: Tree[Value], key_hash: int, depth: int, key: str, value: Value) -> Tree[Value]:
+    """Return a subtree with `key` set. `key_hash` holds the bits that no level above has used."""
     if isinstance(tree, tuple):
         slot = key_hash & MASK
         child = _with_item(tree[slot], key_hash >> BITS, depth + 1, key, value)
@@ -92,7 +94,8 @@ def _split(leaf: Leaf[Value], depth: int) -> Tree[Value]:
     """Split a full leaf into a branch, distributing keys by the next five bits of their hash."""
     branch: list[Leaf[Value]] = [{} for _ in range(BRANCHES)]
     for key, value in leaf.items():
-        branch[(hash_key(key) >> (BITS * depth)) & MASK][key] = value
+        slot = (hash_key(key) >> (BITS * depth)) & MASK
+        branch[slot][key] = value
     return tuple(branch)
 
 

@@ -151,20 +151,17 @@ class WatcherHub:
     def _removed_watched_keys(self, event: Event, before: Directory) -> list[str]:
         """The watched keys that an event removed, with children before their parents."""
         key = event.node.key
-        if event.removed_directory:
-            watched = [
-                watched_key
-                for watched_key in self._watchers
-                if watched_key == key or is_below(watched_key, key)
-            ]
-            return sorted(
-                (watched_key for watched_key in watched if find(before, watched_key) is not None),
-                reverse=True,
-            )
-        return [key] if event.is_removal else []
+        if not event.removed_directory:
+            return [key] if event.is_removal else []
+        removed = []
+        for watched in self._watchers:
+            is_in_subtree = watched == key or is_below(watched, key)
+            if is_in_subtree and find(before, watched) is not None:
+                removed.append(watched)
+        return sorted(removed, reverse=True)
 
     def _notify(self, key: str, event: Event, *, notify_all: bool) -> list[Notice]:
-        """Notify the watchers of `key`: either all of them or only the recursive ones."""
+        """Notify all watchers of `key` or only the recursive ones, and remove the one-time ones."""
         notified = [
             watcher
             for watcher in self._watchers.get(key, {}).values()
