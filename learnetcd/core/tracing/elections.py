@@ -33,6 +33,7 @@ class ElectionStarted(TraceEvent):
     pre_vote: bool
     reason: str
     needed: int
+    """The number of votes needed to win."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         if self.pre_vote:
@@ -245,9 +246,12 @@ class OldTermIgnored(TraceEvent):
     citation: ClassVar[str] = "Raft §5.1"
     sender: int
     what: str
+    """The kind of message."""
     old: int
+    """The message's term."""
     term: int
     answered: bool
+    """Whether the sender was told of the current term."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         verb = "rejects" if self.answered else "ignores"

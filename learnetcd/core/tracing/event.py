@@ -33,7 +33,10 @@ def member_name(member: int) -> str:
     Real members have 64-bit IDs, which are abbreviated to their first four hexadecimal digits:
     8e9e05c52164694d becomes S8e9e.
     """
-    return f"S{member}" if member < 1 << 32 else f"S{member:016x}"[:5]
+    if member < 1 << 32:
+        return f"S{member}"
+    digits = f"{member:016x}"
+    return f"S{digits[:4]}"
 
 
 def join_member_names(members: Iterable[int], name: Name = member_name) -> str:

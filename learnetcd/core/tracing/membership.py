@@ -17,6 +17,7 @@ class ChangeProposed(TraceEvent):
     citation: ClassVar[str] = "etcd/raft: takes effect when applied; Thesis §4.1: when appended"
     index: int
     text: str
+    """A description of the change."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return f"{me} appends a membership change as entry {self.index}: {self.text}."
@@ -92,6 +93,7 @@ class ReadWaits(TraceEvent):
     citation: ClassVar[str] = "Raft §8; Thesis §6.4"
     verdict: Verdict[Any]
     read_round: int
+    """The round of heartbeats that it waits for, or 0 if it waits for a commit in this term."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return f"{me} delays the read: {self.verdict.because()}."

@@ -26,14 +26,13 @@ class LeaderAppended(TraceEvent):
     last: int
     term: int
     empty: bool
+    """Whether the first entry has no data, like the no-op entry that starts a leader's term."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         if self.empty:
             return f"{me} appends a no-op entry at index {self.first} to start term {self.term}."
-        return (
-            f"{me} appends {describe_entries(self.first, self.last)} to its log in term "
-            f"{self.term}."
-        )
+        entries = describe_entries(self.first, self.last)
+        return f"{me} appends {entries} to its log in term {self.term}."
 
 
 @fast_dataclass(slots=True)
@@ -226,12 +225,13 @@ class ModeChanged(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        mode = {
-            "probe": "now probes {} one message at a time",
-            "replicate": "now streams entries to {}",
-            "snapshot": "now sends a snapshot to {}",
-        }[self.mode]
-        return f"{me} {mode.format(name(self.member))}: {self.reason}."
+        member = name(self.member)
+        actions = {
+            "probe": f"probes {member} one message at a time",
+            "replicate": f"streams entries to {member}",
+            "snapshot": f"sends a snapshot to {member}",
+        }
+        return f"{me} now {actions[self.mode]}: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -300,6 +300,7 @@ class SnapshotSent(TraceEvent):
     member: int
     index: int
     first_index: int
+    """The first index that is still in the leader's log."""
     next_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
@@ -319,9 +320,8 @@ class SnapshotHeldBack(TraceEvent):
     member: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} does not send a snapshot to {name(self.member)}: it has not responded recently."
-        )
+        member = name(self.member)
+        return f"{me} does not send a snapshot to {member}: it has not responded recently."
 
 
 @fast_dataclass(slots=True)
@@ -333,6 +333,7 @@ class SnapshotAccepted(TraceEvent):
     leader: int
     index: int
     removed_to: int
+    """The last index of the log that was replaced."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:

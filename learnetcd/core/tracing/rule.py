@@ -100,7 +100,8 @@ class Rule(Generic[Facts]):
 
     def clause(self, name: str) -> Clause[Facts]:
         """Find a clause by its name."""
-        return next(clause for clause in self.clauses if clause.name == RENAMED.get(name, name))
+        current_name = RENAMED.get(name, name)
+        return next(clause for clause in self.clauses if clause.name == current_name)
 
     def without(self, *names: str) -> Rule[Facts]:
         """Return a deliberately broken copy of the rule that omits the named clauses."""

@@ -214,6 +214,7 @@ class MemberPanicked(TraceEvent):
     source: ClassVar[str] = "learnetcd.simulator.world:World.feed"
     citation: ClassVar[str] = "etcd/raft panics in the same situation"
     found: str
+    """A description of the impossible state."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:

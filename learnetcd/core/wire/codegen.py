@@ -60,20 +60,21 @@ def generate_reader(fields: tuple[Field, ...]) -> Reader | None:
     """Generate a decoder for these fields, or return None if any is repeated or nested."""
     if any(field.is_list or field.kind.nested is not None for field in fields):
         return None
-    names: dict[str, Any] = {"varint": varint.read}
+    namespace: dict[str, Any] = {"varint": varint.read}
     for field in fields:
-        names[f"zero{field.number}"] = field.kind.zero if field.kind.has_zero_value else None
+        namespace[f"zero{field.number}"] = field.kind.zero if field.kind.has_zero_value else None
     lines = ["def read(data, end):", " at = 0"]
     for position, field in enumerate(fields):
-        if position and fields[position - 1].is_length_delimited and not field.is_length_delimited:
+        follows_string = position > 0 and fields[position - 1].is_length_delimited
+        if follows_string and not field.is_length_delimited:
             lines += generate_trailing_zeros_shortcut(fields, position)
         # The names in a field's generated code end with its field number.
-        names[f"unpack{field.number}"] = field.kind.unpack
+        namespace[f"unpack{field.number}"] = field.kind.unpack
         lines += generate_field_reader(field)
     values = "".join(f"value{field.number}, " for field in fields)
     lines.append(f" return ({values}) if at == end else None")
-    exec("\n".join(lines), names)  # the source is generated from our own tables
-    reader: Reader = names["read"]
+    exec("\n".join(lines), namespace)  # the source is generated from our own tables
+    reader: Reader = namespace["read"]
     return reader
 
 
@@ -128,14 +129,14 @@ def generate_value_reader(field: Field, key_size: int) -> Iterator[str]:
 
 def generate_writer(fields: tuple[Field, ...]) -> Writer:
     """Generate an encoder for these fields."""
-    names: dict[str, Any] = {f"pack{field.number}": field.kind.pack for field in fields}
-    names["varint"] = varint.write
+    namespace: dict[str, Any] = {f"pack{field.number}": field.kind.pack for field in fields}
+    namespace["varint"] = varint.write
     lines = ["def write(message):", " out = bytearray()"]
     for field in fields:
         lines += generate_field_writer(field)
     lines.append(" return bytes(out)")
-    exec("\n".join(lines), names)  # the source is generated from our own tables
-    writer: Writer = names["write"]
+    exec("\n".join(lines), namespace)  # the source is generated from our own tables
+    writer: Writer = namespace["write"]
     return writer
 
 
@@ -146,10 +147,12 @@ def generate_field_writer(field: Field) -> Iterator[str]:
         yield f" for value in {value}:"
     else:
         yield f" value = {value}"
-        yield " if value is not None:" if field.is_optional else " if value:"
+        condition = "value is not None" if field.is_optional else "value"
+        yield f" if {condition}:"
     yield from (f"  {line}" for line in generate_value_writer(field))
     if not (field.is_list or field.is_optional):
-        yield f" else: out += {varint.write(field.key) + varint.write(0)!r}"
+        encoded_zero = varint.write(field.key) + varint.write(0)
+        yield f" else: out += {encoded_zero!r}"
 
 
 def generate_value_writer(field: Field) -> Iterator[str]:

@@ -47,7 +47,7 @@ def extend_in_python(crc: int, data: bytes) -> int:
     # Invert before and after, so that leading zero bytes affect the result.
     crc ^= ALL_ONES
     for byte in data:
-        crc = crc >> 8 ^ REMAINDERS[(crc ^ byte) & 0xFF]
+        crc = (crc >> 8) ^ REMAINDERS[(crc ^ byte) & 0xFF]
     return crc ^ ALL_ONES
 
 

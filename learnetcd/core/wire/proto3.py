@@ -144,7 +144,7 @@ def repeated(number: int, kind: Any) -> Any:
 
 def field_specs_of(message: type[Message]) -> Iterator[Row]:
     """Yield a message's fields in encoding order."""
-    for dataclass_field in dataclasses.fields(message):  # type: ignore[arg-type]  # each message is one
+    for dataclass_field in dataclasses.fields(message):  # type: ignore[arg-type]  # always a dataclass
         number, kind, presence = dataclass_field.metadata["row"]
         if isinstance(kind, str):
             kind = getattr(sys.modules[message.__module__], kind)
@@ -167,14 +167,13 @@ class Message:
     def decode(cls, data: bytes) -> Self:
         """Decode a message, or raise `MalformedMessageError`."""
         try:
-            read: Self = CODECS[cls].read(data, 0, len(data), 0)
-        except IndexError:
-            raise MalformedMessageError(
-                cls.__name__, len(data), "the data ends inside a field"
-            ) from None
+            message: Self = CODECS[cls].read(data, 0, len(data), 0)
+        except IndexError:  # the generated code does not check bounds before it reads a byte
+            reason = "the data ends inside a field"
+            raise MalformedMessageError(cls.__name__, len(data), reason) from None
         except FieldDecodeError as error:
             raise MalformedMessageError(cls.__name__, error.offset, error.reason) from None
-        return read
+        return message
 
 
 class FieldDecodeError(ValueError):
@@ -199,6 +198,7 @@ class Codec:
         self.message = message
         self.rows = tuple(field_specs_of(message))
         self.read: Callable[[bytes, int, int, int], Any] = self.generate_and_read
+        """Called with the data, the start and end offsets, and the nesting depth."""
         self.write: Callable[[Any], bytes] = self.generate_and_write
 
     def generate_and_read(self, data: bytes, at: int, end: int, depth: int) -> Any:  # noqa: ANN401
@@ -212,8 +212,8 @@ class Codec:
         return self.write(message)
 
     def generate(self) -> None:
-        """Generate the functions from the field table."""
-        names: dict[str, Any] = {
+        """Generate the functions from the field table, and replace `read` and `write` with them."""
+        namespace: dict[str, Any] = {
             "message_class": self.message,
             "read_varint": read_varint,
             "skip_field": skip_field,
@@ -224,13 +224,13 @@ class Codec:
             if isinstance(row.type, Scalar):
                 continue
             if issubclass(row.type, IntEnum):
-                names[f"names{row.number}"] = {int(name): name for name in row.type}
+                namespace[f"names{row.number}"] = {int(member): member for member in row.type}
             else:
-                names[f"codec{row.number}"] = CODECS[row.type]
+                namespace[f"codec{row.number}"] = CODECS[row.type]
         lines = [*generate_reader_code(self.rows), *generate_writer_code(self.rows)]
-        exec("\n".join(lines), names)  # the source is generated from our own tables
-        self.read = names["read"]
-        self.write = names["write"]
+        exec("\n".join(lines), namespace)  # the source is generated from our own tables
+        self.read = namespace["read"]
+        self.write = namespace["write"]
 
 
 class Codecs(dict[type[Message], Codec]):
@@ -247,19 +247,19 @@ CODECS = Codecs()
 
 
 def read_varint(data: bytes, at: int) -> tuple[int, int]:
-    """Decode a varint of up to ten bytes, even if it is not in its shortest form."""
+    """Decode a varint, even if it is not in its shortest form. Return it and its end offset."""
     number = shift = 0
-    for at in range(at, at + varint.MAX_BYTES):  # noqa: B020  # the offset itself moves on
-        byte = data[at]
+    for offset in range(at, at + varint.MAX_BYTES):
+        byte = data[offset]
         if byte < 0x80:
-            return (number | byte << shift) & MAX_UINT64, at + 1
+            return (number | byte << shift) & MAX_UINT64, offset + 1
         number |= (byte & 0x7F) << shift
         shift += 7
-    raise FieldDecodeError(at, "a varint is longer than ten bytes")
+    raise FieldDecodeError(offset, "a varint is longer than ten bytes")
 
 
 def skip_field(data: bytes, key: int, at: int) -> int:
-    """Skip a field of a wire type that etcd does not use: a fixed-width number or a group."""
+    """Return the offset after the value at `at`, whose wire type is in the low 3 bits of `key`."""
     groups = 0
     while True:
         match key & 7:
@@ -284,7 +284,11 @@ def skip_field(data: bytes, key: int, at: int) -> int:
 
 
 def generate_reader_code(table: tuple[Row, ...]) -> Iterator[str]:
-    """Generate a message's decoder, which loops over the fields that are present."""
+    """Generate a message's decoder, which loops over the fields that are present.
+
+    Each iteration reads a `key` and a `number`, which is either the value or its length. In the
+    latter case, the value is `data[start:at]`. Field 3 is collected in the variable `value3`.
+    """
     yield "def read(data, at, end, depth):"
     yield f" if depth > {MAX_NESTING}: raise FieldDecodeError(at, 'messages are nested too deeply')"
     for row in table:
@@ -306,11 +310,11 @@ def generate_reader_code(table: tuple[Row, ...]) -> Iterator[str]:
     yield "   if at > end: break"
     keyword = "if"
     for row in table:
-        yield f"  {keyword} key == {row.number << 3 | wire_type(row)}:"
+        yield f"  {keyword} key == {_key(row, wire_type(row))}:"
         yield from (f"   {line}" for line in generate_assignment_code(table, row))
         keyword = "elif"
         if is_packed(row):
-            yield f"  elif key == {row.number << 3 | LENGTH_DELIMITED}:"
+            yield f"  elif key == {_key(row, LENGTH_DELIMITED)}:"
             yield "   while start < at:"
             yield "    number, start = read_varint(data, start)"
             yield f"    value{row.number}.append({read_expression(row)})"
@@ -318,7 +322,13 @@ def generate_reader_code(table: tuple[Row, ...]) -> Iterator[str]:
     for row in table:
         if row.presence is Presence.REPEATED:
             yield f" value{row.number} = tuple(value{row.number})"
-    yield f" return message_class({', '.join(f'value{row.number}' for row in table)})"
+    arguments = ", ".join(f"value{row.number}" for row in table)
+    yield f" return message_class({arguments})"
+
+
+def _key(row: Row, encoded_as: int) -> int:
+    """The key that precedes a field's value when it is encoded as this wire type."""
+    return row.number << 3 | encoded_as
 
 
 def zero_expression(row: Row) -> str:
@@ -389,7 +399,7 @@ def generate_writer_code(table: tuple[Row, ...]) -> Iterator[str]:
             yield from (f"  {line}" for line in generate_length_delimited_code(row))
         else:
             yield f"  number = {write_expression(row)}"
-            yield f"  out += {varint.write(row.number << 3 | VARINT)!r}"
+            yield f"  out += {varint.write(_key(row, VARINT))!r}"
             yield "  if number < 128: out.append(number)"
             yield "  else: out += varint(number)"
     yield " return bytes(out)"
@@ -406,7 +416,7 @@ def write_expression(row: Row) -> str:
 
 def generate_length_delimited_code(row: Row) -> Iterator[str]:
     """Generate code that writes a key, a length and `data`."""
-    yield f"out += {varint.write(row.number << 3 | LENGTH_DELIMITED)!r}"
+    yield f"out += {varint.write(_key(row, LENGTH_DELIMITED))!r}"
     yield "number = len(data)"
     yield "if number < 128: out.append(number)"
     yield "else: out += varint(number)"

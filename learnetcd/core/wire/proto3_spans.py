@@ -21,7 +21,8 @@ def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -
     rows = {row.number: row for row in CODECS[message].rows}
     at = 0
     while at < len(data):
-        begin = at
+        key_at = at
+        offset = start + key_at
         key, at = read_varint(data, at)
         field_number = key >> 3
         wire_type = key & 7
@@ -30,27 +31,29 @@ def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -
         name = path + field_name
         if row is None or wire_type not in (VARINT, LENGTH_DELIMITED):
             at = skip_field(data, key, at)
-            yield Span(name, start + begin, at - begin, data[begin:at])
+            yield Span(name, offset, at - key_at, data[key_at:at])
             continue
         number, at = read_varint(data, at)
         if wire_type == VARINT:
-            yield Span(name, start + begin, at - begin, varint_to_value(row.type, number))
+            yield Span(name, offset, at - key_at, varint_to_value(row.type, number))
             continue
-        content = data[at : at + number]
+        end = at + number  # for this wire type, the number is a length
+        content = data[at:end]
         if isinstance(row.type, type) and issubclass(row.type, Message):
-            yield Span(name, start + begin, at - begin, None)
+            yield Span(name, offset, at - key_at, None)
             yield from spans(row.type, content, start + at, f"{name}.")
         else:
-            yield Span(name, start + begin, at + number - begin, content)
-        at += number
+            yield Span(name, offset, end - key_at, content)
+        at = end
 
 
 def varint_to_value(kind: object, number: int) -> object:
     """Convert a decoded varint to a value of the field's type."""
     if isinstance(kind, type) and issubclass(kind, IntEnum):
-        return next((name for name in kind if name == number), number)
+        members = {int(member): member for member in kind}
+        return members.get(number, number)
     if kind is BOOL:
         return bool(number)
-    if kind is INT64:
-        return number - (number >> 63 << 64)  # two's complement
+    if kind is INT64 and number >= 1 << 63:
+        return number - (1 << 64)  # two's complement
     return number

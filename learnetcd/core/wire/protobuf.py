@@ -62,6 +62,7 @@ class MalformedMessageError(ValueError):
     def __init__(self, message: str, offset: int, reason: str) -> None:
         super().__init__(message, offset, reason)
         self.message = message
+        """The name of the message class that was being decoded."""
         self.offset = offset
         self.reason = reason
 
@@ -106,7 +107,7 @@ class FieldKind:
         """Whether a zero byte encodes a valid value, which is false for messages and some enums."""
         try:
             return self.nested is None and self.zero is not None
-        except ValueError:
+        except ValueError:  # an enum without a member for 0
             return False
 
     @property
@@ -261,10 +262,10 @@ class Protobuf:
             try:
                 values = cls.TABLE.fast_read(data, len(data))
             except (IndexError, ValueError):
-                values = None
+                values = None  # `_Reader` will report what is wrong, and where
             if values is not None:
                 return cls(*values)
-        return _Reader(data).message(cls, 0, len(data), "")
+        return _Reader(data).message(cls, start=0, end=len(data), path="")
 
 
 ProtobufT = TypeVar("ProtobufT", bound=Protobuf)
@@ -292,7 +293,7 @@ def spans(message: type[Protobuf], data: bytes) -> list[Span]:
     [('term', 0, 2), ('vote', 2, 2), ('commit', 4, 2)]
     """
     collected: list[Span] = []
-    _Reader(data, collected).message(message, 0, len(data), "")
+    _Reader(data, collected).message(message, start=0, end=len(data), path="")
     return collected
 
 
@@ -309,17 +310,18 @@ class _Reader:
         self._spans = collected
 
     def message(self, message: type[ProtobufT], start: int, end: int, path: str) -> ProtobufT:
-        """Decode the message between two offsets."""
+        """Decode the message between two offsets. `path` is the prefix of its spans' names."""
         data = self._data
         by_key = message.TABLE.by_key
         zeros = message.TABLE.zeros
         values: dict[str, Any] = {}
-        number = 0  # the previous field's number
+        previous_number = 0
         at = start
         try:
             while at < end:
                 key_at = at
-                if (key := data[at]) < 0x80:  # keys are nearly always one byte
+                key = data[at]
+                if key < 0x80:  # keys are nearly always one byte
                     value_at = at + 1
                 else:
                     key, value_at = varint.read(data, at, end)
@@ -327,18 +329,20 @@ class _Reader:
                 if field is None:
                     raise ValueError(f"there is no field {key >> 3} of wire type {key & 7}")
                 is_list = field.is_list
-                if field.number <= number and not (is_list and field.number == number):
+                continues_list = is_list and field.number == previous_number
+                if field.number <= previous_number and not continues_list:
                     raise ValueError(f"{field.name} is out of order or repeated")
-                number = field.number
-                at = value_at
+                previous_number = field.number
+                at = value_at  # where an error in the value is reported
                 if is_list:
                     items = values.setdefault(field.name, [])
                     name = f"{path}{field.name}[{len(items)}]"
                     value, at = self._value(field, key_at, value_at, end, name)
                     items.append(value)
                 elif self._spans is None and at < end and data[at] == 0 and key in zeros:
+                    # A shortcut for the most common value, a zero byte. It records no span.
                     values[field.name] = zeros[key]
-                    at = at + 1
+                    at += 1
                 else:
                     name = path + field.name
                     values[field.name], at = self._value(field, key_at, value_at, end, name)

@@ -3,7 +3,7 @@
 Each byte holds seven bits, least significant first. Its top bit is set if more bytes follow:
 
     5       00000101                                05
-    300     10101100 00000010                       ac 02      300 = 0101100 + 10 * 128
+    300     10101100 00000010                       ac 02      300 = 44 + 2 * 128
     2^64-1                                          ff ff ff ff ff ff ff ff ff 01
 
 Member IDs are 64 random bits, so they take nine or ten bytes. Terms and indexes typically take one
@@ -30,7 +30,7 @@ def write(number: int) -> bytes:
         return bytes((number,))
     out: list[int] = []
     while number >= 0x80:
-        out.append(number & 0x7F | 0x80)
+        out.append((number & 0x7F) | 0x80)
         number >>= 7
     out.append(number)
     return bytes(out)

@@ -51,8 +51,9 @@ class AlarmMember(Message):
 
 
 def format_alarm(alarm: AlarmMember) -> str:
-    """Format as `memberID:7 alarm:NOSPACE `. A client may have raised an unnamed alarm type."""
-    return f"memberID:{alarm.memberID} alarm:{getattr(alarm.alarm, 'name', alarm.alarm)} "
+    """Format an alarm as etcd does, with a trailing space: `memberID:7 alarm:NOSPACE `."""
+    kind = getattr(alarm.alarm, "name", alarm.alarm)  # an unknown type is a plain number
+    return f"memberID:{alarm.memberID} alarm:{kind} "
 
 
 @fast_dataclass(frozen=True, slots=True)

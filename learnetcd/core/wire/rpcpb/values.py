@@ -32,7 +32,8 @@ class Response(Message):
     def with_header(self, header: ResponseHeader) -> Self:
         """Return a copy with another header, in half the time that `replace` takes."""
         names: tuple[str, ...] = self.__match_args__  # all fields, in order
-        return type(self)(header, *[getattr(self, name) for name in names[1:]])
+        other_fields = [getattr(self, name) for name in names[1:]]
+        return type(self)(header, *other_fields)
 
 
 @fast_dataclass(frozen=True, slots=True)
