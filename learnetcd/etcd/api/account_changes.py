@@ -51,6 +51,7 @@ class RoleChange:
 
     name: str
     permissions_field: Permissions
+    """The request's `permissions`, with which a new role starts."""
     grant: Permissions
     revoke: Permissions
 
@@ -103,7 +104,11 @@ def as_object(value: object) -> JsonObject:
 
 def string_field(document: JsonObject, name: str) -> str:
     """Return a string field, or "" if it is missing."""
-    value = document.get(name)
+    return _as_string(document.get(name))
+
+
+def _as_string(value: object) -> str:
+    """Validate a string. Null counts as an empty one."""
     if not isinstance(value, str | None):
         raise AuthHttpError(400, INVALID)
     return _LONE_SURROGATES.sub("\ufffd", value or "")
@@ -120,11 +125,11 @@ def string_list_field(document: JsonObject, name: str) -> Names:
         return None
     if not isinstance(value, list):
         raise AuthHttpError(400, INVALID)
-    return tuple(string_field({name: item}, name) for item in value)
+    return tuple(_as_string(item) for item in value)
 
 
 def permissions_field(document: JsonObject, name: str) -> Permissions:
-    """The patterns for reading and writing."""
+    """Parse a field of the form `{"kv":{"read":[...],"write":[...]}}`."""
     kv = as_object(as_object(document.get(name)).get("kv"))
     return Permissions(string_list_field(kv, "read"), string_list_field(kv, "write"))
 
@@ -151,25 +156,18 @@ def apply_user_change(current: User, change: UserChange, hash: str) -> User:
 
 
 def apply_role_change(current: Role, change: RoleChange) -> Role:
-    """The role after a change."""
-    after = Role(
-        current.name,
-        Permissions(
-            apply_pattern_changes(
-                current.permissions.read, change.grant.read, change.revoke.read, "read"
-            ),
-            apply_pattern_changes(
-                current.permissions.write, change.grant.write, change.revoke.write, "write"
-            ),
-        ),
-    )
+    """Return the updated role."""
+    before = current.permissions
+    read = apply_pattern_changes(before.read, change.grant.read, change.revoke.read, "read")
+    write = apply_pattern_changes(before.write, change.grant.write, change.revoke.write, "write")
+    after = Role(current.name, Permissions(read, write))
     if after == current:
         raise AuthHttpError(400, "auth: Role not updated. Use grant/revoke to update the role.")
     return after
 
 
 def apply_pattern_changes(current: Names, granted: Names, revoked: Names, access: str) -> Names:
-    """The patterns after a change."""
+    """Return the updated patterns. `access` is "read" or "write", for the error message."""
     patterns = set(current or ())
     for pattern in granted or ():
         if pattern in patterns:

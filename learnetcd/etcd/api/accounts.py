@@ -113,15 +113,14 @@ def matches(pattern: str, key: str, *, recursive: bool) -> bool:
 
 def is_auth_enabled(store: Store) -> bool:
     """Whether authentication is enabled. This runs on every request, so it must be fast."""
-    accounts = store.root.children.get("2")
-    if accounts is None:
+    if store.root.children.get("2") is None:  # there is no `/2` until an account is created
         return False
     return stored_value(store, ENABLED) == "true"
 
 
 def has_account_directories(store: Store) -> bool:
     """Whether the directories for users and roles have been created."""
-    return stored_value(store, ENABLED) is not None
+    return stored_value(store, ENABLED) is not None  # this key is created after them
 
 
 def find_user(store: Store, name: str) -> User | None:

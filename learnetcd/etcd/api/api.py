@@ -96,19 +96,22 @@ class Api:
         headers = cors.cors_headers(self.facts.origins, request)
         if request.method == "OPTIONS":
             return HttpResponse(200, headers)
-        return self._dispatch(request, *paths).with_headers(headers)
+        path, clean_path = paths
+        return self._dispatch(request, path, clean_path).with_headers(headers)
 
     def handle_monitoring(self, request: HttpRequest) -> Result:
         """Handle a request received on one of the `--listen-metrics-urls`."""
         paths = target.parse_paths(request)
         if paths is None:
             return responses.bad_request()
-        route = self._route(paths[1])
+        path, clean_path = paths
+        route = self._route(clean_path)
         if route is None or route.handler not in (health, handle_probe, metrics):
             return responses.not_found()
-        return self._dispatch(request, *paths)
+        return self._dispatch(request, path, clean_path)
 
     def _dispatch(self, request: HttpRequest, path: str, clean_path: str) -> Result:
+        # Like Go's ServeMux, we do not normalize the path of a CONNECT request.
         if clean_path != path and request.method != "CONNECT":
             return responses.moved(request.method, target.location(clean_path, request.query))
         route = self._route(path)
@@ -119,8 +122,8 @@ class Api:
         return route.handler(Call(self.member, self.facts, request, path))
 
     def _route(self, path: str) -> Route | None:
-        for start, route in self._prefix_routes.items():
-            if path.startswith(start):
+        for prefix, route in self._prefix_routes.items():
+            if path.startswith(prefix):
                 return route
         return self._exact_routes.get(path)
 

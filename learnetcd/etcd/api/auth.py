@@ -87,14 +87,15 @@ def run_as_root(call: Call, handler: Callable[[], Result]) -> Result:
 
     def respond_to_user() -> Result:
         try:
-            return handler().with_headers((call.facts.cluster_header,))
+            result = handler()
         except AuthHttpError as error:
-            return json_error(error.status, str(error)).with_headers((call.facts.cluster_header,))
+            result = json_error(error.status, str(error))
+        return result.with_headers((call.facts.cluster_header,))
 
     return require_root(call.member, call.facts, call.request, respond_to_user, NOT_ALLOWED)
 
 
-# -- looking ----------------------------------------------------------------------------------
+# -- reading ----------------------------------------------------------------------------------
 
 
 def list_users(call: Call) -> HttpResponse:
@@ -103,7 +104,7 @@ def list_users(call: Call) -> HttpResponse:
     store = call.member.store
     users = (accounts.find_user(store, name) for name in accounts.user_names(store))
     listed = [user_with_roles(call, user) for user in users if user is not None]
-    return json_line_response(encode_value({"users": listed or None}))
+    return json_line_response(encode_value({"users": listed or None}))  # etcd sends null, not []
 
 
 def list_roles(call: Call) -> HttpResponse:
@@ -116,7 +117,7 @@ def list_roles(call: Call) -> HttpResponse:
 
 
 def get_user(call: Call, name: str) -> Result:
-    """One user, all of whose roles must still exist."""
+    """Describe one user, all of whose roles must still exist."""
     user = require_user(call, name)
     check_query(call)
     for role in user.roles or ():
@@ -132,7 +133,7 @@ def user_with_roles(call: Call, user: User) -> dict[str, object]:
 
 
 def get_role(call: Call, name: str) -> Result:
-    """One role."""
+    """Describe one role."""
     return json_line_response(require_role(call, name).as_json())
 
 
@@ -171,15 +172,14 @@ def put_user(call: Call, name: str) -> Result:
     change = parse_user_change(call.request.body)
     if change.name != name:
         raise AuthHttpError(400, "User JSON name does not match the name in the URL")
-    if not change.grant and not change.revoke:
+    path = child(USERS, name)
+    if change.grant or change.revoke:
         if change.roles:
-            return create_user(call, change, status=200)
-        return after_earlier_writes(
-            call, child(USERS, name), partial(create_or_update_user, call, change)
-        )
+            raise AuthHttpError(400, "User JSON contains both roles and grant/revoke")
+        return after_earlier_writes(call, path, partial(change_user, call, change))
     if change.roles:
-        raise AuthHttpError(400, "User JSON contains both roles and grant/revoke")
-    return after_earlier_writes(call, child(USERS, name), partial(change_user, call, change))
+        return create_user(call, change, status=200)  # etcd sends 201 only if there are no roles
+    return after_earlier_writes(call, path, partial(create_or_update_user, call, change))
 
 
 def create_or_update_user(call: Call, change: UserChange) -> Result:
@@ -209,7 +209,8 @@ def create_user(call: Call, change: UserChange, status: int) -> Result:
 def change_user(call: Call, change: UserChange) -> Result:
     """Change a user's password or roles."""
     user = require_user(call, change.name)
-    apply_user_change(user, change, change.password or user.hash)  # validate before the slow hash
+    # A dry run rejects an invalid change before the slow hash, for which the password stands in.
+    apply_user_change(user, change, change.password or user.hash)
 
     def write(hash: str) -> Result:
         after = apply_user_change(user, change, hash)
@@ -320,10 +321,10 @@ def enable_auth_if_root_exists(call: Call) -> Result:
     store = call.member.store
     if accounts.find_user(store, ROOT) is None:
         raise AuthHttpError(409, "auth: No root user available, please create one")
-    switch = partial(submit_then, put(ENABLED, "true", new=False), success)
+    write_enabled = partial(submit_then, put(ENABLED, "true", new=False), success)
     if accounts.find_role(store, GUEST) is not None:
-        return switch()
-    return submit_then(put(child(ROLES, GUEST), GUEST_ROLE.as_json(), new=True), switch)
+        return write_enabled()
+    return submit_then(put(child(ROLES, GUEST), GUEST_ROLE.as_json(), new=True), write_enabled)
 
 
 def disable_auth(call: Call) -> Result:
@@ -342,12 +343,12 @@ def put(path: str, value: str, *, new: bool) -> KeyRequest:
 
 
 def delete(path: str) -> KeyRequest:
-    """Remove an account."""
+    """Build the request that deletes an account."""
     return KeyRequest(Method.DELETE, path, prev_exist=True)
 
 
 def success() -> HttpResponse:
-    """Success, without a body."""
+    """Return a successful response without a body."""
     return DONE
 
 
@@ -364,8 +365,9 @@ def submit_then(
     def respond(response: MemberResponse) -> Result:
         if response.outcome is Outcome.DONE:
             return then()
-        code = response.error.code if response.error is not None else 0
-        return (error_responses or {}).get(code) or INTERNAL_ERROR
+        if response.error is None or error_responses is None:
+            return INTERNAL_ERROR
+        return error_responses.get(response.error.code, INTERNAL_ERROR)
 
     return Submission(AuthRequest(request), respond)
 
@@ -390,7 +392,7 @@ SETUP_REQUESTS: Sequence[KeyRequest] = (
     KeyRequest(Method.PUT, ROLES, is_dir=True, prev_exist=False),
     KeyRequest(Method.PUT, ENABLED, "false", prev_exist=False),
 )
-"""The directories that accounts need."""
+"""The requests that create the account directories and, last, the `enabled` key."""
 
 
 def write_account(
@@ -407,7 +409,10 @@ def write_account(
 
 
 def create_directories(then: Callable[[], Result], number: int) -> Result:
-    """Create the directories one at a time. Racing with another client is harmless."""
+    """Submit the `SETUP_REQUESTS` one at a time, starting at index `number`, then call `then`.
+
+    A request fails if another client got there first, which is harmless.
+    """
     if number == len(SETUP_REQUESTS):
         return then()
 

@@ -57,20 +57,23 @@ def authenticate(
     if not header:
         name = request.certificate_name if facts.client_certificates_count else ""
         return then(accounts.find_user(member.store, name))
-    name, password = parse_basic_auth(header) or ("", "")
+    credentials = parse_basic_auth(header)
+    if credentials is None:
+        return rejection
+    name, password = credentials
     user = accounts.find_user(member.store, name)
     if user is None:
         return rejection
 
     def recheck_user() -> Result:
-        current = reload_user(member.store, user)  # looking it up again: the check is slow
+        current = reload_user(member.store, user)  # looking for a change during the slow check
         return rejection if current is None else then(current)
 
-    def check() -> Callable[[], Result]:
+    def check_password() -> Callable[[], Result]:
         is_match = facts.passwords.matches(password, user.hash)
         return recheck_user if is_match else lambda: rejection
 
-    return SlowWork(check)
+    return SlowWork(check_password)
 
 
 def reload_user(store: Store, user: User) -> User | None:

@@ -28,17 +28,22 @@ def format_command(
     method: str, url: str, body: str | None, content_type: str = FORM, options: str = ""
 ) -> str:
     """Build a curl command to copy and paste. `options` must already be quoted."""
-    data = "" if body is None else f" -d {shlex.quote(body)}"
-    if body is not None and content_type != FORM:
-        data += f" -H {shlex.quote(f'Content-Type: {content_type}')}"
-    name = "" if method == "GET" else f" -X {method}"
-    return f"curl{options}{name} {shlex.quote(url)}{data}"
+    command = f"curl{options}"
+    if method != "GET":
+        command += f" -X {method}"
+    command += f" {shlex.quote(url)}"
+    if body is not None:
+        command += f" -d {shlex.quote(body)}"
+        if content_type != FORM:
+            header = f"Content-Type: {content_type}"
+            command += f" -H {shlex.quote(header)}"
+    return command
 
 
 def encode_form(fields: Mapping[str, str]) -> str:
     """URL-encode a query string or form, sorted by name."""
     return "&".join(
-        f"{name}={quote_plus(value, '', 'utf-8', 'surrogateescape')}"
+        f"{name}={quote_plus(value, errors='surrogateescape')}"
         for name, value in sorted(fields.items())
     )
 
@@ -50,4 +55,6 @@ def escape_path(path: str) -> str:
 
 def is_shell_safe(word: str) -> bool:
     """Whether a word survives being copied into a shell: it is valid UTF-8 without a NUL."""
-    return not any(ord(character) == 0 or 0xD800 <= ord(character) <= 0xDFFF for character in word)
+    # `surrogateescape` represents each byte that is not valid UTF-8 as a surrogate.
+    has_surrogate = any(0xD800 <= ord(character) <= 0xDFFF for character in word)
+    return not has_surrogate and "\0" not in word

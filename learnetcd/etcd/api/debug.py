@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 
 from learnetcd.core.member.cluster import format_id
+from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.store.event_json import encode_value
 from learnetcd.etcd.api.call import Call
@@ -43,6 +44,7 @@ def debug_vars(call: Call) -> HttpResponse:
         "memstats": {"Sys": usage.virtual_bytes, "HeapSys": usage.resident_bytes},
         "raft.status": raft_status(call),
     }
+    # Go's expvar prints a JSON object with one variable per line.
     body = ",\n".join(f'"{name}": {encode_value(value)}' for name, value in variables.items())
     return HttpResponse(200, (JSON_TEXT,), f"{{\n{body}\n}}\n".encode())
 
@@ -52,7 +54,7 @@ def raft_status(call: Call) -> dict[str, object]:
     raft = call.member.raft
     role = raft.role
     progress = role.progress if isinstance(role, Leader) else {}
-    transfer_target = role.transfer_target if isinstance(role, Leader) else 0
+    transfer_target = role.transfer_target if isinstance(role, Leader) else NO_MEMBER
     followers = {
         format_id(member): {
             "match": follower.match_index,
@@ -83,8 +85,8 @@ def handle_log_level(call: Call) -> HttpResponse:
     level = document.get("Level", "") if isinstance(document, dict) else None
     if not isinstance(level, str):
         return json_error(400, "Invalid json body")
-    matching = [ours for theirs, ours in LEVELS.items() if level.upper() in {theirs, theirs[0]}]
-    if not matching:
-        return json_error(400, f"Invalid log level {level}")
-    call.facts.set_log_level(matching[0])
-    return HttpResponse(204, ())
+    for etcd_level, our_level in LEVELS.items():
+        if level.upper() in (etcd_level, etcd_level[0]):
+            call.facts.set_log_level(our_level)
+            return HttpResponse(204, ())
+    return json_error(400, f"Invalid log level {level}")

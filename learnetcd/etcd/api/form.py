@@ -47,7 +47,7 @@ def parse_form(request: HttpRequest) -> Form:
     if request.method in {"PUT", "POST"} and media_type(request) == FORM:
         if len(request.body) > MAX_FORM_BYTES:
             raise form_error("http: POST too large")
-        add_pairs(form, request.body.decode("iso-8859-1"))
+        add_pairs(form, request.body.decode("iso-8859-1"))  # one character per byte, like the query
     if request.query:
         add_pairs(form, request.query)
     return form
@@ -55,7 +55,7 @@ def parse_form(request: HttpRequest) -> Form:
 
 def form_error(cause: str) -> EtcdError:
     """Build the error for a malformed form."""
-    return EtcdError(INVALID_FORM, cause, 0)
+    return EtcdError(INVALID_FORM, cause, index=0)
 
 
 # -- pairs ------------------------------------------------------------------------------------
@@ -78,7 +78,7 @@ def unescape(text: str) -> str:
     if "%" not in text and "+" not in text and text.isascii():
         return text
     if bad := BAD_ESCAPE.search(text):
-        escape = text[bad.start() : bad.start() + 3]
+        escape = text[bad.start() : bad.start() + len("%zz")]
         raise form_error(f"invalid URL escape {quote_raw(escape)}")
     return percent_decode(text.replace("+", " "))
 

@@ -85,12 +85,16 @@ def handle_probe(call: Call) -> Result:
         names = [single_check]
     else:
         return not_found()
+    return _run_checks(call, names, is_verbose="verbose" in query)
+
+
+def _run_checks(call: Call, names: list[str], is_verbose: bool) -> Result:
+    """Run the named checks. Only the linearizable read has to wait for the member."""
     # The store is in memory, so a serializable read succeeds whenever this function runs.
-    errors = dict.fromkeys(names, "")
+    errors = dict.fromkeys(names, "")  # empty while a check has not failed
     is_corrupt = any(alarm.alarm == AlarmType.CORRUPT for alarm in call.member.v3.store.alarms)
     if CORRUPTION in errors and is_corrupt:
         errors[CORRUPTION] = "alarm activated: CORRUPT"
-    is_verbose = "verbose" in query
     if LINEARIZABLE not in errors:
         return probe_response(errors, is_verbose)
     if not call.member.raft.leader:

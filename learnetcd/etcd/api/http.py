@@ -37,6 +37,7 @@ Headers: TypeAlias = "tuple[tuple[str, str], ...]"
 PHRASES = {status.value: status.phrase for status in HTTPStatus}
 
 END_OF_HEAD = re.compile(rb"\n\r?\n")
+"""The blank line that ends a message's *head*: its first line and its headers."""
 
 MAX_FORM_BYTES = 10 * 1024 * 1024
 """The most body bytes that are read. A larger form is rejected (Go's net/http, ParseForm)."""
@@ -78,10 +79,10 @@ class HttpResponse:
 
     def head(self, minor_version: int = 1) -> str:
         """Format the status line and headers. The caller appends the connection headers."""
-        lines = f"HTTP/1.{minor_version} {self.status} {PHRASES.get(self.status, '')}\r\n"
+        text = f"HTTP/1.{minor_version} {self.status} {PHRASES.get(self.status, '')}\r\n"
         for name, value in self.headers:
-            lines += f"{name}: {value}\r\n"
-        return lines + self.lines
+            text += f"{name}: {value}\r\n"
+        return text + self.lines
 
 
 Respond: TypeAlias = "Callable[[MemberResponse], Result]"

@@ -29,7 +29,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from learnetcd.core.member import cluster as members_of
+from learnetcd.core.member.cluster import members as cluster_members
 from learnetcd.core.member.proposals import TIMED_OUT
 from learnetcd.core.member.request import MemberResponse, Outcome
 from learnetcd.core.raft.entry import NO_MEMBER
@@ -70,7 +70,7 @@ CONNECTION_LOST = f"{TIMED_OUT}, possibly due to connection lost"
 def to_http_response(
     cluster: tuple[str, str], omit_node: bool, response: MemberResponse
 ) -> HttpResponse:
-    """Build the HTTP response for an `MemberResponse`. `cluster` is the cluster ID header."""
+    """Build the HTTP response for a `MemberResponse`. `cluster` is the cluster ID header."""
     event = response.event
     if event is not None:
         status = 201 if event.created else 200
@@ -132,8 +132,8 @@ def stayed_connected_to_leader(call: Call, seconds: float) -> bool:
         return True  # no known leader to be disconnected from
     if leader != member.id:
         return connected_for_s(leader) > seconds
-    members = [peer.id for peer in members_of.members(member.store)]
+    members = cluster_members(member.store)
     connected = [
-        peer_id for peer_id in members if peer_id == member.id or connected_for_s(peer_id) > seconds
+        peer for peer in members if peer.id == member.id or connected_for_s(peer.id) > seconds
     ]
     return len(connected) >= majority(len(members))

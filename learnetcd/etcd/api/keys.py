@@ -85,7 +85,7 @@ def handle_keys(call: Call) -> Result:
         return error_response(call.facts.cluster_header, error)
     if is_auth_enabled(call.member.store):
         return submit_if_allowed(call, form, key_request)
-    return build_submission(call, form, key_request, None)
+    return build_submission(call, form, key_request, user=None)
 
 
 def build_submission(
@@ -100,6 +100,7 @@ def build_submission(
         meters.watches += 1
         respond = partial(to_http_response, facts.cluster_header, omit_node)
         return Submission(key_request, respond, partial(watch_chunk, call, key_request, user))
+    # etcd's metrics count quorum reads under a method name of their own.
     method = "QGET" if key_request.read is ReadKind.QUORUM else request.method
     meters.received[method] += 1
     return Submission(
@@ -174,11 +175,13 @@ def parse_request(method: str, key: str, form: Form) -> KeyRequest | WatchReques
     parse_bool(form, "noValueOnSuccess")  # only validated: it affects just the response
     ttl = parse_uint(form, "ttl", TTL_NOT_A_NUMBER) if form.get("ttl") else None
     # These are the only two fields that etcd's error messages leave unquoted.
-    prev_exist = parse_bool(form, "prevExist", "prevExist") if "prevExist" in form else None
-    refresh = parse_bool(form, "refresh", "refresh")
+    prev_exist: bool | None = None
+    if "prevExist" in form:
+        prev_exist = parse_bool(form, "prevExist", display_name="prevExist")
+    refresh = parse_bool(form, "refresh", display_name="refresh")
     if refresh:
         check_refresh(form, ttl)
-    if wait and not quorum:
+    if wait and not quorum:  # as in etcd, a quorum read ignores `wait`
         return WatchRequest(key, recursive, stream, since_index)
     read = ReadKind.QUORUM if quorum else ReadKind.LOCAL
     return KeyRequest(
@@ -206,9 +209,10 @@ def check_refresh(form: Form, ttl: int | None) -> None:
 
 # -- values -----------------------------------------------------------------------------------
 
-BOOLEANS = dict.fromkeys(("1", "t", "T", "true", "TRUE", "True"), True) | dict.fromkeys(
-    ("0", "f", "F", "false", "FALSE", "False"), False
-)
+BOOLEANS = {
+    **dict.fromkeys(("1", "t", "T", "true", "TRUE", "True"), True),
+    **dict.fromkeys(("0", "f", "F", "false", "FALSE", "False"), False),
+}
 """The spellings of true and false that Go accepts (strconv.ParseBool)."""
 
 
@@ -223,7 +227,7 @@ def parse_bool(form: Form, name: str, display_name: str = "") -> bool:
     return BOOLEANS[text]
 
 
-_DIGITS = re.compile("[0-9]{1,4000}")
+_DIGITS = re.compile("[0-9]{1,4000}")  # leading zeros are valid, but `int` refuses over 4300 digits
 _TOO_LARGE = 1 << 64
 
 

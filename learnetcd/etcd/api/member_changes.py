@@ -6,6 +6,9 @@ quorum? A new member counts toward the cluster size as soon as it is added, but 
 its operator starts it. A member is considered to be running only after five seconds of continuous
 connection.
 
+A member has *started* if it has ever run. We can tell by its name, which it publishes at startup.
+Each check takes an optional list of `members`, which defaults to the one in this member's store.
+
 A learner does not vote, so it can be added before other members have started. It can be promoted to
 a voter once it has nearly all of the leader's log, which only the leader can determine.
 
@@ -87,9 +90,9 @@ def check_add(
         return NOT_ENOUGH_STARTED
     voters = [peer for peer in members if not peer.is_learner]
     # The new member is not running yet. A single member may always grow (see `may_add`).
-    is_safe = len(voters) == 1 or count_connected(member, facts, voters) >= majority(
-        len(voters) + 1
-    )
+    if len(voters) == 1:
+        return None
+    is_safe = count_connected(member, facts, voters) >= majority(len(voters) + 1)
     return None if is_safe else UNHEALTHY
 
 
@@ -105,9 +108,9 @@ def check_remove(
     voters = [peer for peer in members if not peer.is_learner]
     # The quorum does not depend on a learner or on a member that was already removed.
     has_no_vote = all(peer.id != member_id for peer in voters)
-    is_gone = member_id != member.id and not facts.connected_for_s(member_id)
+    is_disconnected = member_id != member.id and not facts.connected_for_s(member_id)
     remaining = count_connected(member, facts, voters) - 1
-    is_safe = has_no_vote or is_gone or remaining >= majority(len(voters) - 1)
+    is_safe = has_no_vote or is_disconnected or remaining >= majority(len(voters) - 1)
     return None if is_safe else UNHEALTHY
 
 
@@ -140,25 +143,29 @@ def count_connected(member: Member, facts: ServerInfo, voters: Iterable[ClusterM
 def may_add(members: Iterable[ClusterMember]) -> bool:
     """Whether enough members have started to form a quorum when one is added."""
     voters = [member for member in members if not member.is_learner]
-    started = sum(1 for member in voters if member.name)
+    started = _count_started(voters)
     # etcd makes an exception for a one-member cluster growing to two, even though one member is not
     # a quorum of two. This lets a cluster restored from a backup regain its members.
-    return (started, len(voters)) == (1, 1) or started >= majority(len(voters) + 1)
+    if started == len(voters) == 1:
+        return True
+    return started >= majority(len(voters) + 1)
 
 
 def may_remove(members: Iterable[ClusterMember], member_id: int) -> bool:
     """Whether the started members form a quorum after the removal."""
     voters = [peer for peer in members if not peer.is_learner and peer.id != member_id]
-    started = sum(1 for peer in voters if peer.name)
-    return any(peer.id == member_id for peer in members if peer.is_learner) or (
-        started >= majority(len(voters))
-    )
+    removes_learner = any(peer.is_learner and peer.id == member_id for peer in members)
+    return removes_learner or _count_started(voters) >= majority(len(voters))
 
 
 def may_promote(members: Iterable[ClusterMember], learner_id: int) -> bool:
     """Whether the started members form a quorum once this learner is a voter."""
     voters = [peer for peer in members if not peer.is_learner or peer.id == learner_id]
-    return sum(1 for peer in voters if peer.name) >= majority(len(voters))
+    return _count_started(voters) >= majority(len(voters))
+
+
+def _count_started(voters: Iterable[ClusterMember]) -> int:
+    return sum(1 for voter in voters if voter.name)
 
 
 def choose_transferee(raft: Raft) -> int | None:

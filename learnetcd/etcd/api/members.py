@@ -16,6 +16,7 @@ Source: etcd 3.4 etcdserver/api/v2http/client.go (membersHandler).
 
 from __future__ import annotations
 
+import re
 from functools import partial
 
 from learnetcd.core.member import cluster
@@ -63,7 +64,10 @@ def with_cluster_header(call: Call) -> Result:
 
 
 def dispatch(call: Call) -> Result:
-    """Dispatch on the HTTP method."""
+    """Dispatch on the HTTP method.
+
+    The handlers' `name` is the rest of the path: a member ID in hexadecimal, "leader", or empty.
+    """
     name = call.path[len(PREFIX) :].removeprefix("/")
     match call.request.method:
         case "GET":
@@ -81,9 +85,8 @@ def dispatch(call: Call) -> Result:
 def machines(call: Call) -> HttpResponse:
     """GET /v2/machines."""
     cluster_members = cluster.members(call.member.store)
-    return text_response(
-        ", ".join(sorted(url for member in cluster_members for url in member.client_urls))
-    )
+    urls = sorted(url for member in cluster_members for url in member.client_urls)
+    return text_response(", ".join(urls))
 
 
 # -- reading ----------------------------------------------------------------------------------
@@ -119,8 +122,8 @@ def add(call: Call) -> Result:
     except BadRequestError as error:
         return json_error(error.status, str(error))
     member = new_member(call.member, urls)
-    if check_add(call.member, call.facts, member):
-        return INTERNAL_ERROR
+    if check_add(call.member, call.facts, member) is not None:
+        return INTERNAL_ERROR  # etcd's v2 API does not tell the client why a change is unsafe
     success = json_line_response(member_json(member), 201)
     error_responses = {
         ID_EXISTS: json_error(409, ID_EXISTS),
@@ -150,7 +153,7 @@ def remove(call: Call, name: str) -> Result:
     member_id = parse_member_id(name)
     if member_id is None:
         return unknown
-    if check_remove(call.member, call.facts, member_id):
+    if check_remove(call.member, call.facts, member_id) is not None:
         return INTERNAL_ERROR
     gone = json_error(410, f"Member permanently removed: {format_id(member_id)}")
     error_responses = {ID_NOT_FOUND: unknown, ID_REMOVED: gone}
@@ -183,6 +186,7 @@ def response_to_change(
 
 def parse_member_id(name: str) -> int | None:
     """Parse a hexadecimal member ID, or return None if it is invalid."""
-    digits = "0123456789abcdefABCDEF"
-    is_id = name and len(name.lstrip("0")) <= 16 and not set(name) - set(digits)
-    return int(name, 16) if is_id else None
+    if not re.fullmatch("[0-9a-fA-F]+", name):
+        return None
+    member_id = int(name, 16)
+    return member_id if member_id.bit_length() <= 64 else None

@@ -42,10 +42,10 @@ class Histogram:
     __slots__ = ("_counts", "bounds", "total")
 
     def __init__(self, first: float, bounds: int) -> None:
-        """Create an empty histogram whose lowest bound is `first` seconds."""
+        """Create an empty histogram with `bounds` upper bounds, starting at `first` seconds."""
         self.bounds = tuple(first * 2**power for power in range(bounds))
         self.total = 0.0
-        self._counts = [0] * (bounds + 1)
+        self._counts = [0] * (bounds + 1)  # the last bucket has no upper bound
 
     def observe(self, seconds: float) -> None:
         """Record one duration."""
@@ -60,7 +60,7 @@ class Histogram:
     def cumulative_counts(self) -> Iterator[tuple[float, int]]:
         """Yield each bound with the number of observations that did not exceed it."""
         so_far = 0
-        for bound, count in zip(self.bounds, self._counts, strict=False):
+        for bound, count in zip(self.bounds, self._counts[:-1], strict=True):
             so_far += count
             yield bound, so_far
 
@@ -121,7 +121,7 @@ class SendStats:
         self.failed = 0
         self.succeeded = 0
         self.current = 0.0
-        self.minimum = float(1 << 63)
+        self.minimum = float(1 << 63)  # what etcd reports before the first send
         self.maximum = 0.0
         self._total = 0.0
         self._squares = 0.0
@@ -183,7 +183,7 @@ class StoreCounts:
         """Count the response to a client if it only read; `record_applied` has the others."""
         ranges, puts, deletes = count_operations(response)
         if not (puts or deletes):
-            self._add(ranges, 0, 0)
+            self._add(ranges, puts=0, deletes=0)
 
     def _add(self, ranges: int, puts: int, deletes: int) -> None:
         self.ranges += ranges
@@ -254,9 +254,12 @@ class Meters:
 
     def record_heartbeat(self, heartbeat: Heartbeat, now_ms: int, interval_ms: int) -> int:
         """Count a heartbeat if it is late, and return by how much (etcd 3.4 etcdserver/raft.go)."""
-        term, last = self.last_heartbeats.get(heartbeat.receiver, (0, now_ms))
+        previous_term, previous_ms = self.last_heartbeats.get(heartbeat.receiver, (0, now_ms))
         self.last_heartbeats[heartbeat.receiver] = heartbeat.term, now_ms
-        late_ms = max(0, now_ms - last - 2 * interval_ms) if term == heartbeat.term else 0
+        if previous_term != heartbeat.term:
+            return 0  # the first heartbeat of a term cannot be late
+        deadline_ms = previous_ms + 2 * interval_ms
+        late_ms = max(0, now_ms - deadline_ms)
         if late_ms > 0:
             self.late_heartbeats += 1
         return late_ms

@@ -1,6 +1,6 @@
 """Parsing a member's peer URLs from a client's JSON request.
 
-    {"peerURLs":["http://10.0.0.2:2380"]}     one address or more, each a scheme, a host and a port
+    {"peerURLs":["http://10.0.0.2:2380"]}     one URL or more, each a scheme, a host and a port
 
 Source: etcd 3.4 pkg/types/urls.go (NewURLs), etcdserver/api/v2http/client.go (unmarshalRequest).
 
@@ -17,11 +17,14 @@ import re
 from learnetcd.etcd.api.http import HttpRequest
 
 SCHEMES = {"http", "https", "unix", "unixs"}
+MAX_PORT = 65535
 
 _URL = re.compile(r"(?:([A-Za-z][A-Za-z0-9+.-]*)://)?([^/?#]*)([^?#]*).*", re.DOTALL)
-_HOST_AND_PORT = re.compile(r"(?:\[[^\[\]]*\]|[^:\[\]\\^`{|}]*):([^:\[\]]*)")
-MAX_PORT = 65535
+"""Captures the scheme, the authority (`user@host:port`) and the path."""
+_HOST_AND_PORT = re.compile(r"(?:\[[^\[\]]*\]|[^:\[\]\\^`{|}]*):(?P<port>[^:\[\]]*)")
+"""`[::1]:2380` or `infra0:2380`."""
 _NOT_IN_A_URL = re.compile(r"[\x00-\x20\x7f\ud800-\udfff]|%(?![0-9A-Fa-f]{2})")
+"""A space, a control character, a lone surrogate, or a malformed percent escape."""
 
 
 class BadRequestError(Exception):
@@ -34,12 +37,13 @@ class BadRequestError(Exception):
 
 def parse_peer_urls(request: HttpRequest) -> tuple[str, ...]:
     """Return the validated peer URLs in the request body, sorted."""
-    kind = request.headers.get("content-type", "")
-    name, semicolon, _ = kind.partition(";")
+    content_type = request.headers.get("content-type", "")
+    name, semicolon, _ = content_type.partition(";")
     # etcd's comparison is case-sensitive unless parameters follow the media type.
-    kind = name.lower().strip() if semicolon else kind
-    if kind != "application/json":
-        raise BadRequestError(415, f"Bad Content-Type {kind}, accept application/json")
+    if semicolon:
+        content_type = name.lower().strip()
+    if content_type != "application/json":
+        raise BadRequestError(415, f"Bad Content-Type {content_type}, accept application/json")
     urls = peer_urls_field(parse_object(request.body))
     if not urls:
         raise BadRequestError(400, "no valid URLs given")
@@ -85,14 +89,16 @@ def validate_url(url: str) -> str:
         raise BadRequestError(400, f"parse {url!r}: invalid character in URL")
     parts = _URL.fullmatch(url)
     assert parts is not None, "everything in the pattern is optional"
-    scheme, host, path = parts.groups()
+    scheme, authority, path = parts.groups()
     if (scheme or "").lower() not in SCHEMES:
         raise BadRequestError(400, f"URL scheme must be http, https, unix, or unixs: {url}")
-    address = _HOST_AND_PORT.fullmatch(host.rpartition("@")[2])
+    _, _, host_and_port = authority.rpartition("@")
+    address = _HOST_AND_PORT.fullmatch(host_and_port)
     if not address:
         raise BadRequestError(400, f'URL address does not have the form "host:port": {url}')
-    if not is_port(address[1]):
-        raise BadRequestError(400, f"parse {url!r}: invalid port {address[1]!r} after host")
+    port = address["port"]
+    if not is_port(port):
+        raise BadRequestError(400, f"parse {url!r}: invalid port {port!r} after host")
     if path:
         raise BadRequestError(400, f"URL must not contain a path: {url}")
     return scheme.lower() + url[len(scheme) :]

@@ -65,11 +65,11 @@ def http_request(request: Request) -> HttpRequest | None:
 def _build_request(
     method: str, key: str, query: Mapping[str, str], form: Mapping[str, str] | None = None
 ) -> HttpRequest:
-    body = b"" if form is None else encode_form(form).encode()
-    headers = {} if form is None else {"content-type": FORM}
-    return HttpRequest(
-        method, escape_path(f"/v2/keys/{key.lstrip('/')}"), encode_form(query), headers, body
-    )
+    path = escape_path("/v2/keys/" + key.lstrip("/"))
+    if form is None:
+        return HttpRequest(method, path, encode_form(query), headers={}, body=b"")
+    body = encode_form(form).encode()
+    return HttpRequest(method, path, encode_form(query), {"content-type": FORM}, body)
 
 
 def _query_switches(**switches: bool) -> dict[str, str]:
@@ -103,14 +103,14 @@ def _form_fields(request: KeyRequest) -> dict[str, str]:
 def as_bytes(request: HttpRequest, host: str) -> bytes:
     """Serialize a request in wire format."""
     lines = [f"{request.method} {request_target(request)} HTTP/1.1", f"Host: {host}"]
-    if request.headers:
+    if request.headers:  # `http_request` sets a header only if there is a form
         lines.append(f"Content-Type: {request.headers['content-type']}")
         lines.append(f"Content-Length: {len(request.body)}")
     return "\r\n".join([*lines, "", ""]).encode("latin-1") + request.body
 
 
 def request_target(request: HttpRequest) -> str:
-    """Path and query."""
+    """Return the path, followed by the query string if there is one."""
     return f"{request.path}?{request.query}" if request.query else request.path
 
 
@@ -129,15 +129,17 @@ def etcdctl_command(request: Request, url: str, *flags: str) -> str:
     Without `--no-sync`, etcdctl would fetch the member list and then contact any member.
     """
     args = _subcommand(request)
-    if not all(map(curl.is_shell_safe, args)):
+    if not args or not all(map(curl.is_shell_safe, args)):
         return ""
     endpoint_flags = ["--endpoints", url, "--no-sync"]
-    return shlex.join(["etcdctl", *endpoint_flags, *flags, *args]) if args else ""
+    return shlex.join(["etcdctl", *endpoint_flags, *flags, *args])
 
 
 def _subcommand(request: Request) -> list[str]:
+    """Return etcdctl's subcommand with its arguments, or an empty list if there is none."""
     match request:
         case WatchRequest(since_index=since):
+            # `since_index` is the first index to report; `--after-index` is the one before it.
             after = ["--after-index", str(since - 1)] if since > 1 else []
             switches = _flag_switches(recursive=request.recursive, forever=request.stream)
             return ["watch", *switches, *after, request.key]

@@ -74,30 +74,38 @@ class RequestTrace:
         """Create a story that starts when the member receives this exact request object."""
         self.request = request
         self.is_over = False
-        self._id = 0
+        self._request_id = 0
         self._first_input = 0
         """The number of the input that started the story; 0 until then."""
-        self._received: list[TracedEvent] = []
+        self._buffered: list[TracedEvent] = []
 
     def record(self, traced: TracedEvent) -> None:
         """Buffer an event if it might belong to the story."""
         event = traced.event
         if not self._first_input:
             if isinstance(event, RequestReceived) and event.request is self.request:
-                self._id = event.request_id
+                self._request_id = event.request_id
                 self._first_input = traced.input_number
-                self._received.append(traced)
-        elif not self.is_over and len(self._received) < MAX_EVENTS:
-            self._received.append(traced)
-            self.is_over = isinstance(event, FINAL_EVENTS) and event.request_id == self._id
+                self._buffered.append(traced)
+        elif not self.is_over and len(self._buffered) < MAX_EVENTS:
+            self._buffered.append(traced)
+            self.is_over = isinstance(event, FINAL_EVENTS) and event.request_id == self._request_id
 
     def events(self) -> list[TracedEvent]:
         """The events of the story, in the order in which they happened."""
         entry = self._last_applied_index()
-        matched: set[int] = set()
-        return [
-            traced for traced in self._received if self._belongs_to_request(traced, entry, matched)
-        ]
+        events: list[TracedEvent] = []
+        acknowledged_by: set[int] = set()
+        for traced in self._buffered:
+            if not self._belongs_to_request(traced, entry):
+                continue
+            event = traced.event
+            if isinstance(event, MatchAdvanced):
+                if event.member in acknowledged_by:
+                    continue  # only a follower's first acknowledgment of the entry is of interest
+                acknowledged_by.add(event.member)
+            events.append(traced)
+        return events
 
     def _last_applied_index(self) -> int:
         """Return the index of the last entry applied before the response, or 0 if none was."""
@@ -105,13 +113,14 @@ class RequestTrace:
             return 0
         applied = [
             traced.event.index
-            for traced in self._received
+            for traced in self._buffered
             if isinstance(traced.event, EntryApplied)
-            if traced.input_number == self._received[-1].input_number
+            if traced.input_number == self._buffered[-1].input_number
         ]
         return applied[-1] if applied else 0
 
-    def _belongs_to_request(self, traced: TracedEvent, entry: int, matched: set[int]) -> bool:
+    def _belongs_to_request(self, traced: TracedEvent, entry: int) -> bool:
+        """Whether an event concerns the request, whose log index is `entry` (0 if it has none)."""
         event: TraceEvent = traced.event
         match event:
             case (
@@ -121,18 +130,14 @@ class RequestTrace:
                 | RequestTimedOut()
                 | RequestForgotten()
             ):
-                return event.request_id == self._id
+                return event.request_id == self._request_id
             case EntryApplied():
                 return event.index == entry
             case MatchAdvanced():
-                # Only a follower's first acknowledgment of the entry is of interest.
-                is_first_ack = event.match_index >= entry > 0 and event.member not in matched
-                if is_first_ack:
-                    matched.add(event.member)
-                return is_first_ack
+                return 0 < entry <= event.match_index
         if isinstance(event, ENTRY_RANGE_EVENTS):
             return event.first <= entry <= event.last
         if isinstance(event, PRE_RESPONSE_EVENTS):
-            end = self._received[-1]
+            end = self._buffered[-1]
             return (traced.input_number, traced.ordinal + 1) == (end.input_number, end.ordinal)
         return isinstance(event, SAME_INPUT_EVENTS) and traced.input_number == self._first_input

@@ -53,7 +53,7 @@ def not_found() -> HttpResponse:
 
 
 def method_not_allowed(*methods: str) -> HttpResponse:
-    """Build a 405 response, which lists the allowed methods. etcd omits them in one case."""
+    """Build a 405 response, which lists the allowed methods if any are given."""
     allowed = [("Allow", ",".join(methods))] if methods else []
     return plain_error(405, "Method Not Allowed", *allowed)
 

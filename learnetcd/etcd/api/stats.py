@@ -33,7 +33,7 @@ def self_stats(call: Call) -> HttpResponse:
     """GET /v2/stats/self."""
     member = call.member
     meters = call.facts.meters
-    meters.refresh_leader(member)
+    meters.refresh_leader(member)  # the leader may have changed since the last tick
     since_ns = meters.leader_since_ns
     leader = format_id(meters.leader) if meters.leader != NO_MEMBER else ""
     uptime_ns = member.wall_ns - since_ns if since_ns else 0
@@ -58,8 +58,8 @@ def leader_stats(call: Call) -> HttpResponse:
     member = call.member
     if not isinstance(member.raft.role, Leader):
         return json_error(403, "not current leader")
-    by_name = {format_id(peer): stats for peer, stats in call.facts.meters.followers.items()}
-    followers = {name: describe_follower(by_name[name]) for name in sorted(by_name)}
+    by_id = {format_id(peer): stats for peer, stats in call.facts.meters.followers.items()}
+    followers = {peer_id: describe_follower(by_id[peer_id]) for peer_id in sorted(by_id)}
     return json_response(encode_value({"leader": format_id(member.id), "followers": followers}))
 
 

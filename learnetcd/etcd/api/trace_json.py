@@ -110,12 +110,11 @@ def encode_line(document: dict[str, Any]) -> bytes:
 def without_secrets(event: TraceEvent) -> TraceEvent:
     """Return the event, redacting its request and result if the request may be secret."""
     values = {field.name: getattr(event, field.name) for field in fields(event)}
-    if any(name in values and not is_safe_to_show(values[name]) for name in REQUEST_FIELDS):
-        hidden = {
-            name: REDACTED for name in (*REQUEST_FIELDS, "answer", "result") if name in values
-        }
-        return replace(event, **hidden)
-    return event
+    requests = [values[name] for name in REQUEST_FIELDS if name in values]
+    if all(is_safe_to_show(request) for request in requests):
+        return event
+    hidden = {name: REDACTED for name in (*REQUEST_FIELDS, "answer", "result") if name in values}
+    return replace(event, **hidden)
 
 
 def is_safe_to_show(value: object) -> bool:
@@ -146,5 +145,6 @@ def to_json_value(value: object) -> object:
 
 def truncate(text: str) -> str:
     """Truncate a string and make its control characters safe for a terminal."""
-    text = text if len(text) <= MAX_STRING_LENGTH else f"{text[:MAX_STRING_LENGTH]}..."
+    if len(text) > MAX_STRING_LENGTH:
+        text = f"{text[:MAX_STRING_LENGTH]}..."
     return printable(text)

@@ -37,7 +37,10 @@ def version_response(store: Store) -> HttpResponse:
 
 
 def parse_version(response: HttpResponse, of: str = "etcdserver") -> str:
-    """Extract the server or cluster version from a peer's response; "" if it is missing."""
+    """Return the version in a peer's response, or "" if it is missing.
+
+    `of` names the field to read: "etcdserver" or "etcdcluster".
+    """
     if response.status == 404:
         return FALLBACK_VERSION
     try:

@@ -83,7 +83,7 @@ def test_unfinished_request_trace_is_bounded():
     for _ in range(MAX_EVENTS * 2):
         trace.record(make_record(EntriesDurable(1, 2)))
     assert [record.event for record in trace.events()] == [RequestReceived(71, PUT)]
-    assert len(trace._received) == MAX_EVENTS
+    assert len(trace._buffered) == MAX_EVENTS
 
 
 # --- what is told of an event -------------------------------------------------------------------

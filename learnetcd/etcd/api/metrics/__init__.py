@@ -29,7 +29,7 @@ METRICS: list[Metric] = sorted(
 
 def metrics(call: Call) -> HttpResponse:
     """GET /metrics."""
-    call.facts.meters.refresh_leader(call.member)
+    call.facts.meters.refresh_leader(call.member)  # the leader may have changed since the last tick
     return render(METRICS, call)
 
 

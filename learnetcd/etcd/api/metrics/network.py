@@ -15,7 +15,7 @@ from learnetcd.etcd.api.meters import CallCounts, PeerCounts
 from learnetcd.etcd.api.metrics.exposition import Labelled, Metric, Reading
 
 CODE_NAMES = {code: code.name.title().replace("_", "") for code in Code} | {Code.OK: "OK"}
-"""As Go spells them: `DeadlineExceededError`."""
+"""The status codes as Go spells them, such as `DeadlineExceeded`."""
 
 
 def methods(call: Call) -> Iterator[tuple[str, CallCounts]]:
@@ -26,7 +26,7 @@ def methods(call: Call) -> Iterator[tuple[str, CallCounts]]:
 
 
 def per_method_reader(read: Callable[[CallCounts], Reading]) -> Callable[[Call], Labelled]:
-    """One reading for each gRPC method."""
+    """Return a `Metric.read` function that applies `read` to each gRPC method."""
     return lambda call: {labels: read(counts) for labels, counts in methods(call)}
 
 
@@ -50,7 +50,7 @@ def latency_histograms(call: Call) -> Labelled:
 def per_peer_reader(
     label: str, read: Callable[[PeerCounts], Reading]
 ) -> Callable[[Call], Labelled]:
-    """One reading for each other member; `label` is `To` or `From`."""
+    """Return a `Metric.read` function that applies `read` to each peer, labelled `To` or `From`."""
     return lambda call: {
         f'{label}="{format_id(peer)}"': read(counts)
         for peer, counts in call.facts.meters.peers.items()
@@ -58,7 +58,7 @@ def per_peer_reader(
 
 
 def per_link_reader(read: Callable[[Call, int], Reading]) -> Callable[[Call], Labelled]:
-    """One reading for each other member, labelled with both ends."""
+    """Like `per_peer_reader`, but label each reading with both ends of the connection."""
     return lambda call: {
         f'Local="{format_id(call.member.id)}",Remote="{format_id(peer)}"': read(call, peer)
         for peer in call.facts.meters.peers

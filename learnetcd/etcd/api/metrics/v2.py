@@ -10,7 +10,7 @@ from learnetcd.etcd.api.metrics.exposition import Labelled, Metric
 
 
 def store_counts(suffix: str) -> Callable[[Call], Labelled]:
-    """Count successful or failed store writes, by action."""
+    """Return a function that counts store writes by action. `suffix` is "Success" or "Fail"."""
 
     def read(call: Call) -> Labelled:
         counters = call.member.store.statistics.counters
@@ -25,7 +25,7 @@ def store_counts(suffix: str) -> Callable[[Call], Labelled]:
 
 
 def read_counts(suffix: str) -> Callable[[Call], Labelled]:
-    """Count successful or failed store reads."""
+    """Return a function that counts store reads. `suffix` is "Success" or "Fail"."""
     return lambda call: {'action="get"': call.member.store.statistics.counters[f"gets{suffix}"]}
 
 

@@ -9,16 +9,17 @@ from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.metrics.exposition import Metric
 
 WATCH = ("/etcdserverpb.Watch/Watch", "bidi_stream")
+"""The Watch method's key in `Meters.calls`."""
 
 
 def watch_streams(call: Call) -> int:
-    """The open streams; each may carry many watchers."""
+    """Count the open watch streams, each of which may carry many watchers."""
     counts = call.facts.meters.calls.get(WATCH)
     return 0 if counts is None else counts.started - counts.handled.total()
 
 
 def quota(call: Call) -> int:
-    """The quota; -1 if there is none, as in the flag."""
+    """Return the database quota in bytes, or -1 for none, as in `--quota-backend-bytes`."""
     quota_bytes = call.member.config.quota_bytes
     return -1 if quota_bytes == UNLIMITED else quota_bytes
 
