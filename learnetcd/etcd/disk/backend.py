@@ -140,6 +140,15 @@ def has_database_file(files: Files, directory: Directory) -> bool:
 # --- writing ------------------------------------------------------------------------------------
 
 
+@fast_dataclass(frozen=True, slots=True)
+class _ReceivedDatabase:
+    """The database that came with the leader's snapshot at `index`, and the store it contains."""
+
+    index: int
+    data: bytes
+    store: Mvcc
+
+
 class Backend:
     """The `db` file, which stays locked while this object is open."""
 
@@ -149,10 +158,10 @@ class Backend:
         self._saved = saved or buckets.empty_database()
         """The v3 store as currently saved in the file."""
         self._copies = self._read_cluster_records()
-        self._unswept = self._read_unfinished_compaction() if saved else []
+        self._compaction_writes = self._read_unfinished_compaction() if saved else []
         """Writes that are due because the file was saved in the middle of a compaction."""
-        self._received: tuple[int, bytes, Mvcc] | None = None
-        """A received snapshot's index, its database, and the store loaded from that database."""
+        self._received: _ReceivedDatabase | None = None
+        """A database that will replace ours when its snapshot is saved."""
 
     def _read_cluster_records(self) -> Copies:
         with self._database.read() as tx:
@@ -187,28 +196,33 @@ class Backend:
     def save(self, snapshot: Snapshot) -> None:
         """Commit all changes up to the index of `snapshot`, and return once they are durable."""
         store = snapshot.v3 if isinstance(snapshot.v3, Mvcc) else empty_store_at(snapshot.index)
-        if self._received is not None and self._received[0] == snapshot.index:
-            _, data, self._saved = self._received
-            self._received = None
-            self._database.replace([data])
-            self._copies = self._read_cluster_records()
-            self._unswept = self._read_unfinished_compaction()
+        if self._received is not None and self._received.index == snapshot.index:
+            self._install(self._received)
         elif self.size and store.consistent_index < self.index:
             return  # the file is already more recent
-        changes: list[Change] = [*self._unswept, *buckets.changes(store, since=self._saved)]
+        changes: list[Change] = [
+            *self._compaction_writes,
+            *buckets.changes(store, since=self._saved),
+        ]
         copies = self._copies
         if isinstance(snapshot.state, Store):
             copies = cluster_records(snapshot.state)
-        for location in {**self._copies, **copies}:
-            if self._copies.get(location) != copies.get(location):
-                changes.append((*location, copies.get(location)))
+        changes += _changed_copies(self._copies, copies)
         self._database.commit(changes, BUCKETS)
         self._saved = store
         self._copies = copies
-        self._unswept = []
+        self._compaction_writes = []
 
-        if self._received is not None and self._received[0] < snapshot.index:
+        if self._received is not None and self._received.index < snapshot.index:
             self._received = None  # superseded
+
+    def _install(self, received: _ReceivedDatabase) -> None:
+        """Replace the file with the leader's database."""
+        self._saved = received.store
+        self._received = None
+        self._database.replace([received.data])
+        self._copies = self._read_cluster_records()
+        self._compaction_writes = self._read_unfinished_compaction()
 
     def covers_index(self, index: int) -> bool:
         """Whether etcd can use this database to start from a snapshot at `index`."""
@@ -229,7 +243,7 @@ class Backend:
         store = read(MemoryDatabase(data, "the database received with a snapshot"))
         if store is None:
             raise CorruptDataError("a snapshot", None, "it has no database")
-        self._received = index, data, store
+        self._received = _ReceivedDatabase(index, data, store)
         return store
 
     def read(self) -> ReadTransaction:
@@ -237,7 +251,11 @@ class Backend:
         return self._database.read()
 
     def defragment(self) -> OSError | None:
-        """Rewrite the file to reclaim free pages. Return an error that left it as it was."""
+        """Rewrite the file to reclaim free pages.
+
+        An error that leaves the old file intact is returned, because the member can keep running.
+        Any other error is raised.
+        """
         try:
             self._database.defragment()
         except OSError as error:
@@ -260,16 +278,24 @@ def empty_store_at(index: int) -> Mvcc:
 
 def cluster_records(store: Store) -> Copies:
     """Extract the cluster information from a v2 store, in the form in which etcd copies it."""
-    copies = {
-        (MEMBERS, cluster.format_id(member.id).encode()): json.dumps(
-            cluster.member_to_dict(member), separators=(",", ":"), ensure_ascii=False
-        ).encode("utf-8", "surrogateescape")
-        for member in cluster.members(store)
-    }
-    copies |= {
-        (REMOVED, cluster.format_id(member_id).encode()): b"removed"
-        for member_id in sorted(cluster.removed_member_ids(store))
-    }
+    copies: Copies = {}
+    for member in cluster.members(store):
+        key = cluster.format_id(member.id).encode()
+        text = json.dumps(cluster.member_to_dict(member), separators=(",", ":"), ensure_ascii=False)
+        copies[MEMBERS, key] = text.encode("utf-8", "surrogateescape")
+    for member_id in sorted(cluster.removed_member_ids(store)):
+        key = cluster.format_id(member_id).encode()
+        copies[REMOVED, key] = b"removed"
     if version := cluster.version(store):
         copies[CLUSTER, b"clusterVersion"] = version.encode()
     return copies
+
+
+def _changed_copies(old: Copies, new: Copies) -> list[Change]:
+    """Return the writes and deletions that turn `old` into `new`."""
+    changes: list[Change] = []
+    for bucket, key in {**old, **new}:
+        value = new.get((bucket, key))
+        if value != old.get((bucket, key)):
+            changes.append((bucket, key, value))
+    return changes

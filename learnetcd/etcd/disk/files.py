@@ -48,7 +48,7 @@ class File(Protocol):
         """Make the contents and length durable. After an error, the state on disk is unknown."""
 
     def lock(self) -> None:
-        """Lock the file exclusively until it is closed, or raise `Locked`."""
+        """Lock the file exclusively until it is closed, or raise `FileLockedError`."""
 
     def flock(self) -> None:
         """Lock the file with `flock`. The two kinds of lock are independent of each other."""

@@ -77,23 +77,23 @@ def from_entry(entry: raftpb.Entry) -> Entry:
 def to_change(change: ConfigChange) -> raftpb.ConfChange | raftpb.ConfChangeV2:
     """Convert a configuration change to etcd's form."""
     if not change.legacy:
-        return raftpb.ConfChangeV2(
-            _TRANSITIONS[change.transition],
-            tuple(
-                raftpb.ConfChangeSingle(_KINDS[single.kind], single.member)
-                for single in change.changes
-            ),
-            change.context or None,
-        )
+        return _to_change_v2(change)
     (single,) = change.changes
     kind = _KINDS[single.kind]
     request_id = request_id_of(change)
-    stamp = b"%d " % request_id
-    # A context may begin with a number without being stamped, and an ID may exceed 64 bits.
-    if not request_id or request_id >> 64 or not change.context.startswith(stamp):
-        return raftpb.ConfChange(0, kind, single.member, change.context or None)
-    context = change.context.removeprefix(stamp)
-    return raftpb.ConfChange(request_id, kind, single.member, context or None)
+    id_prefix = b"%d " % request_id  # as `with_request_id` writes it
+    # A context may begin with a number that is no such prefix, or that etcd's field cannot hold.
+    if 0 < request_id < 2**64 and change.context.startswith(id_prefix):
+        context = change.context.removeprefix(id_prefix)
+        return raftpb.ConfChange(request_id, kind, single.member, context or None)
+    return raftpb.ConfChange(0, kind, single.member, change.context or None)
+
+
+def _to_change_v2(change: ConfigChange) -> raftpb.ConfChangeV2:
+    changes = tuple(
+        raftpb.ConfChangeSingle(_KINDS[single.kind], single.member) for single in change.changes
+    )
+    return raftpb.ConfChangeV2(_TRANSITIONS[change.transition], changes, change.context or None)
 
 
 def from_change(change: raftpb.ConfChange) -> ConfigChange:

@@ -47,14 +47,28 @@ class PowerFailureError(Exception):
     """The machine has lost power, and these files can no longer be used."""
 
 
+@fast_dataclass(frozen=True, slots=True)
+class _Write:
+    """An unsynced write to a file."""
+
+    offset: int
+    data: bytes
+
+
+@fast_dataclass(frozen=True, slots=True)
+class _Resize:
+    """An unsynced change of a file's length."""
+
+    size: int
+
+
 @fast_dataclass(slots=True)
-class _Bytes:
+class _FileContent:
     """A file: its visible contents, its durable contents, and the changes since the last sync."""
 
     current: bytearray = field(default_factory=bytearray)
     durable: bytes = b""
-    changes: list[tuple[int, bytes] | int] = field(default_factory=list)
-    """Each change is either a write, as (offset, data), or a new length."""
+    changes: list[_Write | _Resize] = field(default_factory=list)
     locked_by: MemoryFile | None = None
 
 
@@ -62,16 +76,16 @@ class _Bytes:
 class _Folder:
     """A directory: its visible entries, its durable entries, and its unsynced changes."""
 
-    current: dict[str, _Bytes | _Folder] = field(default_factory=dict)
-    durable: dict[str, _Bytes | _Folder] = field(default_factory=dict)
-    changes: list[dict[str, _Bytes | _Folder]] = field(default_factory=list)
+    current: dict[str, _FileContent | _Folder] = field(default_factory=dict)
+    durable: dict[str, _FileContent | _Folder] = field(default_factory=dict)
+    changes: list[dict[str, _FileContent | _Folder]] = field(default_factory=list)
     """The directory's entries after each change."""
 
 
 class MemoryFile:
     """An open file."""
 
-    def __init__(self, files: MemoryFiles, path: str, content: _Bytes) -> None:
+    def __init__(self, files: MemoryFiles, path: str, content: _FileContent) -> None:
         """Use `MemoryFiles.open`."""
         self.path = path
         self._files = files
@@ -87,17 +101,16 @@ class MemoryFile:
 
     def write(self, offset: int, data: bytes) -> None:
         """Write all of `data` at `offset`."""
-        if self._files.call(f"write {self.path}") is Fault.NO_SPACE:
+        fault = self._files.call(f"write {self.path}")
+        if fault is Fault.NO_SPACE:
             half = (offset + len(data) // 2) // SECTOR * SECTOR  # space is allocated in sectors
             self._write(offset, data[: max(half - offset, 0)])
             raise OSError(errno.ENOSPC, "No space left on device")
         self._write(offset, data)
 
     def _write(self, offset: int, data: bytes) -> None:
-        content = self._content
-        content.current.extend(bytes(max(offset + len(data) - len(content.current), 0)))
-        content.current[offset : offset + len(data)] = data
-        content.changes.append((offset, data))
+        _write_at(self._content.current, offset, data)
+        self._content.changes.append(_Write(offset, data))
 
     def preallocate(self, size: int) -> None:
         """Extend the file with zeros."""
@@ -110,16 +123,16 @@ class MemoryFile:
             self._resize(size, "truncate")
 
     def _resize(self, size: int, verb: str) -> None:
-        if self._files.call(f"{verb} {self.path}") is Fault.NO_SPACE and size > self.size():
+        fault = self._files.call(f"{verb} {self.path}")
+        if fault is Fault.NO_SPACE and size > self.size():
             raise OSError(errno.ENOSPC, "No space left on device")
-        del self._content.current[size:]
-        self._content.current.extend(bytes(size - self.size()))
-        self._content.changes.append(size)
+        _set_length(self._content.current, size)
+        self._content.changes.append(_Resize(size))
 
     def sync(self) -> None:
         """Make the contents and length durable."""
         self._files.call(f"sync {self.path}", self._content)
-        # Don't copy `now`: after a failed sync, it has bytes that will never reach the disk.
+        # Don't copy `current`: after a failed sync, it has bytes that will never reach the disk.
         self._content.durable = _surviving_bytes(self._content, lambda: True)
         self._content.changes.clear()
 
@@ -155,8 +168,12 @@ class MemoryFiles:
 
     # --- faults --------------------------------------------------------------------------------
 
-    def call(self, message: str, content: _Bytes | None = None) -> Fault | None:
-        """Record a mutating call, and inject the fault scheduled for it, if any."""
+    def call(self, message: str, content: _FileContent | None = None) -> Fault | None:
+        """Record a mutating call, and inject the fault scheduled for it, if any.
+
+        `NO_SPACE` is returned for the caller to act on; the other faults raise. A sync passes the
+        file's `content`, whose unsynced bytes are lost if it fails.
+        """
         self.before_call(message)
         fault = self.faults.get(len(self.calls))
         self.calls.append(message)
@@ -194,15 +211,16 @@ class MemoryFiles:
         folder, name = self._split_path(path)
         if name not in folder.current and create:
             self.call(f"create {path}")
-            folder.current[name] = _Bytes()
+            folder.current[name] = _FileContent()
             self._record_change(folder)
         content = self._lookup(path)
-        assert isinstance(content, _Bytes), f"{path} is a folder"
+        assert isinstance(content, _FileContent), f"{path} is a folder"
         return MemoryFile(self, path, content)
 
     def read(self, path: str) -> bytes:
         """Read a whole file."""
-        return self.open(path).read(0, 1 << 62)
+        file = self.open(path)
+        return file.read(0, file.size())
 
     def names(self, folder: str) -> list[str]:
         """List a directory's entries, sorted by name."""
@@ -232,7 +250,7 @@ class MemoryFiles:
 
     def remove(self, path: str) -> None:
         """Remove a file."""
-        self._lookup(path)
+        self._lookup(path)  # raises if it is missing
         self.call(f"remove {path}")
         folder, name = self._split_path(path)
         del folder.current[name]
@@ -240,7 +258,7 @@ class MemoryFiles:
 
     def rename(self, old: str, new: str) -> None:
         """Rename a file or directory within its parent directory."""
-        self._lookup(old)
+        self._lookup(old)  # raises if it is missing
         self.call(f"rename {old} {new}")
         folder, name = self._split_path(old)
         new_folder, new_name = self._split_path(new)
@@ -257,8 +275,8 @@ class MemoryFiles:
 
     # --- path lookup ----------------------------------------------------------------------------
 
-    def _lookup(self, path: str) -> _Bytes | _Folder:
-        item: _Bytes | _Folder = self._root
+    def _lookup(self, path: str) -> _FileContent | _Folder:
+        item: _FileContent | _Folder = self._root
         for part in _path_components(path):
             if not isinstance(item, _Folder) or part not in item.current:
                 raise FileNotFoundError(errno.ENOENT, "No such file or directory", path)
@@ -284,6 +302,20 @@ def _no_op(message: str) -> None:
     """Do nothing."""
 
 
+def _write_at(buffer: bytearray, offset: int, data: bytes) -> None:
+    """Overwrite part of a buffer, extending it if necessary."""
+    end = offset + len(data)
+    if end > len(buffer):
+        _set_length(buffer, end)
+    buffer[offset:end] = data
+
+
+def _set_length(buffer: bytearray, size: int) -> None:
+    """Truncate a buffer, or extend it with zeros."""
+    del buffer[size:]
+    buffer.extend(bytes(size - len(buffer)))
+
+
 def _path_components(path: str) -> list[str]:
     return [part for part in path.split("/") if part not in ("", ".")]
 
@@ -294,7 +326,7 @@ def _folder_contents(folder: _Folder) -> tuple[object, ...]:
         if isinstance(child, _Folder):
             contents.append((name, _folder_contents(child)))
         elif child.current == child.durable:
-            # Forks share the durable bytes, so Python hashes them only once.
+            # The results of `after_power_cut` share these bytes, so Python hashes them only once.
             contents.append((name, child.durable))
         else:
             contents.append((name, bytes(child.current)))
@@ -324,29 +356,27 @@ def _surviving_folder(folder: _Folder, survives: SurvivalChoice) -> _Folder:
             survivor.current[name] = _surviving_folder(content, survives)
         else:
             data = _surviving_bytes(content, survives)
-            survivor.current[name] = _Bytes(bytearray(data), data)
+            survivor.current[name] = _FileContent(bytearray(data), data)
     survivor.durable = dict(survivor.current)
     return survivor
 
 
-def _surviving_bytes(content: _Bytes, survives: SurvivalChoice) -> bytes:
+def _surviving_bytes(content: _FileContent, survives: SurvivalChoice) -> bytes:
     """A file's contents after a power failure."""
     if not content.changes:
         return content.durable
     data = bytearray(content.durable)
     stale: set[int] = set()  # once a sector loses a write, it loses all later ones too
     for change in content.changes:
-        if isinstance(change, int):
+        if isinstance(change, _Resize):
             if survives():
-                del data[change:]
-                data.extend(bytes(change - len(data)))
+                _set_length(data, change.size)
             continue
-        for offset, piece in _split_sectors(*change):
+        for offset, piece in _split_sectors(change.offset, change.data):
             if offset // SECTOR in stale or not survives():
                 stale.add(offset // SECTOR)
             else:
-                data.extend(bytes(max(offset + len(piece) - len(data), 0)))
-                data[offset : offset + len(piece)] = piece
+                _write_at(data, offset, piece)
     return bytes(data)
 
 

@@ -34,15 +34,21 @@ MAX_SNAPSHOTS = 5
 Name = TypeVar("Name", SegmentName, SnapshotName)
 
 
-def _excess_files(found: list[Name], keep: int) -> list[Name]:
+def _excess_files(oldest_first: list[Name], keep: int) -> list[Name]:
     """All but the newest `keep` files. As with `--max-wals` and `--max-snapshots`, 0 keeps all."""
-    return found[: max(len(found) - keep, 0)] if keep else []
+    if keep == 0:
+        return []
+    excess = max(len(oldest_first) - keep, 0)
+    return oldest_first[:excess]
 
 
 def purge_segments(
     files: Files, directory: Directory, first_held: SegmentName, keep: int = MAX_WALS
 ) -> list[SegmentName]:
-    """Delete the oldest WAL segments and return their names."""
+    """Delete the oldest WAL segments and return their names.
+
+    `first_held` is the oldest segment that this member still needs and keeps locked.
+    """
     deleted = []
     for segment in _excess_files(names.segments(files, directory), keep):
         path = f"{directory.wal}/{segment}"

@@ -76,6 +76,7 @@ class RealFile:
                     raise
             else:
                 return
+        # This operating system or file system cannot reserve blocks, so only set the length.
         os.ftruncate(self._descriptor, size)
 
     def truncate(self, size: int) -> None:
@@ -96,7 +97,8 @@ class RealFile:
         if _OFD_SETLK is None or sys.platform != "linux":
             self.flock()
             return
-        # struct flock: type, whence, start, length (0 means the whole file), pid (0)
+        # struct flock: type, whence, start, length (0 means the whole file), pid (0).
+        # The final `0q` adds no field; it pads the struct as a C compiler would.
         whole_file = struct.pack("hhqqi0q", fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
         try:
             fcntl.fcntl(self._descriptor, _OFD_SETLK, whole_file)
@@ -112,6 +114,7 @@ class RealFile:
 
     def close(self) -> None:
         """Close the file and release its lock."""
+        # Never close a descriptor twice: by then, its number may belong to another file.
         descriptor, self._descriptor = self._descriptor, -1
         if descriptor >= 0:
             os.close(descriptor)

@@ -140,7 +140,9 @@ def unpack_record(data: bytes, offset: int) -> DecodedRecord | None:
     kind = TYPES.get(record.type)
     if kind is None:
         raise UnknownRecordTypeError(offset, record, end)
-    if (record.data is None) != (kind is RecordType.CRC):
+    has_data = record.data is not None
+    needs_data = kind is not RecordType.CRC
+    if has_data != needs_data:
         raise CorruptRecordError(
             offset, f"a record of type {record.type} has missing or unexpected data", end
         )

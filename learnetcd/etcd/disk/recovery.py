@@ -117,26 +117,24 @@ def recover(
     else:
         snapshot = _decode_snapshot(directory, selected)
     first_segment = _first_segment(directory, wal_scan, snapshot.index)
-    replay = Replay(snapshot)
-    for record in wal_scan.records:
-        if record.segment >= first_segment:
-            _replay_record(directory, record, replay)
+    replay = _replay_from(directory, wal_scan, first_segment, snapshot)
     try:
         stored = replay.stored_state()
     except InvalidHistoryError as error:
         path = f"{directory.wal}/{wal_scan.segments[-1]}"
         raise CorruptDataError(path, wal_scan.end, str(error)) from None
-    v3 = RecoveredV3(None, None)
+    v3 = RecoveredV3(saved=None, store=None)
     if with_v3:
         v3 = v3_recovery.find(files, directory, snapshot, lambda: _entries(directory, wal_scan))
+    snapshot_with_v3 = replace(stored.snapshot, v3=v3.store)
     return RecoveredState(
-        replace(stored, snapshot=replace(stored.snapshot, v3=v3.store)),
-        v3,
-        wal_scan.metadata,
-        wal_scan,
-        tuple(broken),
-        first_segment,
-        replay.last_written,
+        stored=replace(stored, snapshot=snapshot_with_v3),
+        v3=v3,
+        metadata=wal_scan.metadata,
+        scan=wal_scan,
+        broken=tuple(broken),
+        first_segment=first_segment,
+        last_written=replay.last_written,
     )
 
 
@@ -183,6 +181,17 @@ def _entries(directory: Directory, wal_scan: Scan) -> Iterator[Entry]:
     for record in wal_scan.records:
         if record.type is RecordType.ENTRY:
             yield mapping.from_entry(_decode_record(directory, record, raftpb.Entry))
+
+
+def _replay_from(
+    directory: Directory, wal_scan: Scan, first_segment: SegmentName, snapshot: Snapshot
+) -> Replay:
+    """Replay `first_segment` and all later segments on top of a snapshot."""
+    replay = Replay(snapshot)
+    for record in wal_scan.records:
+        if record.segment >= first_segment:
+            _replay_record(directory, record, replay)
+    return replay
 
 
 def _replay_record(directory: Directory, record: LocatedRecord, replay: Replay) -> None:

@@ -46,9 +46,10 @@ class Replay:
         self.entries: Chunks[Entry] = Chunks(start=snapshot.index + 1)
         self.last_written = 0
         """The index of the last entry written, which determines the next segment's name."""
-        self._has_read_an_entry = False
-        self._newer: list[tuple[int, int]] = []
-        """Markers of newer snapshots that the commit index has not yet reached."""
+        self._knows_log_end = False
+        """Whether an entry or our snapshot's marker has shown where the log ends."""
+        self._newer_markers: list[tuple[int, int]] = []
+        """The index and term of each newer snapshot that the commit index has not yet reached."""
         self._base_term: int | None = None
         """The term of the log's own entry at the snapshot's index, if there is one."""
 
@@ -67,11 +68,11 @@ class Replay:
         else:
             self._base_term = entry.term if entry.index == base else None
         self.last_written = entry.index
-        self._has_read_an_entry = True
+        self._knows_log_end = True
 
     def _validate_entry(self, entry: Entry) -> None:
         # Reading may start in the middle of the log, but must not leave a gap after the snapshot.
-        end = self.last_written if self._has_read_an_entry else self.snapshot.index
+        end = self.last_written if self._knows_log_end else self.snapshot.index
         if not 0 < entry.index <= end + 1:
             raise InvalidHistoryError(f"entry {entry} leaves a gap: the log ends at {end}")
         if entry.term < 1:
@@ -108,18 +109,18 @@ class Replay:
                 f"the vote changes from {old.vote:x} to {hard_state.vote:x} within one term"
             )
         self.hard_state = hard_state
-        self._check_snapshot_base()
+        self._retire_committed_markers()
 
     def read_marker(self, index: int, term: int) -> None:
         """Process a snapshot marker. Only the selected snapshot's marker affects the entries."""
         if (index, term) == (self.snapshot.index, self.snapshot.term):
             self._reset_to_snapshot(index, term)
-            self._has_read_an_entry = True
+            self._knows_log_end = True
         elif index > self.snapshot.index:
-            self._newer.append((index, term))
-            self._check_snapshot_base()
+            self._newer_markers.append((index, term))
+            self._retire_committed_markers()
             return
-        elif not self._has_read_an_entry:
+        elif not self._knows_log_end:
             return  # the snapshot precedes the point where reading started
         # A snapshot from the leader may have been ahead of the log, which then continued after it.
         self.last_written = max(self.last_written, index)
@@ -131,11 +132,16 @@ class Replay:
             self._base_term = term
             self.last_written = index
 
-    def _check_snapshot_base(self) -> None:
-        """Raise if a newer snapshot from the leader replaced the log, making it indispensable."""
-        commit_index = self.hard_state.commit_index
-        for index, term in [newer for newer in self._newer if newer[0] <= commit_index]:
-            self._newer.remove((index, term))
+    def _retire_committed_markers(self) -> None:
+        """Retire the newer markers that are now committed, checking each against the log.
+
+        Recovery would have selected such a snapshot if its file were readable. We can do without
+        it, unless it came from the leader and replaced the log.
+        """
+        for index, term in self._newer_markers.copy():
+            if index > self.hard_state.commit_index:
+                continue
+            self._newer_markers.remove((index, term))
             if self.term_at(index) != term:
                 raise InvalidHistoryError(
                     f"the snapshot {index}@{term} replaced the log, but cannot be read"
@@ -175,7 +181,7 @@ class Replay:
         copy.hard_state = self.hard_state
         copy.entries = self.entries.fork()
         copy.last_written = self.last_written
-        copy._has_read_an_entry = self._has_read_an_entry
-        copy._newer = self._newer.copy()
+        copy._knows_log_end = self._knows_log_end
+        copy._newer_markers = self._newer_markers.copy()
         copy._base_term = self._base_term
         return copy

@@ -59,6 +59,7 @@ class LocatedRecord:
 
     segment: SegmentName
     at: DecodedRecord
+    """The record itself, with its offsets in the segment."""
 
     @property
     def type(self) -> RecordType:
@@ -110,28 +111,40 @@ def scan(
     Raises `CorruptDataError` if it cannot be trusted.
     """
     names = segments(files, directory)
-    result = Scan(names[_start_of_consecutive_segments(names) :])
-    if len(result.segments) < len(names):
-        result.gap = names[-len(result.segments) - 1]
+    start = _start_of_consecutive_segments(names)
+    result = Scan(names[start:])
+    if start > 0:
+        result.gap = names[start - 1]
     for segment in result.segments:
         path = f"{directory.wal}/{segment}"
-        is_last = segment == result.segments[-1]
         data = files.read(path)
-        first = len(result.records)
-        try:
-            for unpacked_record in _records(data, result, segment, rules):
-                result.records.append(LocatedRecord(segment, unpacked_record))
-                result.end = unpacked_record.end
-        except CorruptRecordError as corruption:
-            in_head = len(result.records) - first < len(HEAD)
-            if in_head or not is_last or not tail.is_torn(data, corruption):
-                raise CorruptDataError(path, corruption.offset, corruption.reason) from None
-            result.torn = corruption.reason
-        _check_head(path, result, first)
-        if is_last:
+        records = _add_segment(path, data, result, segment, rules)
+        _check_head(path, records, result)
+        if segment == result.segments[-1]:
+            result.size = len(data)
+            result.remains = _end_of_content(data, result.end) - result.end
             _check_tail(path, data, result, segment_bytes)
-            result.window = data[_start_of_window(result.records[first:]) : result.end]
+            result.window = data[_start_of_window(records) : result.end]
     return result
+
+
+def _add_segment(
+    path: str, data: bytes, result: Scan, segment: SegmentName, rules: Rules
+) -> list[LocatedRecord]:
+    """Add a segment's valid records to `result`, and return them."""
+    records: list[LocatedRecord] = []
+    try:
+        for decoded in _records(data, result, segment, rules):
+            records.append(LocatedRecord(segment, decoded))
+            result.end = decoded.end
+    except CorruptRecordError as corruption:
+        in_head = len(records) < len(HEAD)
+        is_last = segment == result.segments[-1]
+        if in_head or not is_last or not tail.is_torn(data, corruption):
+            raise CorruptDataError(path, corruption.offset, corruption.reason) from None
+        result.torn = corruption.reason
+    result.records.extend(records)
+    return records
 
 
 def _start_of_consecutive_segments(found: list[SegmentName]) -> int:
@@ -160,7 +173,10 @@ def _records(
 
 
 def checksum_after(found: DecodedRecord, running: int, rules: Rules) -> int:
-    """The running checksum after this record."""
+    """Verify a record, and return the running checksum after it.
+
+    A lesson can break the `read_record` rule, to show what happens if checksums are ignored.
+    """
     try:
         return verify_checksum(found, running)
     except CorruptRecordError:
@@ -169,19 +185,19 @@ def checksum_after(found: DecodedRecord, running: int, rules: Rules) -> int:
         return found.record.crc  # the broken rule trusts the record
 
 
-def _check_head(path: str, result: Scan, first: int) -> None:
+def _check_head(path: str, records: list[LocatedRecord], result: Scan) -> None:
     """Check that a segment starts with crc and metadata records, and belongs to the same member."""
-    records = result.records[first:]
     if tuple(record.type for record in records[: len(HEAD)]) != HEAD:
         raise CorruptDataError(
             path, 0, "a WAL file must start with a crc record and a metadata record"
         )
+    first_metadata = result.records[1].data  # that of the oldest segment
     for record in records[len(HEAD) :]:
-        if record.type in HEAD and record.data != result.records[1].data:
+        if record.type in HEAD and record.data != first_metadata:
             reason = f"unexpected second {record.type.name.lower()} record"
             raise CorruptDataError(path, record.at.offset, reason)
     metadata = records[1]
-    if metadata.data != result.records[1].data:
+    if metadata.data != first_metadata:
         raise CorruptDataError(
             path, metadata.at.offset, "this file belongs to another member or cluster"
         )
@@ -193,8 +209,6 @@ def _check_head(path: str, result: Scan, first: int) -> None:
 
 def _check_tail(path: str, data: bytes, result: Scan, segment_bytes: int) -> None:
     """Check whatever follows the last valid record."""
-    result.size = len(data)
-    result.remains = _end_of_content(data, result.end) - result.end
     if result.remains and not result.torn:
         # A zero length followed by nonzero bytes means a hole at the start of a record.
         corruption = CorruptRecordError(
@@ -203,7 +217,8 @@ def _check_tail(path: str, data: bytes, result: Scan, segment_bytes: int) -> Non
         if not tail.is_torn(data, corruption):
             raise CorruptDataError(path, corruption.offset, corruption.reason)
     if result.end == result.size and result.size >= segment_bytes:
-        following = f"{result.segments[-1].sequence + 1:016x}-*.wal"
+        next_sequence = result.segments[-1].sequence + 1
+        following = f"{next_sequence:016x}-*.wal"
         raise CorruptDataError(
             path,
             result.size,

@@ -65,7 +65,7 @@ class UnreadableSnapshotError(Exception):
 
 
 class UnknownSnapshotFormatError(UnreadableSnapshotError):
-    """The checksum is valid, so the file is as it was written."""
+    """A snapshot file cannot be decoded, although its checksum shows that it is undamaged."""
 
 
 def read(files: Files, directory: Directory, name: SnapshotName) -> raftpb.Snapshot:

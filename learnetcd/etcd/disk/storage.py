@@ -8,7 +8,7 @@ Use `create` if the directory `is_new`, and `open_storage` after a shutdown or a
     WriteWal(entries, hard_state)      storage.write(entries, hard_state)      buffers in memory
     SyncWal                            storage.sync()                          waits for the disk
     SaveSnapshot(snapshot)             storage.save_snapshot(snapshot)         waits for the disk
-    ten times a second                 storage.save_v3(picture)                waits for the disk
+    ten times a second                 storage.save_v3(snapshot)               waits for the disk
     every 30 seconds                   storage.purge(max_wals, max_snapshots)  waits for the disk
     at shutdown                        storage.sync(); storage.close()
 
@@ -241,7 +241,8 @@ def _catch_up_database(files: Files, backend: Backend, recovered: RecoveredState
     received_path = recovered.v3.received_path
     if received_path:
         backend.hold_received_database(snapshot.index, files.read(received_path))
-    if not backend.size or backend.index < snapshot.index:
+    is_empty = backend.size == 0
+    if is_empty or backend.index < snapshot.index:
         backend.save(snapshot)
     if received_path:
         files.remove(received_path)

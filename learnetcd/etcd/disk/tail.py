@@ -12,7 +12,8 @@ that was stored on a majority may be left on only a minority.
     corrupt          00xxxxxxxx  xxxxxxxxxx  xxxx        the length is zero, but its sector is not
     corrupt          LLxxxxxxxx  0000000000  xxxx | valid | valid | valid
 
-Sector writes are atomic, so we consider a record torn if:
+A *hole* is a sector that holds only zeros where a record should be. Sector writes are atomic, so
+we consider a record torn if:
 
 1. the file ends before the record does, or a whole sector of the record is zero; and
 2. the surviving part is consistent: the length field agrees with the length inside the record; and
@@ -65,19 +66,19 @@ def is_torn(data: bytes, corruption: CorruptRecordError) -> bool:
     """Whether a crash can explain the invalid record at the end of the last segment."""
     start = corruption.offset + LENGTH_BYTES
     kinds: list[int] = []
-    rest_of_sector = data[start : (corruption.offset // SECTOR + 1) * SECTOR]
     if start > len(data):  # the file ends inside the length field, so there is nothing to check
         return True
     if not any(data[corruption.offset : start]):
         # The length is zero, so nothing is known about the record. If its sector was never written,
         # the rest of the sector must be zero too.
+        rest_of_sector = data[start : _end_of_sector(corruption.offset)]
         if any(rest_of_sector):
             return False
     else:
         if corruption.end is None or not has_holes(data, start, corruption.end):
             return False
         head = _RecordHeader(data, start, corruption.end)
-        if head.contradicts:
+        if head.is_corrupt:
             return False
         kinds += head.kinds
         # An intact header confirms the length field, so the record's end can be trusted.
@@ -97,8 +98,12 @@ def has_holes(data: bytes, start: int, end: int) -> bool:
 
 def _split_into_sectors(start: int, end: int) -> list[tuple[int, int]]:
     """Split a range of file offsets at sector boundaries."""
-    cuts = [start, *range((start // SECTOR + 1) * SECTOR, end, SECTOR), end]
+    cuts = [start, *range(_end_of_sector(start), end, SECTOR), end]
     return list(pairwise(cuts))
+
+
+def _end_of_sector(offset: int) -> int:
+    return (offset // SECTOR + 1) * SECTOR
 
 
 class _RecordHeader:
@@ -106,8 +111,11 @@ class _RecordHeader:
 
     def __init__(self, data: bytes, start: int, end: int) -> None:
         self.kinds: list[int] = []
-        self.contradicts = False
+        """The record's type, or nothing if a hole comes before it."""
+        self.is_corrupt = False
+        """Whether the surviving bytes are invalid, or disagree with the length field."""
         self.is_intact = False
+        """Whether the whole header survived and agrees with the length field."""
         padding = data[start - 1] & _PADDING_MASK
         written = data[: self._first_hole(data, start, end)]
         with suppress(IndexError):  # the header runs into a hole, so the rest is unknown
@@ -125,21 +133,22 @@ class _RecordHeader:
         """Parse `08 TYPE 10 CRC 1a SIZE`, and check that SIZE bytes of data end the record."""
         for key in (_TYPE_KEY, _CRC_KEY, _DATA_KEY):
             if data[at] != key:
-                self.contradicts = True
+                self.is_corrupt = True
                 return
             try:
                 value, at = varint.read(data, at + 1, len(data))
             except varint.InvalidVarintError:
                 # A varint that is cut short by a hole is not evidence of corruption.
-                self.contradicts = len(data) - at > varint.MAX_BYTES
+                self.is_corrupt = len(data) - at > varint.MAX_BYTES
                 return
             if key == _TYPE_KEY:
                 if value not in TYPES:
-                    self.contradicts = True
+                    self.is_corrupt = True
                     return
                 self.kinds.append(value)
-        self.is_intact = at + value == end
-        self.contradicts = not self.is_intact
+        data_size = value  # the last of the three numbers
+        self.is_intact = at + data_size == end
+        self.is_corrupt = not self.is_intact
 
 
 def _record_types_after(data: bytes, start: int) -> list[int]:
@@ -152,7 +161,7 @@ def _record_types_after(data: bytes, start: int) -> list[int]:
     kinds: list[int] = []
     at = start
     while (match := _NOT_ZERO.search(data, at)) is not None:
-        at = match.start() - match.start() % LENGTH_BYTES
+        at = match.start() - match.start() % LENGTH_BYTES  # records are aligned
         chain, end = _scan_valid_records(data, at)
         if len(chain) > 1:
             kinds += chain

@@ -63,16 +63,12 @@ def find(
         received = _read(files, received_path)
         if received is not None and received.consistent_index >= snapshot.index:
             return RecoveredV3(saved, received, received_path)
-        missing = _entries_between(store.consistent_index, snapshot, log())
-        if missing is None:
-            has_keys = saved is not None and not saved.is_new
-            if has_keys or has_used_v3(list(log()), snapshot.index):
-                raise V3DataLostError(
-                    directory.db, None, describe_loss(store.consistent_index, directory)
-                )
-            missing = []
+        has_keys = saved is not None and not saved.is_new
+        unapplied = _unapplied_entries(
+            directory, store.consistent_index, snapshot, list(log()), has_keys
+        )
         store = store.fork()
-        apply(store, missing)
+        apply(store, unapplied)
         store.consistent_index = snapshot.index
     is_used = not store.is_new or store.consistent_index > snapshot.index
     if not is_used:
@@ -80,10 +76,26 @@ def find(
     return RecoveredV3(saved, store)
 
 
+def _unapplied_entries(
+    directory: Directory, index: int, snapshot: Snapshot, log: list[Entry], has_keys: bool
+) -> list[Entry]:
+    """Return the entries that take a store from `index` to the snapshot.
+
+    If some are gone, raise `V3DataLostError`, unless the cluster did not use v3 and needs none.
+    """
+    entries = _entries_between(index, snapshot, log)
+    if entries is not None:
+        return entries
+    if has_keys or has_used_v3(log, snapshot.index):
+        raise V3DataLostError(directory.db, None, describe_loss(index, directory))
+    return []
+
+
 def has_used_v3(log: list[Entry], index: int) -> bool:
     """Whether the cluster appears to have used v3 by `index`."""
     until_then = [entry for entry in log if entry.index <= index]
-    return any(is_v3(entry.payload) for entry in until_then or log)
+    evidence = until_then or log  # if all those entries are gone, judge by the later ones
+    return any(is_v3(entry.payload) for entry in evidence)
 
 
 def describe_loss(index: int, directory: Directory) -> str:
@@ -137,6 +149,7 @@ def _read_consistently(files: Files, path: str, read: Callable[[File], ResultT])
             except CorruptDataError:
                 if newest_meta(file) == before:
                     raise
+                continue  # a commit may have reused a page while we were reading it
             if newest_meta(file) == before:
                 return result
     except CorruptDataError as error:

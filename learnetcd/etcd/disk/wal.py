@@ -91,8 +91,11 @@ class Wal:
         self._uncommitted_snapshots: list[SnapshotName] = []
         self._running_crc = 0
         self._end = 0
+        """The offset in the current segment at which the next record goes."""
         self._size = 0
+        """The current segment's length, including its preallocated zeros."""
         self._failure = ""
+        """A description of the I/O error that stopped all writing, if there was one."""
 
     @property
     def segment(self) -> SegmentName:
@@ -107,7 +110,7 @@ class Wal:
     ) -> None:
         """Buffer a batch of entries, followed by the hard state if it changed."""
         self._raise_if_failed()
-        if hard_state == raftpb.HardState():
+        if hard_state == raftpb.HardState():  # as in etcd, an empty state means "unchanged"
             hard_state = None
         if entries or hard_state is not None:
             self._waiting.append(Window(entries=list(entries), hard_state=hard_state))
@@ -148,14 +151,18 @@ class Wal:
 
     def release(self) -> None:
         """Unlock the segments that the newest snapshot has made unnecessary."""
-        while len(self.held) > 1 and self.held[1][0].index <= self.snapshot.index:
+        while len(self.held) > 1:
+            successor, _ = self.held[1]
+            if successor.index > self.snapshot.index:
+                return  # recovery would start in the oldest segment
             _, file = self.held.pop(0)
             file.close()
 
     def close(self) -> None:
         """Close all segments. Unsynced data is lost."""
         while self.held:
-            self.held.pop()[1].close()
+            _, file = self.held.pop()
+            file.close()
 
     @contextmanager
     def fail_permanently(self) -> Iterator[None]:
@@ -180,9 +187,8 @@ class Wal:
 
         Until `file.sync()` returns, a power failure may keep all, some or none of its sectors.
         """
-        assert not (
-            self._uncommitted_snapshots and window.entries and window.early_state is None
-        ), (
+        starts_with_entries = bool(window.entries) and window.early_state is None
+        assert not (self._uncommitted_snapshots and starts_with_entries), (
             f"entries follow the snapshot {self._uncommitted_snapshots}, but no commit index has "
             "reached it"
         )
@@ -248,7 +254,7 @@ class Wal:
         old_end = self._end
         name = SegmentName(self.segment.sequence + 1, self.last_written + 1)
         path = f"{self._directory.wal}/{NEXT_FILE}"
-        file = self._new_file(path, self._segment_header())
+        file = self._start_segment(path, self._segment_header())
         self._files.rename(path, f"{self._directory.wal}/{name}")
         self._files.sync_folder(self._directory.wal)
         self.held.append((name, file))
@@ -265,8 +271,11 @@ class Wal:
             records.append((RecordType.STATE, self.hard_state.encode()))
         return carried_over + self._pack_records(records)
 
-    def _new_file(self, path: str, head: bytes) -> File:
-        """Create a segment with its header. Its contents are durable, but its name is not yet."""
+    def _start_segment(self, path: str, head: bytes) -> File:
+        """Create a segment, and move the write position to the end of its header.
+
+        The file's contents are durable, but its name is not yet.
+        """
         size = max(self._segment_bytes, len(head) + LENGTH_BYTES)
         file = self._files.open(path, create=True, mode=PRIVATE_FILE)
         try:
@@ -298,7 +307,7 @@ class Wal:
                 *first.records(),
             ]
         )
-        self.held.append((name, self._new_file(f"{directory.temporary_wal}/{name}", head)))
+        self.held.append((name, self._start_segment(f"{directory.temporary_wal}/{name}", head)))
         files.sync_folder(directory.temporary_wal)
         files.rename(directory.temporary_wal, directory.wal)
         files.sync_folder(directory.wal_parent)

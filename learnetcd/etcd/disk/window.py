@@ -43,6 +43,7 @@ from learnetcd.etcd.disk.directory import SnapshotName
 from learnetcd.etcd.disk.record import RecordType
 from learnetcd.fast_dataclass import fast_dataclass
 
+# The form `S* E* S* M?` and its reverse, as patterns over one byte per record: the record's type.
 _S, _E, _M = RecordType.STATE, RecordType.ENTRY, RecordType.SNAPSHOT
 _ONE_WINDOW = re.compile(b"%c*%c*%c*%c?" % (_S, _E, _S, _M))
 _BACKWARDS = re.compile(b"%c?%c*%c*%c*" % (_M, _S, _E, _S))

@@ -48,11 +48,12 @@ class BoltFile:
         self._meta = newest_meta(file)
         self._is_meta_durable = False
         self._pending_free: deque[tuple[int, list[tuple[int, int]]]] = deque()
-        """For each commit, the runs of pages that it replaced and that a reader may still need."""
+        """Replaced pages that a reader may still need: (transaction ID, [(first page, length)])."""
         self._readers: dict[int, int] = {}
         """For each reader, a transaction ID no newer than the one it is reading."""
         self._reader_ids = count()
         self._to_close: list[File] = []
+        """Holds the file once `close` is called. `pop` is atomic, so only one thread closes it."""
         with self.read() as tx:
             self._free = find_free_pages(tx)
         self.size_in_use = self._measure_size_in_use()
@@ -93,6 +94,11 @@ class BoltFile:
             _save_meta(self._file, self._meta)
             self._is_meta_durable = True
         self._reclaim_pages()
+        self._write_tree(by_bucket)
+        self.has_failed = False
+
+    def _write_tree(self, by_bucket: dict[bytes, dict[bytes, bytes | None]]) -> None:
+        """Make the changed pages durable, and then the meta page that points to them."""
         with self.read() as tx:
             write_tx = WriteTransaction(tx, self._free)
             root = write_tx.update_root(by_bucket)
@@ -105,7 +111,6 @@ class BoltFile:
         self._meta = meta
         self._pending_free.append((meta.txid, write_tx.freed))
         self.size_in_use = self._measure_size_in_use()
-        self.has_failed = False
 
     def _measure_size_in_use(self) -> int:
         """The size of the latest tree. Pages needed only by older trees count as free."""

@@ -39,7 +39,7 @@ class Database:
     """A bolt file at a fixed path."""
 
     def __init__(self, files: Files, path: str) -> None:
-        """Open or create the file. Raises `Locked` if another process is using it."""
+        """Open or create the file. Raises `FileLockedError` if another process is using it."""
         self._files = files
         self._path = path
         self._is_name_durable = False
@@ -79,7 +79,8 @@ class Database:
     def commit(self, changes: Iterable[Change], buckets: Iterable[bytes] = ()) -> None:
         """Apply all changes atomically, and return once they are durable."""
         if not self.size:
-            self.replace((), changes, buckets)
+            # An empty file has no meta page to fall back on, so a crash must not leave half of one.
+            self.replace(pieces=(), changes=changes, buckets=buckets)
             return
         if not self._is_name_durable:
             self._files.sync_folder(posixpath.dirname(self._path))
@@ -138,8 +139,8 @@ class Database:
 
 
 def _copy_buckets(tx: ReadTransaction, new: BoltFile) -> BoltFile:
-    """Copy all buckets."""
-    new.commit((), [name for name, _ in tx.root.buckets()])
+    """Copy all buckets, even the empty ones, into `new`, and return it."""
+    new.commit(changes=(), buckets=[name for name, _ in tx.root.buckets()])
     changes = _all_pairs(tx)
     while batch := list(islice(changes, COPY_BATCH_KEYS)):
         new.commit(batch)

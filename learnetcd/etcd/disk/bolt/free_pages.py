@@ -28,19 +28,18 @@ class FreePages:
     def __init__(self) -> None:
         self.count = 0
         """The total number of free pages."""
-        self._lengths: dict[int, int] = {}
-        self._firsts: dict[int, int] = {}
+        self._length_by_first: dict[int, int] = {}
+        self._first_by_end: dict[int, int] = {}
         """The first page of each run, keyed by the page just after the run."""
         self._by_length: dict[int, dict[int, None]] = {}
         """The first pages of the runs of each length, in a dict because sets are unordered."""
 
     def allocate(self, length: int) -> int | None:
         """Allocate `length` contiguous pages. Return the first, or None if no run fits."""
-        best_fit = min(
-            (run_length for run_length in self._by_length if run_length >= length), default=None
-        )
-        if best_fit is None:
+        fitting = [run_length for run_length in self._by_length if run_length >= length]
+        if not fitting:
             return None
+        best_fit = min(fitting)
         first = next(iter(self._by_length[best_fit]))
         self._remove(first)
         if best_fit > length:
@@ -49,23 +48,24 @@ class FreePages:
 
     def free(self, first: int, length: int) -> None:
         """Free a run of pages, merging it with any adjacent runs."""
-        if first + length in self._lengths:
+        if first + length in self._length_by_first:
             length += self._remove(first + length)
-        if first in self._firsts:
-            first = self._firsts[first]
+        if first in self._first_by_end:
+            first = self._first_by_end[first]
             length += self._remove(first)
         self._add(first, length)
 
     def _add(self, first: int, length: int) -> None:
         self.count += length
-        self._lengths[first] = length
-        self._firsts[first + length] = first
+        self._length_by_first[first] = length
+        self._first_by_end[first + length] = first
         self._by_length.setdefault(length, {})[first] = None
 
     def _remove(self, first: int) -> int:
-        length = self._lengths.pop(first)
+        """Remove a run, and return its length."""
+        length = self._length_by_first.pop(first)
         self.count -= length
-        del self._firsts[first + length]
+        del self._first_by_end[first + length]
         del self._by_length[length][first]
         if not self._by_length[length]:
             del self._by_length[length]
@@ -77,7 +77,7 @@ class FreePages:
 
 def find_free_pages(tx: ReadTransaction) -> FreePages:
     """Walk all trees, and return the pages that none of them reaches."""
-    is_used = bytearray(tx.meta.high_water)
+    is_used = bytearray(tx.meta.high_water)  # one byte per page: 1 if it is used, 0 if it is free
     is_used[:2] = b"\1\1"  # the meta pages
     _mark_subtree(tx, tx.root_page, is_used)
     if tx.meta.free_list != NOT_STORED:
@@ -93,7 +93,8 @@ def _mark_subtree(tx: ReadTransaction, page: Page, is_used: bytearray) -> None:
     _mark_page_used(page, is_used)
     if page.kind == LEAF:
         for bucket in page.buckets():
-            _mark_subtree(tx, decode_bucket_root(tx, bucket.value, page)[1], is_used)
+            _, root = decode_bucket_root(tx, bucket.value, page)
+            _mark_subtree(tx, root, is_used)
     else:
         for child in page.elements():
             assert isinstance(child, Child), "a branch has nothing else"
@@ -102,11 +103,9 @@ def _mark_subtree(tx: ReadTransaction, page: Page, is_used: bytearray) -> None:
 
 def _mark_free_list(page: Page, is_used: bytearray) -> None:
     """Mark the stored free list's own pages, and check that it lists no page that is in use."""
-    wrong = next(
-        (number for number in page.free_list() if is_used[number : number + 1] == b"\1"), 0
-    )
-    if wrong:
-        raise page.error(f"page {wrong} is on the freelist, but is still in use")
+    in_use = [number for number in page.free_list() if number < len(is_used) and is_used[number]]
+    if in_use and in_use[0] != 0:  # page 0 is a meta page, not part of a tree
+        raise page.error(f"page {in_use[0]} is on the freelist, but is still in use")
     _mark_page_used(page, is_used)
 
 

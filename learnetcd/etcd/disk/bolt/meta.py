@@ -34,6 +34,7 @@ NOT_STORED = 0xFFFF_FFFF_FFFF_FFFF
 
 PAGE_BYTES = 4096
 PAGE_SIZES = tuple(PAGE_BYTES << power for power in range(5))
+"""4 to 64 KiB. bbolt uses the page size of the machine that created the file."""
 
 
 class Readable(Protocol):
@@ -74,14 +75,15 @@ class Meta:
             MAGIC,
             VERSION,
             self.page_bytes,
-            0,
+            0,  # flags
             self.root,
-            0,
+            0,  # the root bucket's sequence number
             self.free_list,
             self.high_water,
             self.txid,
         )
-        return HEADER.pack(self.txid % 2, META, 0, 0) + body + CHECKSUM.pack(fnv_1a(body))
+        header = HEADER.pack(self.txid % 2, META, 0, 0)  # no elements, no overflow pages
+        return header + body + CHECKSUM.pack(fnv_1a(body))
 
 
 def newest_meta(file: Readable) -> Meta:
@@ -90,22 +92,30 @@ def newest_meta(file: Readable) -> Meta:
     Raises `CorruptDataError` if there is none or the file is short.
     """
     if file.size() == 0:
-        return Meta(PAGE_BYTES, 0, NOT_STORED, 2, 0)
+        return Meta(PAGE_BYTES, root=0, free_list=NOT_STORED, high_water=2, txid=0)
     first = read_meta(file, 0)
-    # If the first meta page is invalid, the page size is unknown, so try each one.
-    sizes = PAGE_SIZES if first is None else (first.page_bytes,)
-    second = next(filter(None, (read_meta(file, size) for size in sizes)), None)
+    second = _find_second_meta(file, first)
     valid = [meta for meta in (first, second) if meta is not None]
     if not valid:
         reason = "not a bbolt file: neither of its two meta pages is valid"
         raise CorruptDataError(file.path, 0, reason)
     newest = max(valid, key=lambda meta: meta.txid)
     if newest.high_water * newest.page_bytes > file.size():
-        reason = (
-            f"expected {newest.high_water} pages of {newest.page_bytes} bytes, but the file ends"
-        )
-        raise CorruptDataError(file.path, file.size(), f"{reason} here")
+        expected = f"{newest.high_water} pages of {newest.page_bytes} bytes"
+        reason = f"expected {expected}, but the file ends here"
+        raise CorruptDataError(file.path, file.size(), reason)
     return newest
+
+
+def _find_second_meta(file: Readable, first: Meta | None) -> Meta | None:
+    if first is not None:
+        return read_meta(file, first.page_bytes)
+    # Without a valid first meta page, the page size is unknown, so try each one.
+    for page_bytes in PAGE_SIZES:
+        second = read_meta(file, page_bytes)
+        if second is not None:
+            return second
+    return None
 
 
 def read_meta(file: Readable, offset: int) -> Meta | None:
@@ -120,15 +130,17 @@ def read_meta(file: Readable, offset: int) -> Meta | None:
 def _parse_meta(data: bytes, offset: int) -> Meta | None:
     body = data[HEADER.size : -CHECKSUM.size]
     magic, version, page_bytes, _, root, _, free_list, high_water, txid = BODY.unpack(body)
-    is_intact = CHECKSUM.unpack(data[-CHECKSUM.size :]) == (fnv_1a(body),)
-    if (magic, version) != (MAGIC, VERSION) or not is_intact or offset not in (0, page_bytes):
+    (checksum,) = CHECKSUM.unpack(data[-CHECKSUM.size :])
+    if magic != MAGIC or version != VERSION or checksum != fnv_1a(body):
+        return None
+    if offset not in (0, page_bytes):  # by its own page size, it is neither page 0 nor page 1
         return None
     return Meta(page_bytes, root, free_list, high_water, txid)
 
 
 def fnv_1a(data: Sequence[int]) -> int:
     """The 64-bit FNV-1a (Fowler-Noll-Vo) hash."""
-    total = 0xCBF29CE484222325
+    total = 0xCBF29CE484222325  # FNV's offset basis
     for byte in data:
-        total = (total ^ byte) * 0x100000001B3 % 2**64
+        total = (total ^ byte) * 0x100000001B3 % 2**64  # FNV's prime
     return total

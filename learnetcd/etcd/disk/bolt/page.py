@@ -112,7 +112,8 @@ class Page:
 
     def search(self, key: bytes) -> int:
         """The index of the last element whose key is at most `key`, or 0 if there is none."""
-        return max(bisect_right(range(self.count), key, key=self._key_at) - 1, 0)
+        first_greater = bisect_right(range(self.count), key, key=self._key_at)
+        return max(first_greater - 1, 0)
 
     def elements(self, first: int = 0) -> Iterator[Pair | Child]:
         """Iterate over the elements, starting at index `first`."""
@@ -121,14 +122,16 @@ class Page:
 
     def buckets(self) -> Iterator[Pair]:
         """The elements of a leaf that are buckets."""
-        flags = self._data[HEADER.size : HEADER.size + self.count * ELEMENT_BYTES : ELEMENT_BYTES]
+        # The flag is in the first byte of each element, so the other elements need no decoding.
+        elements_end = HEADER.size + self.count * ELEMENT_BYTES
+        flags = self._data[HEADER.size : elements_end : ELEMENT_BYTES]
         return (self._pair_at(index) for index, flag in enumerate(flags) if flag & BUCKET)
 
     def free_list(self) -> tuple[int, ...]:
         """The page numbers in a free list page."""
         if self.kind != FREE_LIST:
             raise self.error(f"expected the freelist, found a page of type {self.kind}")
-        capacity = (len(self._data) - HEADER.size) // 8
+        capacity = (len(self._data) - HEADER.size) // 8  # a page number has eight bytes
         numbers = unpack_from(f"<{capacity}Q", self._data, HEADER.size)
         if self.count == COUNT_OVERFLOW:  # the real count is stored before the page numbers
             return numbers[1 : 1 + numbers[0]]
@@ -140,25 +143,26 @@ class Page:
         return self._child_at(index).key
 
     def _pair_at(self, index: int) -> Pair:
-        key, (flags, position, key_bytes, value_bytes) = self._unpack_element(LEAF_ELEMENT, index)
-        key += position
-        value = key + key_bytes
-        end = value + value_bytes
-        return Pair(
-            self._read_content(key, value), self._read_content(value, end), flags & BUCKET == BUCKET
-        )
+        offset = self._element_offset(index)
+        flags, position, key_bytes, value_bytes = LEAF_ELEMENT.unpack_from(self._data, offset)
+        key_start = offset + position
+        value_start = key_start + key_bytes
+        key = self._read_content(key_start, value_start)
+        value = self._read_content(value_start, value_start + value_bytes)
+        return Pair(key, value, bool(flags & BUCKET))
 
     def _child_at(self, index: int) -> Child:
-        key, (position, key_bytes, page) = self._unpack_element(BRANCH_ELEMENT, index)
-        key += position
-        return Child(self._read_content(key, key + key_bytes), page)
+        offset = self._element_offset(index)
+        position, key_bytes, page = BRANCH_ELEMENT.unpack_from(self._data, offset)
+        key_start = offset + position
+        return Child(self._read_content(key_start, key_start + key_bytes), page)
 
-    def _unpack_element(self, layout: Struct, index: int) -> tuple[int, tuple[int, ...]]:
-        """An element's offset and its unpacked fields."""
-        at = HEADER.size + index * ELEMENT_BYTES
-        if at + ELEMENT_BYTES > len(self._data):
+    def _element_offset(self, index: int) -> int:
+        """Return an element's offset, checking that the element lies within the page."""
+        offset = HEADER.size + index * ELEMENT_BYTES
+        if offset + ELEMENT_BYTES > len(self._data):
             raise self.error(f"this page is too small for its {self.count} elements")
-        return at, layout.unpack_from(self._data, at)
+        return offset
 
     def _read_content(self, begin: int, end: int) -> bytes:
         if end > len(self._data):
@@ -203,7 +207,8 @@ class Node(Generic[Element]):
         position = len(self.elements) * ELEMENT_BYTES
         for element in self.elements:
             parts.append(element.pack(position))
-            position += element.size - 2 * ELEMENT_BYTES  # relative to the next element's start
+            content_bytes = element.size - ELEMENT_BYTES
+            position += content_bytes - ELEMENT_BYTES  # relative to the next element's start
         for element in self.elements:
             parts += element.content
         return b"".join(parts)

@@ -82,7 +82,7 @@ class ReadTransaction:
 
     @property
     def root_page(self) -> Page:
-        """The root page of that tree."""
+        """The root page of the tree that contains all buckets."""
         root = self.meta.root
         return self.page(root) if root else Page(EMPTY_LEAF, self.path, 0)
 
@@ -92,12 +92,12 @@ class ReadTransaction:
 
     def hash(self) -> int:
         """The CRC-32C of all names, keys and values, as `etcdctl snapshot status` prints it."""
-        total = 0
+        crc = 0
         for name, bucket in self.root.buckets():
-            total = crc32c.extend(total, name)
+            crc = crc32c.extend(crc, name)
             for key, value in bucket.items():
-                total = crc32c.extend(crc32c.extend(total, key), value)
-        return total
+                crc = crc32c.extend(crc32c.extend(crc, key), value)
+        return crc
 
     # --- pages -----------------------------------------------------------------------------------
 
@@ -119,7 +119,7 @@ class ReadTransaction:
         """Read a page of any kind."""
         page_bytes = self.meta.page_bytes
         offset = number * page_bytes
-        if not 1 < number < self.meta.high_water:
+        if not 1 < number < self.meta.high_water:  # pages 0 and 1 are the meta pages
             reason = (
                 f"a tree refers to page {number}, but the file has only {self.meta.high_water} "
                 "pages"
@@ -170,13 +170,15 @@ class Bucket:
 
     def bucket(self, name: bytes) -> Bucket:
         """The nested bucket with this name."""
-        return Bucket(self._tx, self.find(name)[1])
+        _, root = self.find(name)
+        return Bucket(self._tx, root)
 
     def buckets(self) -> Iterator[tuple[bytes, Bucket]]:
         """Yield each nested bucket with its name."""
         for name, value, is_bucket in self.pairs():
             if is_bucket:
-                yield name, Bucket(self._tx, decode_bucket_root(self._tx, value, self._root)[1])
+                _, root = decode_bucket_root(self._tx, value, self._root)
+                yield name, Bucket(self._tx, root)
 
     def find(self, name: bytes) -> tuple[int, Page]:
         """The sequence number and root page of a nested bucket."""
@@ -187,7 +189,7 @@ class Bucket:
 
     def pairs(self, start: bytes = b"") -> Iterator[Pair]:
         """Iterate over the pairs starting at `start`, including those that are buckets."""
-        return self._walk(self._root, start, 0)
+        return self._walk(self._root, start, depth=0)
 
     def _walk(self, page: Page, start: bytes, depth: int) -> Iterator[Pair]:
         """Descend to `start`, and yield every pair from there onward."""

@@ -70,13 +70,15 @@ class WriteTransaction:
         """Apply changes to some buckets, and return the file's new root page."""
         changes = [(name, self._update_bucket(name, buckets[name])) for name in sorted(buckets)]
         root = self._detach(self._tx.root_page)
-        return self._allocate_root(self._collapse_root(self._apply_changes(root, changes)))
+        tree = self._collapse_root(self._apply_changes(root, changes))
+        return self._allocate_root(tree)
 
     def _update_bucket(self, name: bytes, changes: Mapping[bytes, bytes | None]) -> Pair:
         """Apply changes to one bucket, and return its pair for the root tree."""
         sequence, page = self._tx.root.find(name)
         pairs = [(key, _pair(key, changes[key])) for key in sorted(changes)]
-        tree = self._collapse_root(self._apply_changes(self._detach(page), pairs))
+        root = self._detach(page)
+        tree = self._collapse_root(self._apply_changes(root, pairs))
         if self._is_inline(tree):
             return Pair(name, BUCKET.pack(0, sequence) + tree.pack(), is_bucket=True)
         return Pair(name, BUCKET.pack(self._allocate_root(tree), sequence), is_bucket=True)
@@ -110,9 +112,10 @@ class WriteTransaction:
             pairs: dict[bytes, Pair | None] = {pair.key: pair for pair in tree.elements}
             pairs.update(changes)
             return Leaf([pair for _, pair in sorted(pairs.items()) if pair is not None])
+        # An unchanged child remains a `Child`, which points to its old page.
         nodes: list[Child | Leaf | Branch] = []
         for child, part in _partition_changes(tree.elements, changes):
-            changed = self._apply_changes(self._load_node(child), part) if part else child
+            changed = self._apply_changes(self._detach_child(child), part) if part else child
             if not isinstance(changed, Child) and not changed.elements:
                 continue
             if nodes and self._needs_merge(nodes[-1]):
@@ -131,7 +134,7 @@ class WriteTransaction:
 
     def _merge(self, first: Child | Leaf | Branch, second: Child | Leaf | Branch) -> Leaf | Branch:
         """Merge two siblings into one node."""
-        left, right = self._load_node(first), self._load_node(second)
+        left, right = self._detach_child(first), self._detach_child(second)
         if not (_has_too_few_children(left) or _has_too_few_children(right)):
             return left.merge(right)
         # An only child had no sibling to merge with, but now it does.
@@ -142,7 +145,8 @@ class WriteTransaction:
             [*left.elements[:-1], *self._allocate_children([between]), *right.elements[1:]]
         )
 
-    def _load_node(self, item: Child | Leaf | Branch) -> Leaf | Branch:
+    def _detach_child(self, item: Child | Leaf | Branch) -> Leaf | Branch:
+        """Return an editable node, freeing its page if it still has one."""
         return self._detach_by_number(item.page) if isinstance(item, Child) else item
 
     def _detach_by_number(self, number: int) -> Leaf | Branch:
@@ -154,6 +158,7 @@ class WriteTransaction:
         return tree
 
     def _detach(self, page: Page) -> Leaf | Branch:
+        """Free a page of the previous tree, and return its contents for editing."""
         if page.number:  # an inline bucket has no page of its own
             self._free_page(page)
         return decode_node(page)
@@ -180,18 +185,18 @@ class WriteTransaction:
         min_elements = 1 if isinstance(tree, Leaf) else MIN_CHILDREN
         begin = 0
         size = HEADER.size
-        rest = tree.size - HEADER.size
+        remaining_bytes = tree.size - HEADER.size
         for index, element_size in enumerate(tree.sizes):
-            remaining = len(tree.elements) - index
+            remaining_count = len(tree.elements) - index
             # The last `min_elements` cannot be separated, so they must fit together.
-            needed = rest if remaining == min_elements else element_size
+            needed = remaining_bytes if remaining_count == min_elements else element_size
             is_full = size >= target_size or size + needed > capacity
-            if is_full and index - begin >= min_elements and remaining >= min_elements:
+            if is_full and index - begin >= min_elements and remaining_count >= min_elements:
                 yield tree.part(begin, index)
                 begin = index
                 size = HEADER.size
             size += element_size
-            rest -= element_size
+            remaining_bytes -= element_size
         yield tree.part(begin, len(tree.elements))
 
     def _allocate(self, tree: Leaf | Branch) -> Child:
@@ -246,4 +251,5 @@ def _next_file_size(size: int) -> int:
     """The length to which the file grows when it needs at least `size` bytes."""
     if size > STEP_BYTES:
         return -(-size // STEP_BYTES) * STEP_BYTES  # rounded up to a whole step
-    return max(FIRST_BYTES, 1 << (size - 1).bit_length())
+    next_power_of_two = 1 << (size - 1).bit_length()
+    return max(FIRST_BYTES, next_power_of_two)
