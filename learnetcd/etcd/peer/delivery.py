@@ -27,14 +27,15 @@ from learnetcd.etcd.peer.messages import NUMBER_BYTES
 
 def encode_body(install: InstallSnapshot, database: bytes | Iterable[bytes]) -> bytes:
     """Encode a request body. The database may be given whole or in chunks."""
-    pieces = [database] if isinstance(database, bytes) else database
-    message = messages.to_wire(install).encode_chunks()
-    return b"".join([messages.encode_uint64(sum(map(len, message))), *message, *pieces])
+    database_chunks = [database] if isinstance(database, bytes) else database
+    message_chunks = messages.to_wire(install).encode_chunks()
+    length = sum(map(len, message_chunks))
+    return b"".join([messages.encode_uint64(length), *message_chunks, *database_chunks])
 
 
 def extract_database(body: bytes) -> bytes:
     """Extract the database from a valid request body."""
-    return body[NUMBER_BYTES + int.from_bytes(body[:NUMBER_BYTES], "big") :]
+    return body[_end_of_message(body) :]
 
 
 def decode_body(body: bytes) -> InstallSnapshot:
@@ -42,9 +43,8 @@ def decode_body(body: bytes) -> InstallSnapshot:
 
     Raises `MalformedMessageError` if it is invalid.
     """
-    length = int.from_bytes(body[:NUMBER_BYTES], "big")
-    end = NUMBER_BYTES + length
-    if len(body) < end or len(body) < NUMBER_BYTES:
+    end = _end_of_message(body)
+    if len(body) < end:
         raise messages.malformed_error(f"expected {end} bytes, but the body has {len(body)}")
     view = cast(bytes, memoryview(body)[NUMBER_BYTES:end])  # behaves like bytes, without a copy
     message = messages.decode(view)
@@ -52,3 +52,8 @@ def decode_body(body: bytes) -> InstallSnapshot:
         found = "a heartbeat" if message is None else type(message).__name__
         raise messages.malformed_error(f"expected a snapshot, found {found}")
     return message
+
+
+def _end_of_message(body: bytes) -> int:
+    length = int.from_bytes(body[:NUMBER_BYTES], "big")
+    return NUMBER_BYTES + length

@@ -1,9 +1,9 @@
 """Endpoints: the requests that a member serves on its peer port.
 
     POST /raft                        a message                       -> Delivery, then 204
-    GET  /raft/stream/message/ID      "send me your messages"         -> Attachment: 200, streamed
-    GET  /raft/stream/msgapp/ID       "send me your appends"          -> Attachment: 200, streamed
-    POST /raft/snapshot               a snapshot, with its database   -> Parcel, then Delivery
+    GET  /raft/stream/message/ID      "send me your messages"         -> OpenedStream: 200, streamed
+    GET  /raft/stream/msgapp/ID       "send me your appends"          -> OpenedStream: 200, streamed
+    POST /raft/snapshot               a snapshot, with its database   -> RawSnapshot, then Delivery
     GET  /raft/probing                liveness and the current time
     GET  /members                     the member list, for a joining member
     GET  /version                     the same as on the client port
@@ -25,6 +25,7 @@ Left out: `/members/hashkv`, which etcd members can be configured to use to comp
 from __future__ import annotations
 
 import json
+from typing import Any
 
 from learnetcd.core.member import cluster
 from learnetcd.core.member.cluster import ClusterMember, member_to_dict
@@ -94,20 +95,20 @@ class Endpoints:
         """Return the response to a request, or the work to pass on to the member."""
         path = request.path
         if path.startswith(STREAM):
-            return self._require_method("GET", request) or self._handle_stream(request)
+            return self._reject_unless("GET", request) or self._handle_stream(request)
         match path:
             case "/raft":
-                return self._require_method("POST", request) or self._handle_message(request)
+                return self._reject_unless("POST", request) or self._handle_message(request)
             case "/raft/snapshot":
-                return self._require_method("POST", request) or self._handle_snapshot(request)
+                return self._reject_unless("POST", request) or self._handle_snapshot(request)
             case "/raft/probing":
                 return self._handle_probe()
             case "/members":
-                return self._require_method("GET", request) or self._handle_members()
+                return self._reject_unless("GET", request) or self._handle_members()
             case "/version":
-                return self._require_method("GET", request) or version_response(self.member.store)
+                return self._reject_unless("GET", request) or version_response(self.member.store)
             case _ if path in leases.PATHS:
-                return self._require_method("POST", request) or leases.build_submission(request)
+                return self._reject_unless("POST", request) or leases.build_submission(request)
             case _ if path.startswith(promotion.PREFIX) and request.method == "POST":
                 return promotion.build_submission(self.member, path, self._handle_members)
             case _ if path.startswith(V3_PREFIXES):
@@ -115,7 +116,8 @@ class Endpoints:
             case _:
                 return responses.not_found()
 
-    def _require_method(self, method: str, request: HttpRequest) -> HttpResponse | None:
+    def _reject_unless(self, method: str, request: HttpRequest) -> HttpResponse | None:
+        """Return a 405 response, or None if the request uses `method`."""
         return None if request.method == method else responses.method_not_allowed(method)
 
     # -- raft ---------------------------------------------------------------------------------
@@ -197,15 +199,16 @@ def read_members(body: bytes) -> tuple[ClusterMember, ...]:
     if not isinstance(document, list):
         raise ValueError(f"expected a member list, found {body[:60]!r}")
     try:
-        return tuple(
-            ClusterMember(
-                int(item["id"]),
-                item.get("name", ""),
-                tuple(item.get("peerURLs") or ()),
-                tuple(item.get("clientURLs") or ()),
-                item.get("isLearner") is True,
-            )
-            for item in document
-        )
+        return tuple(_parse_member(item) for item in document)
     except (KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"invalid member list: {body[:60]!r}") from error
+
+
+def _parse_member(item: dict[str, Any]) -> ClusterMember:
+    return ClusterMember(
+        id=int(item["id"]),
+        name=item.get("name", ""),
+        peer_urls=tuple(item.get("peerURLs") or ()),
+        client_urls=tuple(item.get("clientURLs") or ()),
+        is_learner=item.get("isLearner") is True,
+    )

@@ -20,6 +20,7 @@ Source: etcd 3.4 etcdserver/api/rafthttp/http.go, util.go.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Mapping
 
 from learnetcd.core.member.cluster import ClusterMember, format_id
@@ -40,10 +41,9 @@ PEER_URLS = "X-PeerURLs"
 
 def parse_id(text: str) -> int | None:
     """Parse a hexadecimal ID, or return None if it is invalid."""
-    digits = text.lower()
-    if not digits or len(digits) > 16 or any(digit not in "0123456789abcdef" for digit in digits):
+    if not re.fullmatch("[0-9a-fA-F]{1,16}", text):
         return None
-    return int(digits, 16)
+    return int(text, 16)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -56,7 +56,7 @@ class LocalIdentity:
 
     def headers(self, receiver: int | None = None) -> dict[str, str]:
         """The headers of every request. Pass `receiver` when opening a stream."""
-        header = {
+        headers = {
             FROM: format_id(self.member_id),
             VERSION: SERVER_VERSION,
             MIN_VERSION: MIN_CLUSTER_VERSION,
@@ -64,8 +64,8 @@ class LocalIdentity:
             PEER_URLS: ",".join(self.peer_urls),
         }
         if receiver is not None:
-            header[TO] = format_id(receiver)
-        return header
+            headers[TO] = format_id(receiver)
+        return headers
 
     @property
     def response_headers(self) -> dict[str, str]:
@@ -115,8 +115,11 @@ def has_incompatible_version(caller: Caller) -> bool:
     """Whether either member's version is too old for the other."""
     theirs = parse_release(caller.header(VERSION, DEFAULT_VERSION))
     their_minimum = parse_release(caller.header(MIN_VERSION, DEFAULT_VERSION))
-    too_old = theirs is None or theirs < parse_own_version(MIN_CLUSTER_VERSION)
-    return too_old or their_minimum is None or their_minimum > parse_own_version(SERVER_VERSION)
+    if theirs is None or their_minimum is None:
+        return True
+    they_are_too_old = theirs < parse_own_version(MIN_CLUSTER_VERSION)
+    we_are_too_old = parse_own_version(SERVER_VERSION) < their_minimum
+    return they_are_too_old or we_are_too_old
 
 
 def has_cluster_id_mismatch(caller: Caller) -> bool:

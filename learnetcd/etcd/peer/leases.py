@@ -55,6 +55,7 @@ def parse_leader_response(response: HttpResponse, request: LeaseRequest) -> Leas
     """Decode the leader's response. None means that the request must be retried."""
     is_renewal = isinstance(request, LeaseKeepAliveRequest)
     if response.status == 404:
+        # A client learns of a lost lease from its TTL: 0 in a renewal, and -1 otherwise.
         if is_renewal:
             return LeaseKeepAliveResponse(ID=request.ID)
         return LeaseTimeToLiveResponse(ID=request.ID, TTL=-1)

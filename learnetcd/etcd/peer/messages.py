@@ -122,6 +122,7 @@ def to_wire(message: Message) -> raftpb.Message:
         case TimeoutNow():
             return replace(base, type=MessageType.TIMEOUT_NOW)
         case ForwardProposal():
+            # The leader will assign each entry's index and term.
             entries = tuple(to_entry(Entry(0, 0, payload)) for payload in message.payloads)
             return replace(base, type=MessageType.PROP, entries=entries)
         case ForwardTransfer():
@@ -190,7 +191,7 @@ def from_wire(message: raftpb.Message) -> Message | None:
         case MessageType.PROP:
             return ForwardProposal(sender, receiver, term, payloads_of(message))
         case MessageType.TRANSFER_LEADER:
-            return ForwardTransfer(sender, receiver, term, sender)
+            return ForwardTransfer(sender, receiver, term, target=sender)  # see `to_wire`
         case MessageType.READ_INDEX:
             return ForwardRead(sender, receiver, term, extract_read_context(message))
         case MessageType.READ_INDEX_RESP:
@@ -217,16 +218,14 @@ def append_from_wire(message: raftpb.Message) -> AppendEntries:
     for expected_index, entry in enumerate(entries, message.index + 1):
         if entry.index != expected_index:
             raise malformed_error(f"expected entry {expected_index}, found entry {entry}")
-    previous_index = message.index
-    previous_term = message.log_term
     return AppendEntries(
-        message.from_,
-        message.to,
-        message.term,
-        previous_index,
-        previous_term,
-        entries,
-        message.commit,
+        sender=message.from_,
+        receiver=message.to,
+        term=message.term,
+        previous_index=message.index,
+        previous_term=message.log_term,
+        entries=entries,
+        commit_index=message.commit,
     )
 
 

@@ -39,15 +39,16 @@ def build_submission(
 ) -> HttpResponse | Submission:
     """Turn a peer's request into a submission, or reject it. `members` builds the response."""
     digits = path.removeprefix(PREFIX)
-    if not re.fullmatch("[0-9]{1,20}", digits):
+    if not re.fullmatch("[0-9]{1,20}", digits):  # unlike elsewhere, this member ID is in decimal
         return responses.plain_error(404, f"member {digits} not found in cluster")
-    error = check_promote(member, int(digits))
+    learner_id = int(digits)
+    error = check_promote(member, learner_id)
     if error == errors.MEMBER_NOT_FOUND:
         return responses.plain_error(404, ID_NOT_FOUND)
     if error is not None:
         status = 412 if error == errors.LEARNER_NOT_READY else 500
         return responses.plain_error(status, error.message)
-    return Submission(promotion_request(int(digits)), partial(respond, members))
+    return Submission(promotion_request(learner_id), partial(respond, members))
 
 
 def promotion_request(learner_id: int) -> MembershipRequest:
@@ -70,6 +71,6 @@ def parse_error(response: HttpResponse) -> Status | None:
         return None
     message = response.body.decode(errors="replace")
     if response.status == 412:
-        is_early = errors.LEARNER_NOT_READY.message in message
-        return errors.LEARNER_NOT_READY if is_early else errors.MEMBER_NOT_LEARNER
+        is_lagging = errors.LEARNER_NOT_READY.message in message
+        return errors.LEARNER_NOT_READY if is_lagging else errors.MEMBER_NOT_LEARNER
     return errors.MEMBER_NOT_FOUND if response.status == 404 else errors.NOT_LEADER

@@ -172,11 +172,8 @@ class AppendPosition:
     def is_continued_by(self, append: AppendEntries) -> bool:
         """Whether `append` can be encoded as a continuation frame."""
         # Not if the previous entry is from an earlier term, which the frame cannot express.
-        return (self.term, self.term, self.index) == (
-            append.term,
-            append.previous_term,
-            append.previous_index,
-        )
+        is_same_term = append.term == append.previous_term == self.term
+        return is_same_term and append.previous_index == self.index
 
 
 class AppendEncoder:
@@ -235,20 +232,20 @@ class AppendDecoder(Decoder):
         incoming = self._incoming
         end = self._end
         entries = []
-        for offset in range(1, incoming.take_number() + 1):
+        count = incoming.take_number()
+        first_index = end.index + 1
+        for index in range(first_index, first_index + count):
             entry = from_entry(raftpb.Entry.decode(incoming.take_length_prefixed()))
-            if entry.index != end.index + offset:
-                raise messages.malformed_error(
-                    f"expected entry {end.index + offset}, found entry {entry}"
-                )
+            if entry.index != index:
+                raise messages.malformed_error(f"expected entry {index}, found entry {entry}")
             entries.append(entry)
         commit_index = incoming.take_number()
         return AppendEntries(
-            self._sender,
-            self._receiver,
-            end.term,
-            end.index,
-            end.term,
-            tuple(entries),
-            commit_index,
+            sender=self._sender,
+            receiver=self._receiver,
+            term=end.term,
+            previous_index=end.index,
+            previous_term=end.term,
+            entries=tuple(entries),
+            commit_index=commit_index,
         )

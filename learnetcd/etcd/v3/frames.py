@@ -17,6 +17,7 @@ from struct import Struct
 from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
 
 HEAD = Struct(">BI")
+"""What precedes each message: the compression flag and the length."""
 REQUEST_OVERHEAD = 512 * 1024
 """The overhead that etcd allows on top of `--max-request-bytes`."""
 MAX_MESSAGE_BYTES = 1536 * 1024 + REQUEST_OVERHEAD
@@ -71,12 +72,8 @@ class FrameReader:
             text = "grpc: compressed flag set with identity or empty encoding"
             raise RpcError(Status(Code.INTERNAL, text))
         if is_compressed:
-            raise RpcError(
-                Status(
-                    Code.UNIMPLEMENTED,
-                    f'grpc: Decompressor is not installed for grpc-encoding "{self._encoding}"',
-                )
-            )
+            text = f'grpc: Decompressor is not installed for grpc-encoding "{self._encoding}"'
+            raise RpcError(Status(Code.UNIMPLEMENTED, text))
         if length > self._max_bytes:
             raise RpcError(too_large_status(length, self._max_bytes))
         end = HEAD.size + length

@@ -52,14 +52,17 @@ def encode_headers(headers: Headers) -> bytes:
 
 def encode_string(text: str) -> bytes:
     """Encode a length, seven bits at a time, followed by the text."""
-    length = [min(len(text), 0x7F)]
-    rest = len(text) - 0x7F
+    data = text.encode("latin-1")
+    if len(data) < 0x7F:
+        return bytes([len(data)]) + data
+    # RFC 7541 §5.1: after 0x7F comes the rest, low bits first. A set top bit means "more follows".
+    length = [0x7F]
+    rest = len(data) - 0x7F
     while rest >= 0x80:
-        length.append(0x80 | rest & 0x7F)
+        length.append(0x80 | (rest & 0x7F))
         rest >>= 7
-    if rest >= 0:
-        length.append(rest)
-    return bytes(length) + text.encode("latin-1")
+    length.append(rest)
+    return bytes(length) + data
 
 
 class IncompleteNumber(Exception):
@@ -73,6 +76,7 @@ class StringDecoder:
 
     def __init__(self, length: int, is_huffman: bool) -> None:
         self.missing = length
+        """The number of encoded bytes that have yet to arrive."""
         self._is_huffman = is_huffman
         self._text = bytearray()
         self._state = 0
@@ -114,10 +118,10 @@ class HeaderDecoder:
     def __init__(self) -> None:
         """Start with only the fixed rows."""
         self._rows = FIXED_ROWS.copy()
-        self._size = 0
-        self._capacity = TABLE_SIZE
+        self._table_size = 0
+        self._table_capacity = TABLE_SIZE
         self._block = b""
-        self._at = 0
+        self._offset = 0
         self._headers: dict[str, str] = {}
         self._headers_size = 0
         self._is_too_large = False
@@ -129,21 +133,21 @@ class HeaderDecoder:
 
     def feed(self, piece: bytes) -> None:
         """Decode the next piece of a block, or raise `ProtocolError`."""
-        self._block = self._block[self._at :] + piece
-        self._at = start = 0
+        self._block = self._block[self._offset :] + piece
+        self._offset = start = 0
         try:
             while start < len(self._block):
                 if self._is_in_literal:
                     self._read_string()
                 else:
                     self._read_header()
-                start = self._at
+                start = self._offset
         except IncompleteNumber:
-            self._at = start
+            self._offset = start  # read the number again when the next piece arrives
 
     def finish(self) -> tuple[dict[str, str], bool]:
         """End a block. Return its headers, and whether any were dropped for their size."""
-        if self._is_in_literal or self._at < len(self._block):
+        if self._is_in_literal or self._offset < len(self._block):
             raise ProtocolError(COMPRESSION_ERROR, "the header block ends too early")
         result = self._headers, self._is_too_large
         self._headers = {}
@@ -158,33 +162,33 @@ class HeaderDecoder:
             raise ProtocolError(COMPRESSION_ERROR, f"the header table has no row {index}")
         return self._rows[index - 1]
 
-    def _add(self, name: str, value: str) -> None:
+    def _add_row(self, name: str, value: str) -> None:
         self._rows.insert(len(FIXED_ROWS), (name, value))
-        self._size += len(name) + len(value) + OVERHEAD
+        self._table_size += len(name) + len(value) + OVERHEAD
         self._evict()
 
     def _resize(self, capacity: int) -> None:
         if capacity > TABLE_SIZE:
             raise ProtocolError(COMPRESSION_ERROR, f"the header table can't hold {capacity} bytes")
-        self._capacity = capacity
+        self._table_capacity = capacity
         self._evict()
 
     def _evict(self) -> None:
-        while self._size > self._capacity:
+        while self._table_size > self._table_capacity:
             name, value = self._rows.pop()
-            self._size -= len(name) + len(value) + OVERHEAD
+            self._table_size -= len(name) + len(value) + OVERHEAD
 
     # -- the block ----------------------------------------------------------------------------
 
     def _read_header(self) -> None:
         """Read a header that is in the table, or the start of one that is not."""
-        first = self._block[self._at]
-        if first & INDEXED:
+        first = self._block[self._offset]
+        if first & INDEXED:  # 1xxxxxxx: a row
             name, value = self._table_entry(self._read_integer(0x7F))
             self._store_header(name, value)
-        elif first & TABLE_SIZE_UPDATE and not first & LITERAL_WITH_INDEXING:
+        elif first & TABLE_SIZE_UPDATE and not first & LITERAL_WITH_INDEXING:  # 001xxxxx: a size
             self._resize(self._read_integer(0x1F))
-        else:
+        else:  # 01xxxxxx or 000?xxxx: the row of the name, or 0 if the name follows as a string
             self._adds_row = bool(first & LITERAL_WITH_INDEXING)
             index_mask = 0x3F if self._adds_row else 0x0F
             index = self._read_integer(index_mask)
@@ -195,10 +199,10 @@ class HeaderDecoder:
         """Read as much of a header's name or value as has arrived."""
         string = self._string
         if string is None:
-            is_huffman = bool(self._block[self._at] & HUFFMAN_ENCODED)
+            is_huffman = bool(self._block[self._offset] & HUFFMAN_ENCODED)
             string = self._string = StringDecoder(self._read_integer(0x7F), is_huffman)
-        data = self._block[self._at : self._at + string.missing]
-        self._at += len(data)
+        data = self._block[self._offset : self._offset + string.missing]
+        self._offset += len(data)
         string.feed(data)
         if string.missing:
             return
@@ -210,7 +214,7 @@ class HeaderDecoder:
         self._is_in_literal = False
         self._store_header(self._name, text)
         if self._adds_row:
-            self._add(self._name, text)
+            self._add_row(self._name, text)
 
     def _store_header(self, name: str, value: str) -> None:
         size = self._headers_size + len(name) + len(value) + OVERHEAD
@@ -226,7 +230,7 @@ class HeaderDecoder:
         number = self._read_byte() & mask
         if number < mask:
             return number
-        for shift in range(0, 35, 7):
+        for shift in range(0, 35, 7):  # five bytes of seven bits hold any 32-bit number
             byte = self._read_byte()
             number += (byte & 0x7F) << shift
             if byte < 0x80:
@@ -234,7 +238,7 @@ class HeaderDecoder:
         raise ProtocolError(COMPRESSION_ERROR, "a number in the headers is too long")
 
     def _read_byte(self) -> int:
-        if self._at == len(self._block):
+        if self._offset == len(self._block):
             raise IncompleteNumber
-        self._at += 1
-        return self._block[self._at - 1]
+        self._offset += 1
+        return self._block[self._offset - 1]

@@ -25,7 +25,8 @@ GRPC_HEADERS: Headers = ((":status", "200"), ("content-type", CONTENT_TYPE))
 """The headers of every response."""
 
 UNITS_S = {"H": 3600.0, "M": 60.0, "S": 1.0, "m": 1e-3, "u": 1e-6, "n": 1e-9}
-TIMEOUT = re.compile(f"([0-9]{{1,8}}|[+-][0-9]{{1,7}})[{''.join(UNITS_S)}]")
+TIMEOUT = re.compile("([0-9]{1,8}|[+-][0-9]{1,7})[HMSmun]")
+"""A number of up to eight characters, including any sign, and one of the `UNITS_S`."""
 NEEDS_ESCAPE = re.compile(r"[^ -$&-~]")
 """The characters to percent-encode: the percent sign, and all but printable ASCII."""
 MAX_MESSAGE_LENGTH = 4096
@@ -45,7 +46,9 @@ def timeout_s(headers: Mapping[str, str]) -> float | None:
         return float("inf")
     if not TIMEOUT.fullmatch(header):
         return None
-    return max(0, int(header[:-1])) * UNITS_S[header[-1]]
+    amount = int(header[:-1])
+    unit = header[-1]
+    return max(0, amount) * UNITS_S[unit]
 
 
 def trailers(status: Status) -> Headers:
@@ -57,4 +60,4 @@ def trailers(status: Status) -> Headers:
 def percent_encode(message: str) -> str:
     """Percent-encode a status message for use in a header."""
     data = message.encode("utf-8", "replace").decode("latin-1")  # each byte is a character
-    return NEEDS_ESCAPE.sub(lambda found: f"%{ord(found[0]):02X}", data)
+    return NEEDS_ESCAPE.sub(lambda match: f"%{ord(match[0]):02X}", data)

@@ -7,6 +7,8 @@
 
 A plain HTTP response uses `send_headers`, `send_data` and `end_stream` instead.
 
+The streams that a client opens have odd, increasing IDs. ID 0 stands for the whole connection.
+
 A stream is forgotten as soon as either side ends it. Frames for it may still be on their way, and
 are discarded. An error that concerns one stream resets only that stream.
 
@@ -80,7 +82,8 @@ class Http2:
         self._block_stream_id = 0
         """The stream of a header block that CONTINUATION frames will complete, or 0."""
         self._block_is_last = False
-        self._send(frames.SETTINGS, 0, 0, OUR_SETTINGS)
+        """Whether that header block ends the client's side of its stream."""
+        self._send(frames.SETTINGS, flags=0, stream_id=0, payload=OUR_SETTINGS)
         self._send_window_update(0, CONNECTION_WINDOW - DEFAULT_WINDOW)
 
     # -- receiving ----------------------------------------------------------------------------
@@ -142,9 +145,10 @@ class Http2:
                 increment = int.from_bytes(payload) & frames.MAX_31_BITS
                 return self._on_window_update(stream_id, increment)
             case frames.PING if not flags & frames.ACK:
-                self._send(frames.PING, frames.ACK, 0, payload)
+                self._send(frames.PING, frames.ACK, stream_id=0, payload=payload)
                 return PingReceived()
-        return None  # even after GOAWAY, the client waits for its responses
+        # Other frames need no action. Even after GOAWAY, the client waits for its responses.
+        return None
 
     def _stream(self, stream_id: int) -> Stream | None:
         """Return a stream that the client refers to, or None if it has ended."""
@@ -170,11 +174,13 @@ class Http2:
             return StreamOpened(stream_id, headers, is_last, is_too_large)
         if ":path" in headers or not is_last:
             raise ProtocolError(PROTOCOL_ERROR, f"a new call can't use stream {stream_id}")
-        return self._on_data(DataReceived(stream_id, b"", 0, True))  # trailers only end a request
+        # A second header block holds the request's trailers, which only mark its end.
+        return self._on_data(DataReceived(stream_id, data=b"", size=0, is_last=True))
 
     def _on_data(self, received: DataReceived) -> Http2Event | None:
         stream = self._stream(received.stream_id)
         self._windows.receive(received.size)
+        # Release the connection's share at once, so that a slow handler blocks only its own call.
         self._send_window_update(0, self._windows.release(received.size))
         if stream is None:
             return None
@@ -207,7 +213,7 @@ class Http2:
                 stream.windows.grant(window - self._initial_window)
         self._initial_window = window
         self.has_settings = True
-        self._send(frames.SETTINGS, frames.ACK, 0, b"")
+        self._send(frames.SETTINGS, frames.ACK, stream_id=0, payload=b"")
         return WindowChanged(None) if has_changed else None
 
     def _on_window_update(self, stream_id: int, increment: int) -> Http2Event:
@@ -301,12 +307,12 @@ class Http2:
 
     def ping(self) -> None:
         """Ask the client for a sign of life."""
-        self._send(frames.PING, 0, 0, bytes(8))
+        self._send(frames.PING, flags=0, stream_id=0, payload=bytes(8))
 
     def go_away(self, code: int = frames.NO_ERROR, reason: str = "") -> None:
         """Tell the client that the server accepts no more calls."""
         payload = self._last_stream_id.to_bytes(4) + code.to_bytes(4) + reason.encode()
-        self._send(frames.GOAWAY, 0, 0, payload)
+        self._send(frames.GOAWAY, flags=0, stream_id=0, payload=payload)
 
     def data_to_send(self) -> bytes:
         """Return the frames that were written since the last call."""

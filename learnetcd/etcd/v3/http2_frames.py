@@ -18,7 +18,7 @@ PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 """What a client sends before its first frame."""
 
 FRAME_HEADER = Struct(">IBI")
-"""Length and type, flags, and stream ID."""
+"""Length and type (as one number, since `struct` has no 24-bit field), flags, and stream ID."""
 FRAME_HEADER_SIZE = 9
 MAX_PAYLOAD = 1 << 14
 """The largest payload that every implementation accepts."""
@@ -86,10 +86,11 @@ def frame(kind: int, flags: int, stream_id: int, payload: bytes = b"") -> bytes:
 
 def check_frame(kind: int, stream_id: int, length: int) -> None:
     """Raise `ProtocolError` if a frame header is invalid, whatever the connection's state."""
-    if length > MAX_PAYLOAD or length != FIXED_SIZES.get(kind, length):
+    has_wrong_size = kind in FIXED_SIZES and length != FIXED_SIZES[kind]
+    if length > MAX_PAYLOAD or has_wrong_size:
         raise ProtocolError(FRAME_SIZE_ERROR, f"a frame of type {kind} has {length} bytes")
     is_misplaced = (kind in FOR_CONNECTION) if stream_id else (kind in FOR_STREAM)
-    if kind == PUSH_PROMISE or is_misplaced:
+    if kind == PUSH_PROMISE or is_misplaced:  # only a server may push
         raise ProtocolError(PROTOCOL_ERROR, f"a frame of type {kind} is on stream {stream_id}")
 
 

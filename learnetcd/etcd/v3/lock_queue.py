@@ -38,7 +38,8 @@ def join(name: bytes, lease: int, value: bytes = b"") -> TxnRequest:
     key = b"%b/%x" % (name, lease)
     read = RequestOp(request_range=RangeRequest(key))
     write = RequestOp(request_put=PutRequest(key, value, lease))
-    return TxnRequest((compare_create_revision(key, 0),), (write, read), (read,))
+    is_absent = compare_create_revision(key, 0)
+    return TxnRequest(compare=(is_absent,), success=(write, read), failure=(read,))
 
 
 def key_from_join_response(joined: TxnResponse) -> KeyValue:
@@ -63,7 +64,7 @@ def read_queue(name: bytes, limit: int = 0, order: SortOrder = SortOrder.ASCEND)
 
 def predecessor(name: bytes, own_kv: KeyValue) -> RangeRequest:
     """Read the key just ahead of a client's own. If there is none, the client is first."""
-    last = read_queue(name, 1, SortOrder.DESCEND)
+    last = read_queue(name, limit=1, order=SortOrder.DESCEND)
     return replace(last, max_create_revision=own_kv.create_revision - 1)
 
 
@@ -77,7 +78,7 @@ class Candidates:
 
     @property
     def leader(self) -> KeyValue | None:
-        """The leader's key, with the value that it proclaimed last."""
+        """The leader's key, with the value that it last published (in etcd's terms, proclaimed)."""
         return next(iter(self._by_key.values()), None)
 
     def follow(self, events: Iterable[Event]) -> Iterator[tuple[int, KeyValue]]:

@@ -95,13 +95,13 @@ def error_status(result: MemberResponse) -> Status:
 
 def build_response(member: Member, request: Message, target: ClusterMember) -> Message:
     """Build the response to a successful change."""
-    return response_with(header(member, 0), cluster.members(member.store), request, target)
+    return response_with(header(member, revision=0), cluster.members(member.store), request, target)
 
 
 def response_with(
     head: ResponseHeader, listed: Sequence[ClusterMember], request: Message, target: ClusterMember
 ) -> Message:
-    """Build that response from a list of the members."""
+    """Build the response to a successful change, given its header and the members to list."""
     members = tuple(map(state.to_listed_member, listed))
     match request:
         case MemberAddRequest():

@@ -51,7 +51,10 @@ def to_json(message: Message) -> str:
     pairs = []
     for row in CODECS[type(message)].rows:
         value = getattr(message, row.name)
-        if value is None or not (value or row.presence is Presence.UNION):
+        if value is None:
+            continue
+        # In a union (protobuf's `oneof`), even a zero value shows which field is set.
+        if not value and row.presence is not Presence.UNION:
             continue
         is_list = row.presence is Presence.REPEATED
         items = value if is_list else (value,)
@@ -100,7 +103,7 @@ def reject_constant(name: str) -> NoReturn:
 
 def parse_integer(digits: str) -> int:
     """Parse an integer, replacing Python's programmer-oriented error for very long ones."""
-    if len(digits) > MAX_QUOTED_LENGTH:
+    if len(digits) > MAX_QUOTED_LENGTH:  # `read_number` checks the range of shorter ones
         raise InvalidJsonError(f"a number can have at most 20 digits, but one has {len(digits)}")
     return int(digits)
 
@@ -147,7 +150,7 @@ def read_message(
         if value is None:
             continue
         if row.presence is Presence.UNION:
-            values.pop(union_field, None)
+            values.pop(union_field, None)  # only one field of a union can be set; the last one wins
             union_field = row.name
         if row.presence is not Presence.REPEATED:
             values[row.name] = read_value(row, value, row.name, depth)
@@ -166,7 +169,7 @@ def camel_case(name: str) -> str:
 
 
 def read_value(row: Row, value: object, field_name: str, depth: int) -> Any:  # noqa: ANN401  # any type
-    """Read one value."""
+    """Convert a JSON value to the type of the field that `row` describes."""
     if isinstance(row.type, type):
         if issubclass(row.type, IntEnum):
             return read_enum(row.type, value, field_name)
@@ -204,6 +207,9 @@ def read_bytes(text: str, field_name: str) -> bytes:
         raise mismatch_error("padded base64", text, field_name) from None
 
 
+_INTEGER = re.compile(r"\s*-?(0|[1-9][0-9]{0,19})\s*", re.ASCII)
+"""An integer without leading zeros. Twenty digits are enough for 64 bits."""
+
 RANGES = {
     "int64": (-(1 << 63), (1 << 63) - 1),
     "uint64": (0, (1 << 64) - 1),
@@ -213,7 +219,7 @@ RANGES = {
 
 def read_number(kind: str, value: object, field_name: str) -> int:
     """Parse an integer, which may be quoted."""
-    if isinstance(value, str) and re.fullmatch(r"\s*-?(0|[1-9][0-9]{0,19})\s*", value, re.ASCII):
+    if isinstance(value, str) and _INTEGER.fullmatch(value):
         value = int(value)
     minimum, maximum = RANGES[kind]
     if isinstance(value, int) and not isinstance(value, bool) and minimum <= value <= maximum:

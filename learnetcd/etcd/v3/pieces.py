@@ -6,6 +6,8 @@ Encoding 100 MB takes seconds, and even one copy of it takes longer than a heart
 generators do a bounded amount of work between two yields, and never build the whole. Joined, their
 pieces are exactly `message.encode()` or `to_json(message)`.
 
+The work of encoding a value is estimated by its *weight*, which is roughly its size in bytes.
+
 Source: the Protocol Buffers encoding guide: the fields of a message are simply concatenated.
 """
 
@@ -21,7 +23,7 @@ from learnetcd.core.wire.protobuf import LENGTH_DELIMITED
 from learnetcd.etcd.v3.message_json import scalar_to_json, to_json
 
 PIECE_WEIGHT = 1 << 16
-"""The weight of one piece."""
+"""The weight at which a piece is complete."""
 ITEM_WEIGHT = 256
 """The weight of a value is its length, plus this much for the time that each item takes."""
 
@@ -37,20 +39,26 @@ def encode_into(pieces: list[bytes], message: Message) -> Iterator[None]:
     A nested message begins with its length, so nothing can be sent before the list is complete.
     """
     for row, values in fields_of(message):
+        # A packed list of numbers has a single length prefix, so it stays in one piece.
         groups = [values] if is_packed(row) else group_values(values)
         for group in groups:
             if isinstance(group, Message):
-                head = len(pieces)
-                pieces.append(b"")  # a placeholder until the length is known
-                yield from encode_into(pieces, group)
-                tag = row.number << 3 | LENGTH_DELIMITED
-                length = sum(map(len, pieces[head:]))
-                pieces[head] = varint.write(tag) + varint.write(length)
+                yield from _encode_nested(pieces, row, group)
             else:
                 value = group if row.presence is Presence.REPEATED else group[0]
                 partial_message = type(message)(**{row.name: value})
                 pieces.append(partial_message.encode())
                 yield
+
+
+def _encode_nested(pieces: list[bytes], row: Row, message: Message) -> Iterator[None]:
+    """Like `encode_into`, but precede the message with its field's tag and its length."""
+    prefix_index = len(pieces)
+    pieces.append(b"")  # a placeholder until the length is known
+    yield from encode_into(pieces, message)
+    tag = row.number << 3 | LENGTH_DELIMITED
+    length = sum(map(len, pieces[prefix_index:]))
+    pieces[prefix_index] = varint.write(tag) + varint.write(length)
 
 
 def iter_json_chunks(message: Message) -> Iterator[bytes]:
@@ -97,6 +105,7 @@ def fields_of(message: Message) -> Iterator[tuple[Row, tuple[Any, ...]]]:
     """The fields that are set, each with its one or more values."""
     for row in CODECS[type(message)].rows:
         value = getattr(message, row.name)
+        # A zero value counts as unset, except in a union (protobuf's `oneof`).
         if value or (value is not None and row.presence is Presence.UNION):
             values = value if row.presence is Presence.REPEATED else (value,)
             yield row, values

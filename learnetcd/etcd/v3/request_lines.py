@@ -57,10 +57,10 @@ def rpc_for_request(message: Message) -> tuple[Method, Message] | None:
         message = WatchRequest(create_request=message)
     elif isinstance(message, WatchProgressRequest):
         message = WatchRequest(progress_request=message)
-    method = next(
-        (candidate for candidate in METHODS.values() if candidate.request is type(message)), None
-    )
-    return None if method is None else (method, message)
+    for method in METHODS.values():
+        if method.request is type(message):
+            return method, message
+    return None
 
 
 def curl_command(method: Method, sent: Message, url: str) -> str:
@@ -152,7 +152,9 @@ def positional_args(*args: bytes) -> list[str | bytes]:
 def etcdctl_supports(request: TxnRequest) -> bool:
     """Whether etcdctl can express it: only single-key comparisons, and no nesting."""
     operations = (*request.success, *request.failure)
-    return all(operation.request_txn is None for operation in operations) and all(
+    if any(operation.request_txn is not None for operation in operations):
+        return False
+    return all(
         compare.target in TARGETS and compare.result in COMPARE_SYMBOLS and not compare.range_end
         for compare in request.compare
     )
@@ -163,11 +165,15 @@ def format_txn(request: TxnRequest) -> str:
     lines = [*map(format_comparison, request.compare), ""]
     lines += [*map(format_operation, request.success), ""]
     lines += [*map(format_operation, request.failure), ""]
-    return "".join(line.replace("\\", "\\\\").replace("%", "%%") + "\\n" for line in lines)
+    return "".join(_escape_for_printf(line) + r"\n" for line in lines)
+
+
+def _escape_for_printf(text: str) -> str:
+    return text.replace("\\", "\\\\").replace("%", "%%")
 
 
 def format_comparison(compare: Compare) -> str:
-    """`version("x") = "0"`."""
+    """Format a transaction's condition, such as `version("x") = "0"`."""
     name = CompareTarget(compare.target).name.lower()
     _, field = TARGETS[compare.target]
     if name == "value":
@@ -180,7 +186,7 @@ def format_comparison(compare: Compare) -> str:
 
 
 def format_operation(operation: RequestOp) -> str:
-    """`put x 1`."""
+    """Format a transaction's operation, such as `put x 1`."""
     message = operation.request_put or operation.request_range or operation.request_delete_range
     return "" if message is None else " ".join(map(quote_arg, etcdctl_args(message)))
 
@@ -193,7 +199,8 @@ def quote_arg(arg: str | bytes) -> str:
 
 def go_string(text: str) -> str:
     r"""Build a Go string literal with the same bytes: `"a\x00\xba"`."""
-    return f'"{"".join(map(escape_character, text))}"'
+    escaped = "".join(map(escape_character, text))
+    return f'"{escaped}"'
 
 
 def escape_character(character: str) -> str:

@@ -62,7 +62,7 @@ def define_rpc(
 
 
 def path_of(name: str) -> str:
-    """The path of `KV/Range`, or of a call of another package, such as `v3lockpb.Lock/Lock`."""
+    """Return an RPC's path. A name without a package, such as `KV/Range`, is in `etcdserverpb`."""
     return f"/{name}" if "." in name else f"/etcdserverpb.{name}"
 
 
@@ -160,7 +160,7 @@ SERVICES = {path.split("/")[1] for path in METHODS}
 def unknown_method_status(path: str) -> Status:
     """Build gRPC's error for a method that the server does not implement."""
     service, slash, name = path.removeprefix("/").rpartition("/")
-    if not slash:
+    if not slash:  # an odd status code, but it is the one that etcd 3.4's gRPC library sends
         return Status(Code.RESOURCE_EXHAUSTED, f"malformed method name: {quote_raw(path)}")
     if service in SERVICES:
         return Status(Code.UNIMPLEMENTED, f"unknown method {name} for service {service}")

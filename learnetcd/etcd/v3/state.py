@@ -38,7 +38,7 @@ def is_learner(member: Member) -> bool:
 
 
 def check_learner(member: Member, request: type[Message], *, is_linearizable: bool = False) -> None:
-    """A learner serves only its status, snapshots and serializable reads."""
+    """On a learner, raise `RpcError` except for status, snapshots and serializable reads."""
     is_served = request in (StatusRequest, SnapshotRequest, RangeRequest) and not is_linearizable
     if not is_served and is_learner(member):
         raise errors.RpcError(errors.NOT_FOR_LEARNERS)
@@ -48,7 +48,7 @@ def status(member: Member) -> StatusResponse:
     """Build this member's status response."""
     leader = member.raft.leader
     v3 = member.v3
-    without_leader = (errors.NO_LEADER.message,) if leader == NO_MEMBER else ()
+    leader_errors = (errors.NO_LEADER.message,) if leader == NO_MEMBER else ()
     return StatusResponse(
         header=header(member),
         version=SERVER_VERSION,
@@ -56,7 +56,7 @@ def status(member: Member) -> StatusResponse:
         raftIndex=member.raft.log.commit_index,
         raftTerm=member.raft.term,
         raftAppliedIndex=member.applied_index,
-        errors=(*without_leader, *map(format_alarm, v3.store.alarms)),
+        errors=(*leader_errors, *map(format_alarm, v3.store.alarms)),
         dbSize=v3.database_bytes,
         dbSizeInUse=v3.database_bytes_in_use,
         isLearner=is_learner(member),
@@ -79,7 +79,7 @@ def checksum(store: Mvcc) -> int:
 def member_list(member: Member) -> MemberListResponse:
     """List the members."""
     return MemberListResponse(
-        header=header(member, 0),
+        header=header(member, revision=0),
         members=members(member),
     )
 
