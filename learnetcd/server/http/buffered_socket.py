@@ -64,7 +64,8 @@ class BufferedSocket:
         self._is_sending = False
         """Whether `_send_all` is scheduled, or its task is waiting for the socket."""
         self._drained: trio.Event | None = None
-        self._shuts_down = False
+        self._is_shutting_down = False
+        """Whether our side is to be closed once everything is sent."""
         self._is_closed = False
         self.resume_reading()
 
@@ -162,7 +163,7 @@ class BufferedSocket:
     def _after_sending(self) -> None:
         self._is_sending = False
         self._wake_writers()
-        if self._shuts_down:
+        if self._is_shutting_down:
             self.shut_down()
         self._on_drained()
 
@@ -179,7 +180,7 @@ class BufferedSocket:
         If we closed the socket with unread bytes in it, the client's machine would drop our last
         bytes, too (RFC 9112 §9.6).
         """
-        self._shuts_down = True
+        self._is_shutting_down = True
         if self._unsent or self._is_closed:
             return
         self.sent_at = self._server.now
@@ -191,7 +192,7 @@ class BufferedSocket:
     def detach(self) -> socket.socket:
         """Stop using the socket, and return it."""
         self._is_closed = True
-        # The callbacks refer to the connection, which refers to this object.
+        # Break a reference cycle: the callbacks refer to the connection, which refers to us.
         self._on_data = _ignore
         self._on_lost = _ignore
         self._on_drained = _ignore

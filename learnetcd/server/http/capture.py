@@ -5,7 +5,7 @@
 
 `learnetcd serve` captures nothing. A session that shows HTTP makes its server use this class.
 
-Of a gRPC call only the headers are kept (`v3.capture`).
+For a gRPC call, only the headers are kept (`v3.capture`).
 
 Passwords are redacted, because the screen may be shown to a whole room.
 
@@ -43,7 +43,9 @@ class Exchange:
 
 
 HEADER = re.compile(rb"(?im)^(authorization:)[^\r\n]*")
+"""An Authorization header. The group is its name."""
 ACCOUNTS = re.compile(rb"(?s)^([A-Z]+ /v(?:2|3|3beta)/auth/.*?\r?\n\r?\n).+")
+"""A request to an auth endpoint. The group is everything before the body."""
 
 
 def redact_passwords(request: bytes) -> bytes:
@@ -73,7 +75,7 @@ RecordT = TypeVar("RecordT")
 
 
 def store_bounded(records: dict[int, RecordT], request_id: int, new: RecordT) -> None:
-    """Keep what belongs to a request, and drop the oldest."""
+    """Store a request's record, and drop the oldest if there are too many."""
     records[request_id] = new
     if len(records) > MAX_EXCHANGES:
         del records[next(iter(records))]

@@ -33,7 +33,7 @@ from learnetcd.server.http import writer
 from learnetcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.server.http.reader import Http2Preface, HttpReader, InvalidHttpError
 from learnetcd.server.http.responder import Responder
-from learnetcd.server.http.responder import Stream as Stream  # released at this path
+from learnetcd.server.http.responder import Stream as Stream  # also importable from here
 from learnetcd.server.pacing import SLICE_S, yield_if_slice_expired
 
 if TYPE_CHECKING:
@@ -166,7 +166,10 @@ class Connection(Responder):
             self._process_requests()
 
     def _resume_or_close(self) -> None:
-        """Reading is paused until all responses are sent, which for a watch would be never."""
+        """Resume reading once all responses are sent, or close if the client has closed its side.
+
+        The response to a watch is never complete, so its connection is closed at once.
+        """
         if self._is_open_ended or (self._is_idle and self.transport.at_eof):
             self.close()
         elif self._is_idle:
@@ -221,6 +224,7 @@ class Connection(Responder):
     async def write_large(self, parts: list[bytes]) -> None:
         """Send one large piece of a streamed response, part by part."""
         if self._received is not None and self._received.allows_chunked_response:
+            # Frame the parts as one chunk, like `writer.encode_chunk`, without joining them.
             parts = [b"%x\r\n" % sum(map(len, parts)), *parts, b"\r\n"]
         try:
             for part in parts:
@@ -242,7 +246,7 @@ class Connection(Responder):
         self._complete(keep_alive)
 
     def _stays_open_after_stream(self) -> bool:
-        """Without chunks, only the end of the connection can end the body."""
+        """Whether another request may follow. Without chunks, only closing can end the body."""
         received = self._received
         assert received is not None, "there is no request"
         return (

@@ -4,10 +4,10 @@
     X-Learnetcd-Explain: yes               X-Learnetcd-Trace: [{"kind":"RequestReceived",...}, ...]
     ...                                    X-Etcd-Index: 9 ...
 
-`learnetcd ctl --explain` sends this header, and the request's story is returned in a header of the
-response. The server therefore stores nothing, and a client can see only the story of its own
-request. As a result, the feature needs no server flag or special permission, and works from any
-machine. Other servers, including a real etcd, ignore the header.
+`learnetcd ctl --explain` sends this header. The request's *story*, the trace events that it caused,
+is returned in a header of the response. The server therefore stores nothing, and a client can see
+only the story of its own request. As a result, the feature needs no server flag or special
+permission, and works from any machine. Other servers, including a real etcd, ignore the header.
 
 A v3 call such as a lock may submit several requests to the member, and its story covers all of
 them. Streaming calls have no story, because it must be complete before the response headers are
@@ -64,14 +64,16 @@ class ExplainMiddleware:
 
     def _with_trace(self, result: Result) -> Result:
         if isinstance(result, SlowWork):  # the password is checked first
-            work = result.work
-            return SlowWork(lambda: partial(self._resume_with_trace, work()))
-        if not isinstance(result, Submission) or result.notice:
+            return SlowWork(partial(self._work_then_trace, result))
+        if not isinstance(result, Submission):
             return result
-        return self._trace_submission(result)
+        is_watch = result.notice is not None
+        return result if is_watch else self._trace_submission(result)
 
-    def _resume_with_trace(self, then: Callable[[], Result]) -> Result:
-        return self._with_trace(then())
+    def _work_then_trace(self, slow: SlowWork) -> Callable[[], Result]:
+        """Do slow work in its thread, and return the traced next step for the event loop."""
+        next_step = slow.work()
+        return lambda: self._with_trace(next_step())
 
     def _trace_submission(self, submission: Submission) -> Submission:
         trace = self.begin(submission.request)
@@ -95,10 +97,11 @@ class ExplainMiddleware:
         for trace in traces:
             self._end(trace)
         try:
-            return ((RESPONSE_HEADER, f"[{','.join(serialize_events(traces))}]"),)
+            events = ",".join(serialize_events(traces))
         except Exception as error:  # a bug of ours: the request itself is done
             server_log.error("failed to explain a request", reason=repr(error))
             return ()
+        return ((RESPONSE_HEADER, f"[{events}]"),)
 
     def _end(self, trace: RequestTrace) -> None:
         self._fanout.remove(trace.record)

@@ -54,18 +54,18 @@ class PendingRequest:
     def on_event(self, event: Event | None, done: bool) -> None:
         """Send an event to the watcher; None if the event was lost."""
         connection = self._connection
-        notice = self._submission.notice
-        assert notice is not None, "an event without a watch"
-        chunk = None if event is None else notice(event)
+        encode_event = self._submission.notice  # returns None if the client may not see the event
+        assert encode_event is not None, "an event without a watch"
+        chunk = None if event is None else encode_event(event)
         if chunk is not None:
             connection.write(chunk)
         if connection.unsent >= MAX_UNSENT_EVENTS:
             connection.send_now()  # they may only be waiting for the end of the poller's round
         is_forbidden = event is not None and chunk is None
-        if (is_forbidden or connection.unsent >= MAX_UNSENT_EVENTS) and not done:
-            self.cancel()
-            done = True
         if done:
+            connection.finish()
+        elif is_forbidden or connection.unsent >= MAX_UNSENT_EVENTS:
+            self.cancel()
             connection.finish()
 
     def on_error(self, error: Exception) -> None:

@@ -33,7 +33,8 @@ class Poller:
 
     def __init__(self) -> None:
         self._selector = selectors.DefaultSelector()
-        self._is_calling = False
+        self._is_in_round = False
+        """A *round* is one wakeup's callbacks, or one action of `in_batch`."""
         self._afterwards: list[Callable[[], None]] = []
 
     def add(self, reader: socket.socket, readable: Callable[[], None]) -> None:
@@ -47,22 +48,22 @@ class Poller:
 
     def call_after_round(self, action: Callable[[], None]) -> None:
         """Run an action at the end of the current round, or immediately if there is none."""
-        if self._is_calling:
+        if self._is_in_round:
             self._afterwards.append(action)
         else:
             action()
 
     def in_batch(self, action: Callable[[], None]) -> None:
         """Run an action as its own round, so that its responses are sent together."""
-        if self._is_calling:
+        if self._is_in_round:
             action()
             return
-        self._is_calling = True
+        self._is_in_round = True
         action()
         self._end_round()
 
     def _end_round(self) -> None:
-        self._is_calling = False
+        self._is_in_round = False
         afterwards, self._afterwards = self._afterwards, []
         for action in afterwards:
             action()
@@ -72,9 +73,9 @@ class Poller:
         selector = self._selector
         while True:
             await trio.lowlevel.wait_readable(selector)
-            self._is_calling = True
+            self._is_in_round = True
             for key, _ in selector.select(0):
-                key.data()
+                key.data()  # the callback that `add` registered
             self._end_round()
 
     def close(self) -> None:

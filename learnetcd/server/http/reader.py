@@ -47,13 +47,18 @@ MAX_CHUNK_LINE = 4096
 MAX_CACHED_HEADER_BYTES = 2048
 """Longer headers are not cached, so that a few of them can't fill our memory."""
 
-REQUEST_LINE = re.compile(r"([!#$%&'*+\-.^_`|~0-9A-Za-z]+) ([!-~\x80-\xff]+) HTTP/1\.([0-9])")
+TOKEN_CHARACTER = r"[!#$%&'*+\-.^_`|~0-9A-Za-z]"
+"""A character of a method or a header name (RFC 9110 §5.6.2)."""
+REQUEST_LINE = re.compile(rf"({TOKEN_CHARACTER}+) ([!-~\x80-\xff]+) HTTP/1\.([0-9])")
+"""The method, a target without spaces or control characters, and the minor version."""
 LIKE_REQUEST_LINE = re.compile(r"[^ ]* [^ ]* HTTP/1\.[0-9]")
-HEADER_LINE = re.compile(r"([!#$%&'*+\-.^_`|~0-9A-Za-z]+):([\t -~\x80-\xff]*)")
+"""A line that is recognizably HTTP/1, even if it is invalid."""
+HEADER_LINE = re.compile(rf"({TOKEN_CHARACTER}+):([\t -~\x80-\xff]*)")
+"""The name, and a value without control characters other than tabs."""
 HTTP_2 = "PRI * HTTP/2.0"
-METHOD = re.compile(rb"[!#$%&'*+\-.^_`|~0-9A-Za-z]")
+METHOD = re.compile(TOKEN_CHARACTER.encode())
 """Matches the first byte of a request, but not that of a TLS ClientHello."""
-NAME = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+:")
+NAME = re.compile(rf"{TOKEN_CHARACTER}+:")
 
 SINGLE_VALUE_HEADERS = frozenset(
     {"authorization", "content-type", "expect", "origin", "user-agent"}
@@ -123,13 +128,16 @@ class ReceivedRequest:
 class HttpReader:
     """Reads the requests of one client."""
 
-    # fmt: off
     __slots__ = (
-        "_body", "_buffer", "_checked_to", "_head", "_is_first", "_max_body_bytes",
+        "_body",
+        "_buffer",
+        "_checked_to",
+        "_head",
+        "_is_first",
+        "_max_body_bytes",
         "_max_head_bytes",
         "_searched_to",
     )
-    # fmt: on
 
     def __init__(
         self, max_body_bytes: int | None = MAX_FORM_BYTES, max_head_bytes: int = MAX_HEAD_BYTES
@@ -206,6 +214,7 @@ class HttpReader:
         if buffer.startswith((b"\r", b"\n")):  # RFC 9112 §2.2: an empty line before it does no harm
             buffer[:] = buffer.lstrip(b"\r\n")
             self._searched_to = 0
+        # Back up by two bytes, since the last read may have ended within the empty line.
         empty_line = END_OF_HEAD.search(buffer, max(self._searched_to - 2, 0))
         limit = self._max_head_bytes
         if len(buffer) > limit and (empty_line is None or empty_line.start() > limit):
@@ -250,17 +259,20 @@ class HttpReader:
         buffer = self._buffer
         while (end := buffer.find(b"\r\n", 0, MAX_CHUNK_LINE)) >= 0:
             size = chunk_size(bytes(buffer[:end]))
+            data_start = end + 2  # after the "\r\n" that follows the size
             if size == 0:
-                return self._read_trailer(end + 2)
+                return self._read_trailer(data_start)
             if self._body.tell() + size > self._max_body_bytes:
-                self._body.write(bytes(self._max_body_bytes + 1))  # its content is never read
+                # Pad the body beyond the limit, so that it is rejected without being read.
+                self._body.write(bytes(self._max_body_bytes + 1))
                 return False
-            chunk_end = end + 2 + size + 2
+            data_end = data_start + size
+            chunk_end = data_end + 2
             if len(buffer) < chunk_end:
                 return False
-            if buffer[chunk_end - 2 : chunk_end] != b"\r\n":
+            if buffer[data_end:chunk_end] != b"\r\n":
                 raise invalid_request(400, "Bad Request")
-            self._body.write(buffer[end + 2 : chunk_end - 2])
+            self._body.write(buffer[data_start:data_end])
             del buffer[:chunk_end]
         if len(buffer) >= MAX_CHUNK_LINE:
             raise invalid_request(400, "Bad Request")
@@ -294,10 +306,10 @@ def read_head(text: str, is_first: bool) -> RequestHead:
 def read_request_line(line: str, is_first: bool) -> tuple[str, str, int]:
     """The method, the target, and the digit after `HTTP/1.`."""
     line = line.removesuffix("\r")
-    read = REQUEST_LINE.fullmatch(line)
-    if read is None:
+    match = REQUEST_LINE.fullmatch(line)
+    if match is None:
         raise request_line_error(line, is_first)
-    method, target, digit = read.groups()
+    method, target, digit = match.groups()
     return method, target, int(digit)
 
 
@@ -315,10 +327,10 @@ def request_line_error(line: str, is_first: bool) -> InvalidHttpError:
 def read_header(line: str) -> tuple[str, str]:
     """The name of a header, in lower case, and its value."""
     line = line.removesuffix("\r")
-    read = HEADER_LINE.fullmatch(line)
-    if read is None:
+    match = HEADER_LINE.fullmatch(line)
+    if match is None:
         raise header_error(line)
-    return read[1].lower(), read[2].strip(" \t")
+    return match[1].lower(), match[2].strip(" \t")
 
 
 def header_error(line: str) -> InvalidHttpError:
@@ -341,7 +353,7 @@ def read_fields(text: str, minor_version: int) -> HeaderFields:
     for name, occurrences in values.items():
         headers[name] = occurrences[0] if name in SINGLE_VALUE_HEADERS else ", ".join(occurrences)
     repeated = {name for name, occurrences in values.items() if len(occurrences) > 1}
-    if minor_version and "host" not in headers:
+    if minor_version > 0 and "host" not in headers:
         raise invalid_request(400, "Bad Request: missing required Host header")
     if "host" in repeated:
         raise invalid_request(400, "Bad Request")

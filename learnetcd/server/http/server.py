@@ -48,10 +48,13 @@ SLOW_WORKERS = 2
 """The number of threads that check passwords and parse large requests off the event loop."""
 
 NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
+ACCEPT_RETRY_S = 0.1
+"""How long to wait for a file descriptor to become free."""
 
 
 Handle: TypeAlias = "Callable[[HttpRequest], Result | Stream]"
 """Handles a request."""
+ConnectHttp2: TypeAlias = "Callable[[HttpServer, socket.socket, str], Http2Connection]"
 
 
 class Http2Connection(Protocol):
@@ -98,16 +101,14 @@ class HttpServer:
         self.driver = driver
         self.max_body_bytes = max_body_bytes
         self.tls = tls
-        self.connect_http2: Callable[[HttpServer, socket.socket, str], Http2Connection] | None = (
-            None
-        )
+        self.connect_http2: ConnectHttp2 | None = None
         """Makes the connection of an HTTP/2 client, given the name in its certificate."""
         self.on_failure: Callable[[str, Exception], None] = log_failed_request
         """Called with the path of a request whose handler raised an exception."""
         self.descriptors = sys.maxsize
         """Clients use file descriptors below this number; the rest are reserved."""
         self.connections: dict[Connection | Http2Connection, None] = {}
-        """In order of arrival."""
+        """The open connections, as a set in order of arrival."""
         self.now = 0
         """A coarse clock in seconds, which advances each time connections are checked."""
         self.is_stopping = False
@@ -140,7 +141,8 @@ class HttpServer:
                 await trio.lowlevel.wait_readable(listener)
                 if self.is_stopping:
                     return  # the connection came while the server was stopping
-                connected = await self._wait_for_descriptor(listener.accept()[0])
+                accepted, _ = listener.accept()
+                connected = await self._wait_for_descriptor(accepted)
             except (BlockingIOError, ConnectionAbortedError):
                 continue  # the client is gone already
             except trio.ClosedResourceError:
@@ -149,7 +151,7 @@ class HttpServer:
                 if error.errno not in NO_MORE_FILES:
                     raise
                 server_log.warn_rarely("failed to accept a connection", reason=error.strerror)
-                await trio.sleep(0.1)  # until another connection ends
+                await trio.sleep(ACCEPT_RETRY_S)  # until another connection ends
                 continue
             connected.setblocking(False)
             if connected.family != socket.AF_UNIX:
@@ -167,8 +169,8 @@ class HttpServer:
         """
         while connected.fileno() >= self.descriptors:
             server_log.warn_rarely("failed to accept a connection", reason="Too many open files")
-            with connected:
-                await trio.sleep(0.1)
+            with connected:  # closes the old descriptor, and leaves its duplicate open
+                await trio.sleep(ACCEPT_RETRY_S)
                 connected = connected.dup()  # the system gives out the lowest free number
         return connected
 

@@ -60,7 +60,7 @@ class TaskPool:
 
         with scope:
             while True:
-                await self._jobs.pop(scope)()
+                await self._jobs.pop(scope)()  # no variable, which would keep the job alive
                 if scope.cancel_called or len(self._idle) >= MAX_IDLE:
                     return
                 if scope.deadline != inf:

@@ -31,7 +31,7 @@ WITHOUT_BODY = (204, 304)
 def encode_response(
     response: HttpResponse, received: ReceivedRequest | None, keep_alive: bool
 ) -> bytes:
-    """A response of known length; `received` is the request, if it could be read."""
+    """Encode a response of known length; `received` is the request, if it could be read."""
     lines = _first_lines(response, received)
     if response.status not in WITHOUT_BODY:
         lines += f"Content-Length: {len(response.body)}\r\n"
@@ -45,9 +45,9 @@ def encode_response(
 def encode_chunked_head(
     response: HttpResponse, received: ReceivedRequest, keep_alive: bool
 ) -> bytes:
-    """The head of a response in chunks; in HTTP/1.0 the end of the connection ends the body.
+    """Encode the head of a response of unknown length.
 
-    `keep_alive` must be False there.
+    HTTP/1.0 has no chunks, and ends the body by closing, so `keep_alive` must be False for it.
     """
     lines = _first_lines(response, received)
     if received.allows_chunked_response:

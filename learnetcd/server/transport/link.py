@@ -1,11 +1,12 @@
 """A link: the connections to one other member, in both directions.
 
-                 message stream    <- it has opened it, we write: all but appends and snapshots
-    us           append stream     <- it has opened it, we write: appends
-     |    -----  POST /raft        messages without a stream, four at a time       ---->  it
-     |    -----  POST /raft/snapshot   one at a time                               ---->
-     +    <====  message stream    we have opened it, it writes
-          <====  append stream     we have opened it, it writes
+    connection             opened by   written by   carries
+    message stream         the peer    us           all but appends and snapshots
+    append stream          the peer    us           appends
+    POST /raft             us          us           messages that have no stream, four at a time
+    POST /raft/snapshot    us          us           snapshots, one at a time
+    message stream         us          the peer     all but appends and snapshots
+    append stream          us          the peer     appends
 
 Sending never blocks. A message goes to a stream or a queue; if there is no room, it is dropped and
 the member is notified. Raft retransmits whatever matters, so a slow peer never delays messages to
@@ -126,8 +127,9 @@ class Link:
         self._client = client
         self.connected_since: float | None = None
         """When the link last became healthy, on trio's clock; None after a failure."""
-        self._messages: tuple[OutgoingStream, MessageEncoder] | None = None
-        self._appends: tuple[OutgoingStream, AppendEncoder] | None = None
+        self._message_writer: tuple[OutgoingStream, MessageEncoder] | None = None
+        self._append_writer: tuple[OutgoingStream, AppendEncoder] | None = None
+        """The two streams that we write to, each with its encoder; None while it is not open."""
         self._to_post, self._posts = trio.open_memory_channel[Message](MAX_WAITING_POSTS)
         self._to_install, self._installs = trio.open_memory_channel[InstallSnapshot](1)
         self.scope = trio.CancelScope()
@@ -151,11 +153,11 @@ class Link:
         """Send a message over the best available connection. It may be lost."""
         if isinstance(message, InstallSnapshot):
             self._queue_snapshot(message)
-        elif isinstance(message, AppendEntries) and self._appends is not None:
-            sink, append_encoder = self._appends
+        elif isinstance(message, AppendEntries) and self._append_writer is not None:
+            sink, append_encoder = self._append_writer
             self._write(sink, append_encoder.encode(message))
-        elif self._messages is not None:
-            sink, encoder = self._messages
+        elif self._message_writer is not None:
+            sink, encoder = self._message_writer
             self._write(sink, encoder.encode(message))
         else:
             self._queue_post(message)
@@ -170,27 +172,28 @@ class Link:
             self.counts.sent_bytes += len(data)
             sink.write(data)
 
-    # -- streams that it has opened ---------------------------------------------------------------
+    # -- streams that the peer has opened ---------------------------------------------------------
 
     def attach(self, kind: StreamKind, sink: OutgoingStream) -> None:
         """Write to this new stream from now on, and close the old one."""
         self._close(kind)
         if kind is StreamKind.MESSAGE:
-            self._messages = sink, MessageEncoder()
+            self._message_writer = sink, MessageEncoder()
         else:
-            self._appends = sink, AppendEncoder()
+            self._append_writer = sink, AppendEncoder()
 
     def detach(self, sink: OutgoingStream) -> None:
         """A stream has ended."""
-        if self._messages is not None and self._messages[0] is sink:
-            self._messages = None
-        if self._appends is not None and self._appends[0] is sink:
-            self._appends = None
+        if self._message_writer is not None and self._message_writer[0] is sink:
+            self._message_writer = None
+        if self._append_writer is not None and self._append_writer[0] is sink:
+            self._append_writer = None
 
     def _close(self, kind: StreamKind) -> None:
-        writer = self._messages if kind is StreamKind.MESSAGE else self._appends
+        writer = self._message_writer if kind is StreamKind.MESSAGE else self._append_writer
         if writer is not None:
-            writer[0].close()
+            sink, _ = writer
+            sink.close()
 
     def close(self) -> None:
         """Close the link, because the peer was removed."""
@@ -201,7 +204,7 @@ class Link:
     async def _keep_alive(self) -> None:
         while True:
             await trio.sleep(HEARTBEAT_S)
-            for writer in (self._messages, self._appends):
+            for writer in (self._message_writer, self._append_writer):
                 if writer is not None:
                     sink, encoder = writer
                     self._write(sink, encoder.heartbeat)
@@ -260,6 +263,7 @@ class Link:
         body: bytes | StreamedBody,
         stall_timeout_s: float = SILENCE_S,
     ) -> bool:
+        """Post to the peer, note the health of the link, and return whether the peer accepted."""
         headers = {"Content-Type": content_type, **self._local.headers()}
         try:
             response = await self._client.request(
@@ -340,7 +344,7 @@ class Link:
                 return
             self.counts.received_bytes += len(chunk)
             for message in decoder.feed(chunk):
-                if message is not None:
+                if message is not None:  # None is the stream's own heartbeat
                     self._host.on_message(message)
 
     def _decoder(self, kind: StreamKind) -> Decoder:

@@ -24,6 +24,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from http import HTTPStatus
 from typing import assert_never
 
 import trio
@@ -61,6 +62,7 @@ REMOVAL_GRACE_S = 1
 """How long a member keeps running after its own removal, so that it can tell the others that the
 removal is committed (etcdserver/server.go, stopWithDelay).
 """
+MAX_LOGGED_HEADER_LENGTH = 200
 
 
 class MemberRemovedError(UserError):
@@ -115,12 +117,13 @@ class Peers:
         """Handle a request from a peer."""
         caller = Caller(request.headers, self._local)
         self._remember_peer(caller)
-        if link := self._links.get(parse_id(caller.header(FROM)) or NO_MEMBER):
+        sender = parse_id(caller.header(FROM)) or NO_MEMBER
+        if link := self._links.get(sender):
             link.counts.received_bytes += len(request.body)
         result = self._endpoints.handle(request)
         match result:
             case HttpResponse():
-                if result.status == 412:
+                if result.status == HTTPStatus.PRECONDITION_FAILED:
                     log_rejected_peer(request, result)
                 return result
             case Submission():
@@ -136,9 +139,12 @@ class Peers:
             case _:
                 assert_never(result)
 
-    def _receive_snapshot(self, parcel: RawSnapshot) -> Callable[[], HttpResponse]:
-        """Decode a snapshot and its v3 database, then deliver both to the member."""
-        delivery = self._endpoints.unpack(parcel)
+    def _receive_snapshot(self, raw_snapshot: RawSnapshot) -> Callable[[], HttpResponse]:
+        """Decode a snapshot and its v3 database in a worker thread.
+
+        Return the step that the event loop runs next, which delivers both to the member.
+        """
+        delivery = self._endpoints.unpack(raw_snapshot)
         if isinstance(delivery, HttpResponse):
             return lambda: delivery
         install = delivery.message
@@ -153,8 +159,8 @@ class Peers:
             return partial(responses.plain_error, 400, str(error))
 
         def deliver() -> HttpResponse:
-            used = None if v3.is_new else v3
-            self.on_message(replace(install, snapshot=replace(snapshot, v3=used)))
+            with_database = replace(snapshot, v3=None if v3.is_new else v3)
+            self.on_message(replace(install, snapshot=with_database))
             return delivery.response
 
         return deliver
@@ -197,17 +203,25 @@ class Peers:
             if self._is_peer(member) and member.id not in removed
         }
         for gone in self._links.keys() - others.keys():
-            self._links.pop(gone).close()
-            del self._meters.followers[gone], self._meters.peers[gone]
+            self._remove_link(gone)
         for member_id, other in others.items():
-            if member_id not in self._links:
-                link = Link(member_id, other.peer_urls, self._local, self, self._client)
-                self._links[member_id] = link
-                self._meters.followers[member_id] = SendStats()
-                self._meters.peers[member_id] = link.counts
-                self._nursery.start_soon(link.run)
-            elif set(self._links[member_id].urls) != set(other.peer_urls):
-                self._links[member_id].urls = other.peer_urls
+            link = self._links.get(member_id)
+            if link is None:
+                self._add_link(other)
+            elif set(link.urls) != set(other.peer_urls):  # a link reorders its URLs on failure
+                link.urls = other.peer_urls
+
+    def _add_link(self, peer: ClusterMember) -> None:
+        link = Link(peer.id, peer.peer_urls, self._local, self, self._client)
+        self._links[peer.id] = link
+        self._meters.followers[peer.id] = SendStats()
+        self._meters.peers[peer.id] = link.counts
+        self._nursery.start_soon(link.run)
+
+    def _remove_link(self, member_id: int) -> None:
+        self._links.pop(member_id).close()
+        del self._meters.followers[member_id]
+        del self._meters.peers[member_id]
 
     async def _stop_after_removal(self) -> None:
         await trio.sleep(REMOVAL_GRACE_S)
@@ -216,8 +230,9 @@ class Peers:
     def connected_for_s(self, member_id: int) -> float:
         """How long the link to a peer has been continuously healthy; 0 if it is down."""
         link = self._links.get(member_id)
-        since = None if link is None else link.connected_since
-        return 0.0 if since is None else trio.current_time() - since
+        if link is None or link.connected_since is None:
+            return 0.0
+        return trio.current_time() - link.connected_since
 
     async def forward_to_leader(self, path: str, body: bytes = b"") -> HttpResponse | None:
         """Forward a request to the leader, returning None if it cannot be reached."""
@@ -302,15 +317,14 @@ class Peers:
 
 def log_rejected_peer(request: HttpRequest, result: HttpResponse) -> None:
     """Log contact from another cluster's member, which indicates a misconfigured address."""
+
+    def header(name: str) -> str:
+        return request.headers.get(name.lower(), "unknown")[:MAX_LOGGED_HEADER_LENGTH]
+
     server_log.warn_rarely(
         "rejected a peer",
         reason=result.body.decode().strip(),
-        **{
-            name: request.headers.get(header.lower(), "unknown")[:200]
-            for name, header in {
-                "its_id": FROM,
-                "its_cluster": CLUSTER,
-                "its_urls": PEER_URLS,
-            }.items()
-        },
+        its_id=header(FROM),
+        its_cluster=header(CLUSTER),
+        its_urls=header(PEER_URLS),
     )

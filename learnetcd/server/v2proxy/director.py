@@ -66,7 +66,7 @@ class Director:
         return [url for url in self._endpoints if url not in avoided]
 
     def avoided(self) -> dict[str, str]:
-        """Return the endpoints that failed recently, each with the reason."""
+        """Forget failures whose waiting period is over, and return the rest: URL and reason."""
         now = trio.current_time()
         self._failed = {url: failure for url, failure in self._failed.items() if failure[0] > now}
         return {url: reason for url, (_, reason) in self._failed.items()}
@@ -93,7 +93,7 @@ class Director:
         endpoints = sorted({url for member in members for url in member.client_urls})
         if set(endpoints) != before:
             server_log.info("endpoints found", urls=endpoints)
-        # Create a new list, so that requests in progress keep using the old one.
+        # Shuffle into a new list, so that requests in progress keep using the old one.
         self._endpoints = random.sample(endpoints, len(endpoints))
         peer_urls = sorted({url for member in members for url in member.peer_urls})
         if peer_urls:

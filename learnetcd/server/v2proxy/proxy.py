@@ -67,7 +67,7 @@ FORWARDED = "x-forwarded-for"
 """The addresses of the client and of the proxies on the way."""
 CHANGED_HEADERS = HOP_BY_HOP_HEADERS | {FORWARDED}
 SET_BY_PROXY = (*HOP_BY_HOP_HEADERS, "access-control-[^:]*", "date")
-"""Response headers that are not forwarded, because the proxy sets its own."""
+"""Patterns for response headers that are not forwarded, because the proxy sets its own."""
 DROPPED_RESPONSE_HEADERS = re.compile(rf"\n(?:{'|'.join(SET_BY_PROXY)}):[^\n]*", re.IGNORECASE)
 
 
@@ -83,7 +83,7 @@ class Proxy:
         self.is_readonly = settings.proxy == "readonly"
         self._origins = frozenset(settings.cors)
         files = client_tls_files(settings)
-        self.server = HttpServer(self.handle, None, tls=Tls(files))
+        self.server = HttpServer(self.handle, driver=None, tls=Tls(files))
         # As in etcd: with certificates for members only, these are used for client ports, too.
         if not files.names and not files.is_self_signed:
             files = peer_tls_files(settings)
@@ -226,13 +226,17 @@ class ForwardedRequest:
             self._upstream = None
         elif not response.has_head:
             return
-        if self._has_begun or not (response.is_complete or response.length is not None):
+        if self._has_begun or (not response.is_complete and response.length is None):
             self._forward_chunk(response)
             return
         self._body.append(response.take_body())
-        if response.is_complete:
-            body = bytes(response.length or 0) if response.has_no_body else b"".join(self._body)
-            self.client.respond(self._response(response, body))
+        if not response.is_complete:
+            return
+        body = b"".join(self._body)
+        if response.has_no_body:
+            # A response to HEAD reports the length of a body that is not sent, so any bytes do.
+            body = bytes(response.length or 0)
+        self.client.respond(self._response(response, body))
 
     def _response(self, response: ResponseReader, body: bytes = b"") -> HttpResponse:
         return HttpResponse(
@@ -270,12 +274,14 @@ def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
     lines.append(f"{FORWARDED}: {hops}")
     if request.body or request.method not in {"GET", "HEAD"}:
         lines.append(f"content-length: {len(request.body)}")
-    return "\r\n".join([*lines, "", ""]).encode("latin-1") + request.body
+    head = "\r\n".join(lines) + "\r\n\r\n"
+    return head.encode("latin-1") + request.body
 
 
 def headers_for_client(lines: str) -> str:
     """Filter a response's headers for the client, keeping their line endings."""
     filtered = DROPPED_RESPONSE_HEADERS.sub("", lines)
+    # In `lines`, each header comes after a newline. In the result, it must come before one.
     return f"{filtered[1:]}\n" if filtered else ""
 
 

@@ -149,9 +149,10 @@ class Upstream:
                 while self._rest:
                     await trio.lowlevel.wait_writable(self._socket)
                     try:
-                        self._rest = self._rest[self._socket.send(self._rest) :]
+                        sent = self._socket.send(self._rest)
                     except BlockingIOError:
                         continue
+                    self._rest = self._rest[sent:]
         except trio.ClosedResourceError:
             return  # `close` was called
         except (OSError, NoResponseError) as error:
@@ -263,10 +264,16 @@ async def connect_to_member(url: str, tls: Tls) -> socket.socket:
         stream = await trio.open_tcp_stream(host, parts.port or PORTS.get(parts.scheme, 0))
     except (OSError, ValueError) as error:
         raise connection_error(error) from error
+    # The poller needs a standard socket, so take the descriptor away from trio.
     plain = socket.socket(fileno=stream.socket.detach())
     plain.setblocking(False)
     if parts.scheme != "https":
         return plain
+    return await _start_tls(plain, host, tls)
+
+
+async def _start_tls(plain: socket.socket, host: str, tls: Tls) -> SecuredSocket:
+    """Perform the TLS handshake, closing the socket if that fails or is cancelled."""
     try:
         secured = SecuredSocket(plain, client_context(tls.files), host)
     except (OSError, ValueError) as error:

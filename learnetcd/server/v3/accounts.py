@@ -78,7 +78,7 @@ class AccountService:
         await catch_up(self._driver)
         accounts = self._driver.member.v3.store.accounts
         revision = accounts.revision
-        accounts.log_in(request.name)
+        accounts.log_in(request.name)  # only checks that this user may log in with a password
         is_valid = await trio.to_thread.run_sync(
             self._passwords.matches,
             request.password,

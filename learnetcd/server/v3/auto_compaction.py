@@ -22,7 +22,9 @@ from learnetcd.server.v3.member_requests import execute
 async def keep_compacting(driver: MemberDriver, settings: Settings) -> None:
     """Compact periodically, if auto-compaction is enabled."""
     retention = retention_from_settings(settings, driver.now_ms, driver.member.v3.store.revision)
-    while retention is not None:
+    if retention is None:
+        return
+    while True:
         await driver.sleep(retention.pause_ms)
         member = driver.member
         revision = retention.due_revision(driver.now_ms, member.v3.store.revision)

@@ -34,6 +34,7 @@ from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.member_requests import execute
 
 INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
+"""The log index at the end of a token."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -105,11 +106,13 @@ class Authenticator:
 
     async def client(self, call: Call) -> Client:
         """Like `identify`, for a call that submits several requests."""
-        return Client(self._driver, (await self.identify(call)).name)
+        caller = await self.identify(call)
+        return Client(self._driver, caller.name)
 
     async def authorize(self, call: Call, request: Message) -> Caller:
         """Identify the caller, raising `RpcError` if it may not make this request."""
-        return await (await self.client(call)).authorize(request)
+        client = await self.client(call)
+        return await client.authorize(request)
 
     async def _wait_for_token(self, token: str) -> None:
         """Wait a limited time for the entry that issued a token to be applied here."""

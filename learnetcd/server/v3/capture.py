@@ -28,5 +28,6 @@ async def _handle(capture: Capture, handler: Handler, call: Call) -> Message | N
         for name in SECRETS:
             if name in headers:
                 headers[name] = "(not shown)"
+        # The request ID is not known until the handler submits its request.
         LOCAL_CLIENT_HOOK.set(lambda request_id, _: capture.record_call(request_id, headers))
     return await handler(call)

@@ -163,7 +163,7 @@ class JsonCall(Call):
             status = self.ended_by
         self._counts.record_end(status, trio.current_time() - began)
         self._end_traces()
-        if status is None:
+        if status is None:  # the client has disconnected
             return
         if self._response is not None:
             self._connection.respond(self._response_head(self._response))
@@ -177,7 +177,7 @@ class JsonCall(Call):
             self._connection.respond(error_response(status, self._headers))
 
     async def _handle(self) -> None:
-        await parse_without_blocking(self._read, self._body, self._server.slow_workers)
+        await parse_without_blocking(self._queue_requests, self._body, self._server.slow_workers)
         self._counts.record_received(len(self._body), len(self._requests))
         response = await self._service.handlers[self._method.path](self)
         if response is not None and is_large(response):
@@ -198,8 +198,8 @@ class JsonCall(Call):
             await yield_if_slice_expired()
         self._counts.record_sent(size)
 
-    def _read(self, body: bytes) -> None:
-        """Parse the body's requests up to the first invalid one. Raise `RpcError` if none."""
+    def _queue_requests(self, body: bytes) -> None:
+        """Queue the body's requests up to the first invalid one, which raises if it comes first."""
         method = self._method
         limit = self._service.max_message_bytes
         requests = all_from_json(method.request, body)
@@ -207,6 +207,7 @@ class JsonCall(Call):
             if method.streaming:
                 self._requests.extend(requests)
             else:
+                # An empty body means a request with default values.
                 self._requests.append(next(requests, method.request()))
         except InvalidJsonError as error:
             if not self._requests:
@@ -218,7 +219,7 @@ class JsonCall(Call):
                     raise RpcError(too_large_status(size, limit))
 
     def _begin_trace(self, request_id: int, request: Request) -> None:
-        assert self.explainer is not None, "the client wants none"
+        assert self.explainer is not None, "the client asked for an explanation"
         self._traces.append(self.explainer.begin(request))
 
     def _end_traces(self) -> None:

@@ -123,10 +123,11 @@ class GrpcCall(Call):
     async def _write_large(self, response: Message) -> None:
         """Encode and write a response in pieces, so that the member keeps working."""
         chunks: list[bytes] = []
-        for _ in encode_into(chunks, response):
+        for _ in encode_into(chunks, response):  # each iteration encodes some more
             await yield_if_slice_expired()
         size = sum(map(len, chunks))
-        for chunk in (HEAD.pack(0, size), *chunks):
+        prefix = HEAD.pack(0, size)  # 0: not compressed
+        for chunk in (prefix, *chunks):
             await self._connection.write(self.stream_id, chunk)
             await yield_if_slice_expired()
         self.counts.record_sent(size)

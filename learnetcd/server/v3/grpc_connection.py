@@ -89,6 +89,7 @@ class GrpcConnection:
         self.waiting_since = server.now
         """When we last heard from the client, or started waiting for it to read."""
         self._is_pinged = False
+        """Whether we have pinged the client, and heard nothing from it since."""
         self._pings = PingCount(service.keepalive)
         self._window_waiters = WindowWaiters(self._http2)
         self._written = 0
@@ -126,7 +127,7 @@ class GrpcConnection:
         except ProtocolError as error:
             self._abort(error)
         except Exception as error:
-            self._server.on_failure("", error)
+            self._server.on_failure("", error)  # no path: the bug is not in one request
             self.close()
         else:
             self.flush()
@@ -180,7 +181,7 @@ class GrpcConnection:
                 self._begin_request(opened)
             elif opened.is_too_large:
                 raise RpcError(METADATA_TOO_LARGE)
-            elif seconds is None:
+            elif seconds is None:  # the timeout header is malformed
                 self._http2.reset(stream_id, PROTOCOL_ERROR)
             elif path not in self._service.handlers:
                 raise RpcError(unknown_method_status(path))
@@ -282,7 +283,7 @@ class GrpcConnection:
                     await self.transport.drain()
                     continue
                 size = self._http2.send_data(stream_id, data[at : at + MAX_PAYLOAD])
-                if size == 0:
+                if size == 0:  # a flow control window is closed
                     self.flush()
                     await self._window_waiters.wait(stream_id)
                     continue

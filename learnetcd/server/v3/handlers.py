@@ -114,11 +114,21 @@ class V3Api:
         """Serve the driver's member. `workers` limits the threads used for passwords."""
         self._driver = driver
         self._callers = Authenticator(driver, client_cert_auth=facts.client_certificates_count)
-        accounts = AccountService(driver, self._callers, facts.passwords, workers)
+        self._accounts = AccountService(driver, self._callers, facts.passwords, workers)
         self._large_reads = LargeReadExecutor(driver)
         self._streams_requiring_leader: set[Call] = set()
         """Streams that must end if the leader is lost."""
-        handlers: dict[str, Handler] = {
+        self.handlers: dict[str, Handler] = {}
+        """The handler for each path, wrapped in the checks that precede every call."""
+        for name, handler in self._handlers_by_name(peers, facts, progress_s).items():
+            path = path_of(name)
+            self.handlers[path] = partial(self._respond, name, METHODS[path], handler)
+
+    def _handlers_by_name(
+        self, peers: Peers, facts: ServerInfo, progress_s: float
+    ) -> dict[str, Handler]:
+        driver = self._driver
+        return {
             **dict.fromkeys(PASS_THROUGH_METHODS, self._execute),
             **dict.fromkeys(("KV/Range", "KV/Txn"), self._execute_read),
             "KV/Compact": partial(compact, driver, self._callers),
@@ -139,9 +149,9 @@ class V3Api:
             "grpc.health.v1.Health/Check": check_health,
             "grpc.health.v1.Health/Watch": watch_health,
             "Auth/AuthStatus": partial(auth_status, driver),
-            "Auth/Authenticate": accounts.authenticate,
-            "Auth/UserAdd": accounts.set_password,
-            "Auth/UserChangePassword": accounts.set_password,
+            "Auth/Authenticate": self._accounts.authenticate,
+            "Auth/UserAdd": self._accounts.set_password,
+            "Auth/UserChangePassword": self._accounts.set_password,
             "v3lockpb.Lock/Lock": partial(lock_service.lock, self._callers),
             "v3lockpb.Lock/Unlock": partial(lock_service.unlock, self._callers),
             "v3electionpb.Election/Campaign": partial(lock_service.campaign, self._callers),
@@ -150,11 +160,6 @@ class V3Api:
             "v3electionpb.Election/Observe": partial(lock_service.observe, self._callers),
             "v3electionpb.Election/Resign": partial(lock_service.resign, self._callers),
         }
-        self.handlers: dict[str, Handler] = {
-            path_of(name): partial(self._respond, name, METHODS[path_of(name)], handler)
-            for name, handler in handlers.items()
-        }
-        """By path."""
 
     # -- before each call ---------------------------------------------------------------------
 

@@ -45,7 +45,9 @@ MAX_RESPONSE_HEADERS = 60_000
 def is_well_formed(headers: Mapping[str, str]) -> bool:
     """Whether HTTP/1.1 could carry these headers, as the handlers assume (RFC 9113 §8.2.1)."""
     line = f"{headers.get(':method', '')} {headers.get(':path', '')} HTTP/1.1"
-    return REQUEST_LINE.fullmatch(line) is not None and all(
+    if REQUEST_LINE.fullmatch(line) is None:
+        return False
+    return all(
         HEADER_LINE.fullmatch(f"{name.removeprefix(':')}:{value}")
         for name, value in headers.items()
     )
@@ -63,10 +65,10 @@ class HttpStream(Responder):
         self._connection = connection
         self._opened = opened
         self._stream_id = opened.stream_id
-        self._is_head = opened.headers.get(":method") == "HEAD"
+        self._is_head_request = opened.headers.get(":method") == "HEAD"
         self._body = BytesIO()
         self._max_body_bytes = server.max_body_bytes or MAX_FORM_BYTES
-        self._has_body = opened.is_last
+        self._is_body_complete = opened.is_last
         """Whether the body has ended, or has exceeded the limit."""
         self._head: Headers = ()
         """Response headers that are waiting to be sent."""
@@ -76,6 +78,7 @@ class HttpStream(Responder):
         self._is_finished = False
         """Whether the whole response has been written."""
         self._changed = trio.lowlevel.ParkingLot()
+        """Where tasks wait until the request or its response makes progress."""
         self._scope = trio.CancelScope()
 
     async def run(self) -> None:
@@ -99,9 +102,9 @@ class HttpStream(Responder):
 
     def receive(self, received: DataReceived) -> None:
         """Buffer part of the body. As in HTTP/1.1, an oversized body is cut off."""
-        if not self._has_body:
+        if not self._is_body_complete:
             self._body.write(received.data)
-            self._has_body = received.is_last or self._body.tell() > self._max_body_bytes
+            self._is_body_complete = received.is_last or self._body.tell() > self._max_body_bytes
             self._changed.unpark_all()
 
     async def _handle(self) -> None:
@@ -110,28 +113,30 @@ class HttpStream(Responder):
         if not is_well_formed(headers):
             self._abort(frames.PROTOCOL_ERROR)
             return
-        if not self._has_body:
+        if not self._is_body_complete:
             await self._read_body()
         body = self._body.getvalue()
-        declared = headers.get("content-length", str(len(body)))
-        if len(body) <= self._max_body_bytes and declared.lstrip("0") != str(len(body)).lstrip("0"):
+        is_cut_off = len(body) > self._max_body_bytes
+        actual_length = str(len(body))  # compared as text, since the header may not be a number
+        declared_length = headers.get("content-length", actual_length)
+        if not is_cut_off and declared_length.lstrip("0") != actual_length.lstrip("0"):
             self._abort(frames.PROTOCOL_ERROR)  # RFC 9113 §8.1.1
             return
         fields = {name: value for name, value in headers.items() if not name.startswith(":")}
         fields["host"] = headers.get(":authority", fields.get("host", ""))
         path, _, query = headers[":path"].partition("?")
-        self._start(
-            ReceivedRequest(HttpRequest(headers[":method"], path, query, fields, body), 1, True)
-        )
+        request = HttpRequest(headers[":method"], path, query, fields, body)
+        self._start(ReceivedRequest(request, minor_version=1, keep_alive=True))
 
     async def _read_body(self) -> None:
         with trio.fail_after(BODY_TIMEOUT_S):
             if self._opened.headers.get("expect", "").lower() == "100-continue":
                 await self._connection.write_headers(self._stream_id, ((":status", "100"),))
                 self._connection.flush()
-            while not self._has_body:
+            while not self._is_body_complete:
+                # Allow one byte beyond the limit, which reveals an oversized body.
                 missing = self._max_body_bytes + 1 - self._body.tell()
-                self._connection.acknowledge(self._stream_id, 0, missing)
+                self._connection.acknowledge(self._stream_id, received=0, missing=missing)
                 await self._changed.park()
         await yield_if_slice_expired()
 
@@ -160,7 +165,7 @@ class HttpStream(Responder):
 
     def write(self, chunk: bytes) -> None:
         """Send a piece of a streamed response."""
-        if chunk and not (self.is_closed or self._is_finished or self._is_head):
+        if chunk and not (self.is_closed or self._is_finished or self._is_head_request):
             self._chunks.append(chunk)
             self._changed.unpark_all()
 
@@ -209,7 +214,7 @@ class HttpStream(Responder):
             for at in range(0, len(chunk), CHUNK_BYTES):
                 with trio.fail_after(WRITE_TIMEOUT_S):
                     await self._connection.write(self._stream_id, chunk[at : at + CHUNK_BYTES])
-            if not self.is_closed:
+            if not self.is_closed:  # closing has emptied the queue
                 self._chunks.popleft()
         self._is_sending = False
         self._changed.unpark_all()

@@ -49,6 +49,7 @@ class LargeReadExecutor:
             if isinstance(message, RangeRequest) or is_read_only(message):
                 return await self._read(message, caller)
             if v3_reads.reads_at_revision(message):
+                # A write must go through the log, but is rejected here if that revision is invalid.
                 await self._read_on_store_fork(
                     message, caller, lambda store: store.check_txn(message)
                 )
@@ -69,6 +70,7 @@ class LargeReadExecutor:
         """Call `read` in a thread, with a store that is recent enough for the request."""
         member = self._driver.member
         await trio.to_thread.run_sync(check, message, member.config.max_txn_ops)
+        # Step 1 above: once the member has served this read, its store is recent enough.
         key = next(
             operation.key
             for operation in work.operations(message)

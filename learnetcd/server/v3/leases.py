@@ -93,6 +93,7 @@ async def forward(driver: MemberDriver, peers: Peers, request: LeaseRequest) -> 
 
     async with trio.open_nursery() as nursery:
         nursery.start_soon(cancel_on_leader_change)
-        response = await peers.forward_to_leader(*encode_request(request))
+        path, body = encode_request(request)
+        response = await peers.forward_to_leader(path, body)
         nursery.cancel_scope.cancel()
     return response

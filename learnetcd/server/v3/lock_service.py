@@ -60,7 +60,10 @@ Handler: TypeAlias = "Callable[[Client, Call], Awaitable[Message | None]]"
 def mask_error_codes(
     handler: Handler,
 ) -> Callable[[Authenticator, Call], Awaitable[Message | None]]:
-    """Replace error codes with UNKNOWN, keeping the messages, as etcd does in these services."""
+    """Wrap a handler so that it gets the call's client, and all its errors have the code UNKNOWN.
+
+    The messages are kept, as etcd does in these services.
+    """
 
     @wraps(handler)
     async def wrapper(callers: Authenticator, call: Call) -> Message | None:
@@ -103,7 +106,7 @@ async def campaign(client: Client, call: Call) -> Message:
     waiter = await join(client, request.name, request.lease, request.value)
     kv = waiter.kv
     leader = LeaderKey(request.name, kv.key, kv.create_revision, waiter.lease)
-    if kv.value != request.value:
+    if kv.value != request.value:  # this lease was already a candidate, with another value
         await update_leader_key(client, leader, PutRequest(kv.key, request.value, waiter.lease))
     if not await wait_to_be_first(client, waiter):
         raise RpcError(NOT_LEADER)
@@ -171,18 +174,19 @@ async def observe(client: Client, call: Call) -> None:
     request = await call.request_of(LeaderRequest)
     driver = client.driver
     queue = read_queue(request.name)
-    sent = None
+    last_sent = None
     while True:  # again only if the events that the client needs next were compacted
         response = await execute_typed(client, queue, RangeResponse)
         assert response.header is not None, "a range has a header"
         candidates = Candidates(response.kvs)
         last_revision = response.header.revision
-        if candidates.leader not in (None, sent):
-            sent = candidates.leader
-            await call.send(LeaderResponse(response.header, sent))
+        if candidates.leader is not None and candidates.leader != last_sent:
+            last_sent = candidates.leader
+            await call.send(LeaderResponse(response.header, last_sent))
         while events := await wait_for_events(
             driver, queue.key, queue.range_end, last_revision, client.caller
         ):
-            for revision, sent in candidates.follow(events):
-                await call.send(LeaderResponse(header(driver.member, revision), sent))
+            for revision, leader in candidates.follow(events):
+                last_sent = leader
+                await call.send(LeaderResponse(header(driver.member, revision), leader))
             last_revision = max(event.kv.mod_revision for event in events if event.kv)

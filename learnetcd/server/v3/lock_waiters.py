@@ -75,26 +75,34 @@ class LockWaiter:
 async def join(client: Client, name: bytes, lease: int, value: bytes = b"") -> LockWaiter:
     """Put a client at the end of a queue, or take over the place that its lease has there."""
     if not lease:
-        lease = (await execute_typed(client, LeaseGrantRequest(TTL_S), LeaseGrantResponse)).ID
+        granted = await execute_typed(client, LeaseGrantRequest(TTL_S), LeaseGrantResponse)
+        lease = granted.ID
     while True:
         waiter = await JoinTransaction(client, name, lease).execute(value)
         if waiter.may_withdraw or not can_remove_key(client.driver, waiter):
             return waiter
-        touch = RequestOp(request_put=PutRequest(waiter.kv.key, lease=lease, ignore_value=True))
-        condition = lock_queue.compare_create_revision(waiter.kv.key, waiter.kv.create_revision)
-        if (await execute_typed(client, TxnRequest((condition,), (touch,)), TxnResponse)).succeeded:
+        if await _take_over(client, waiter):
             return waiter
+
+
+async def _take_over(client: Client, waiter: LockWaiter) -> bool:
+    """Rewrite a key so that the call that created it cannot remove it. False if it is gone."""
+    kv = waiter.kv
+    touch = RequestOp(request_put=PutRequest(kv.key, lease=waiter.lease, ignore_value=True))
+    condition = lock_queue.compare_create_revision(kv.key, kv.create_revision)
+    response = await execute_typed(client, TxnRequest((condition,), (touch,)), TxnResponse)
+    return response.succeeded
 
 
 def can_remove_key(driver: MemberDriver, waiter: LockWaiter) -> bool:
     """Whether the call that created a key may still remove it."""
-    if waiter.kv.version > 1:
+    if waiter.kv.version > 1:  # it has been rewritten
         return False
     request = lock_queue.predecessor(waiter.name, waiter.kv)
+    # That call removes the key only if it had to wait, so look at the queue as it was then.
+    at_creation = replace(request, revision=waiter.kv.create_revision)
     try:
-        return bool(
-            driver.member.v3.store.range(replace(request, revision=waiter.kv.create_revision)).kvs
-        )
+        return bool(driver.member.v3.store.range(at_creation).kvs)
     except RpcError:  # compacted: it may have had a predecessor
         return True
 
@@ -108,8 +116,9 @@ async def wait_to_be_first(client: Client, waiter: LockWaiter) -> bool:
         while ahead := predecessor(driver, waiter):
             while not is_deleted(driver, ahead):
                 store = driver.member.v3.store
+                root = root_caller(store.accounts)
                 await wait_for_events(
-                    driver, ahead.key, b"", store.revision, root_caller(store.accounts)
+                    driver, ahead.key, range_end=b"", revision=store.revision, caller=root
                 )
         return await still_exists(client, waiter)
     except (trio.Cancelled, RpcError):
@@ -168,7 +177,8 @@ class JoinTransaction(LocalClient):
         driver = self._client.driver
         request = V3Request(lock_queue.join(self._name, self._lease, value), self._client.caller)
         request_id = driver.next_request_id()
-        LOCAL_CLIENT_HOOK.get()(request_id, request)
+        announce_request = LOCAL_CLIENT_HOOK.get()
+        announce_request(request_id, request)
         driver.submit(request_id, request, self)
         try:
             await self.has_response.wait()
@@ -184,11 +194,11 @@ class JoinTransaction(LocalClient):
         self._clean_up()
 
     def _clean_up(self) -> None:
-        if (
-            self._is_abandoned
-            and isinstance(self.response, V3MemberResponse)
-            and self.response.response
-        ):
+        """Leave the queue once the call is abandoned and the transaction has been applied."""
+        if not self._is_abandoned:
+            return
+        reply = self.response
+        if isinstance(reply, V3MemberResponse) and reply.response:
             leave_queue(self._client.driver, self._result())
 
     def _result(self) -> LockWaiter:

@@ -72,8 +72,8 @@ async def hash_all(driver: MemberDriver, call: Call) -> Message:
     """Compute a checksum of the whole v3 store."""
     await call.request()
     store = driver.member.v3.store.fork()
-    number = await trio.to_thread.run_sync(state.checksum, store)
-    return HashResponse(header(driver.member, store.revision), number)
+    checksum = await trio.to_thread.run_sync(state.checksum, store)
+    return HashResponse(header(driver.member, store.revision), checksum)
 
 
 async def compact(driver: MemberDriver, callers: Authenticator, call: Call) -> Message:

@@ -38,9 +38,8 @@ async def execute(driver: MemberDriver, message: Message, caller: Caller = ANONY
 
 def count_failure(meters: Meters, message: Message) -> None:
     """Count a request that timed out or was abandoned."""
-    if isinstance(message, UnloggedRequest) or (
-        isinstance(message, TxnRequest) and is_read_only(message)
-    ):
+    is_read_only_txn = isinstance(message, TxnRequest) and is_read_only(message)
+    if isinstance(message, UnloggedRequest) or is_read_only_txn:
         meters.failed_reads += 1
     else:
         meters.failed_proposals += 1

@@ -14,7 +14,7 @@ from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.request import MembershipRequest, Outcome
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.cluster import MemberListRequest, MemberPromoteRequest
-from learnetcd.core.wire.rpcpb.errors import NOT_LEADER, TIMEOUT, RpcError
+from learnetcd.core.wire.rpcpb.errors import NOT_LEADER, TIMEOUT, RpcError, Status
 from learnetcd.etcd.api.member_changes import build_change_request, check_promote
 from learnetcd.etcd.api.server_info import ServerInfo
 from learnetcd.etcd.peer import promotion
@@ -55,15 +55,22 @@ async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
     request = await call.request_of(MemberPromoteRequest)
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
-            unsafe = check_promote(driver.member, request.ID)
-            if unsafe is None:
-                await propose_change(driver, promotion.promotion_request(request.ID))
-            elif unsafe == NOT_LEADER:
-                response = await peers.forward_to_leader(f"{promotion.PREFIX}{request.ID}")
-                unsafe = NOT_LEADER if response is None else promotion.parse_error(response)
-            if unsafe is None:
+            rejection = await _try_to_promote(driver, peers, request.ID)
+            if rejection is None:
                 return membership.build_response(driver.member, request, ClusterMember(request.ID))
-            if unsafe != NOT_LEADER:
-                raise RpcError(unsafe)
+            if rejection != NOT_LEADER:
+                raise RpcError(rejection)
             await trio.sleep(RETRY_S)
     raise RpcError(TIMEOUT)
+
+
+async def _try_to_promote(driver: MemberDriver, peers: Peers, learner: int) -> Status | None:
+    """Promote a learner, here or at the leader. Return the reason if that is rejected."""
+    rejection = check_promote(driver.member, learner)
+    if rejection is None:
+        await propose_change(driver, promotion.promotion_request(learner))
+        return None
+    if rejection != NOT_LEADER:
+        return rejection
+    response = await peers.forward_to_leader(f"{promotion.PREFIX}{learner}")
+    return NOT_LEADER if response is None else promotion.parse_error(response)

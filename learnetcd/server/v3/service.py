@@ -39,7 +39,8 @@ class Service:
         self.keepalive = keepalive or Keepalive()
         self.counts = {path: CallCounts() for path in METHODS}
         for path, counts in self.counts.items():
-            meters.calls[path, GRPC_TYPES[METHODS[path].streaming]] = counts
+            grpc_type = GRPC_TYPES[METHODS[path].streaming]
+            meters.calls[path, grpc_type] = counts
 
 
 async def run_handler(path: str, handling: Awaitable[None]) -> Status:

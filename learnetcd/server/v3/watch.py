@@ -61,6 +61,7 @@ PROGRESS_S = 10 * 60
 """The interval between progress notifications, for idle watchers that request them."""
 MIN_PROGRESS_S = 0.1
 NO_WATCHER = -1
+"""The watch ID of a response that concerns the whole stream, or a watcher that was rejected."""
 DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream"
 RECHECK_S = 0.01
 """How often a stream that owes a progress response checks whether its watchers have caught up."""
@@ -156,7 +157,7 @@ class WatchStream:
         if request.start_revision < 0:
             self.reject(COMPACTED.message)  # etcd 3.4.38
             return
-        watch_id = request.watch_id or self._next_free_id()
+        watch_id = request.watch_id or self._allocate_id()
         if watch_id in self._watchers:
             self.reject(DUPLICATE_ID)
             return
@@ -168,11 +169,12 @@ class WatchStream:
         watcher = self._watchers[watch_id] = Watcher(self, watch_id, request, caller)
         watcher.register()
 
-    def _next_free_id(self) -> int:
+    def _allocate_id(self) -> int:
         while self._next_id in self._watchers:
             self._next_id += 1
+        watch_id = self._next_id
         self._next_id += 1
-        return self._next_id - 1
+        return watch_id
 
     def reject(self, reason: str, watch_id: int = NO_WATCHER) -> None:
         """Reject a new watcher, or cancel an existing one that may not continue."""
@@ -210,30 +212,35 @@ class WatchStream:
 
     def _send_stream_response(self, response: WatchResponse) -> None:
         """Send a stream-level response once the member has supplied its header."""
-        request = V3Request(WatchProgressRequest())
-        self.driver.submit(
-            self.driver.next_request_id(), request, StreamResponseSender(self, response)
-        )
+        request = V3Request(WatchProgressRequest())  # its response has the current header
+        sender = StreamResponseSender(self, response)
+        self.driver.submit(self.driver.next_request_id(), request, sender)
 
     def queue_stream_response(self, response: WatchResponse) -> None:
         """Queue a stream-level response, unless it is a progress notification that is premature."""
-        if not response.canceled:
-            assert response.header is not None, "the member has supplied the header"
-            is_for_all = response.watch_id == NO_WATCHER
-            watchers = []
-            if is_for_all:
-                watchers = list(self._watchers.values())
-            elif response.watch_id in self._watchers:
-                watchers = [self._watchers[response.watch_id]]
-            revision = response.header.revision
-            if any(watcher.request.start_revision > revision for watcher in watchers):
-                return
-            # Check again: in a stepped member, the request for the header may have waited.
-            if not all(watcher.is_synced for watcher in watchers):
-                self._owes_progress |= is_for_all
-                self._wake()
-                return
-        self.put(response)
+        if response.canceled:
+            self.put(response)
+            return
+        assert response.header is not None, "the member has supplied the header"
+        watchers = self._addressed_watchers(response.watch_id)
+        revision = response.header.revision
+        if any(watcher.request.start_revision > revision for watcher in watchers):
+            return
+        # Check again: in a stepped member, the request for the header may have waited.
+        if all(watcher.is_synced for watcher in watchers):
+            self.put(response)
+            return
+        if response.watch_id == NO_WATCHER:
+            self._owes_progress = True
+        self._wake()
+
+    def _addressed_watchers(self, watch_id: int) -> list[Watcher]:
+        """Return the watchers that a progress notification with this ID speaks for."""
+        if watch_id == NO_WATCHER:
+            return list(self._watchers.values())
+        if watch_id in self._watchers:
+            return [self._watchers[watch_id]]
+        return []
 
     def _wake(self) -> None:
         self._has_work.set()
@@ -244,11 +251,7 @@ class WatchStream:
                 await self._send(self._unsent.popleft())
                 if self._unsent:
                     await yield_if_slice_expired()
-            while self.paused and not self.is_full:
-                watcher = self.paused.popleft()
-                if self._watchers.get(watcher.id) is watcher:  # if not, it was cancelled
-                    watcher.register()
-                    await yield_if_slice_expired()
+            await self._resume_paused_watchers()
             if self._owes_progress and not self._unsent and self._has_caught_up():
                 self._owes_progress = False
                 self._send_stream_response(WatchResponse(watch_id=NO_WATCHER))
@@ -258,16 +261,23 @@ class WatchStream:
                 with trio.move_on_after(timeout_s):
                     await self._has_work.wait()
 
+    async def _resume_paused_watchers(self) -> None:
+        while self.paused and not self.is_full:
+            watcher = self.paused.popleft()
+            if self._watchers.get(watcher.id) is watcher:  # if not, it was cancelled
+                watcher.register()
+                await yield_if_slice_expired()
+
     async def _send(self, response: WatchResponse) -> None:
         watcher = self._watchers.get(response.watch_id)
         parts = [response]
         if watcher is not None and watcher.request.fragment:
             limit = self.driver.member.config.max_request_bytes + REQUEST_OVERHEAD
-            cut = split_into_fragments(response, limit)
+            fragments = split_into_fragments(response, limit)  # lazy: `list` does the work
             if is_large(response):
-                parts = await trio.to_thread.run_sync(lambda: list(cut))
+                parts = await trio.to_thread.run_sync(lambda: list(fragments))
             else:
-                parts = list(cut)
+                parts = list(fragments)
         for part in parts:
             await self._call.send(part)
 

@@ -15,6 +15,9 @@ import trio
 
 from learnetcd.etcd.v3.http2 import Http2
 
+CONNECTION = 0
+"""The stream ID that stands for the whole connection."""
+
 
 class WindowWaiters:
     """The waiting responses, by stream ID. A stream has one writer at a time."""
@@ -28,9 +31,9 @@ class WindowWaiters:
     async def wait(self, stream_id: int) -> None:
         """Wait until both windows are open. After its turn, the caller must call `wake_next`."""
         try:
-            while min(self._http2.send_window(stream_id), self._http2.send_window(0)) <= 0:
+            while not (self._is_open(stream_id) and self._is_open(CONNECTION)):
                 wakeup = self._wakeups[stream_id] = trio.Event()
-                self.on_window_changed(stream_id)
+                self.on_window_changed(stream_id)  # joins the queue if its own window is open
                 await wakeup.wait()
         finally:
             self._wakeups.pop(stream_id, None)
@@ -40,7 +43,7 @@ class WindowWaiters:
         """Handle a change to the window of a stream, the connection (0) or all streams (None)."""
         stream_ids = self._wakeups if stream_id is None else (stream_id,)
         for changed in stream_ids:
-            if changed in self._wakeups and self._http2.send_window(changed) > 0:
+            if changed in self._wakeups and self._is_open(changed):
                 self._queue[changed] = None  # if it is already queued, it keeps its place
             else:
                 self._queue.pop(changed, None)
@@ -48,5 +51,9 @@ class WindowWaiters:
 
     def wake_next(self) -> None:
         """Wake the first response in the queue, if it can send."""
-        if self._queue and self._http2.send_window(0) > 0:
-            self._wakeups[next(iter(self._queue))].set()
+        if self._queue and self._is_open(CONNECTION):
+            first = next(iter(self._queue))
+            self._wakeups[first].set()
+
+    def _is_open(self, stream_id: int) -> bool:
+        return self._http2.send_window(stream_id) > 0
