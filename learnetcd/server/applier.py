@@ -58,8 +58,9 @@ class Applier:
         last = self._end_of_batch() if is_paced else through
         if last < through:
             self._has_more.set()
-        if last >= min(through, self._driver.member.apply_queue.start):
-            self._feed_member(last)
+            if last < self._driver.member.apply_queue.start:
+                return  # the batch is empty, because its first entry needs a thread
+        self._feed_member(last)
 
     async def keep_applying(self) -> None:
         """Apply the entries that `apply` deferred, until cancelled."""

@@ -37,11 +37,7 @@ from learnetcd.server.data_directory import MemberData
 from learnetcd.server.failures import log_failed_request
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.explain_header import ExplainMiddleware
-from learnetcd.server.http.server import (
-    Handle,
-    Http2Connection,
-    HttpServer,
-)
+from learnetcd.server.http.server import Handle, Http2Connection, HttpServer
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.observe.process_metrics import usage
 from learnetcd.server.observe.recording import MemberStart
@@ -62,6 +58,7 @@ from learnetcd.server.v3.service import Service
 from learnetcd.server.v3.watch import progress_interval_s
 
 PEER_RESPONSE_S = 5
+"""How long to wait for another member's response."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -104,21 +101,16 @@ def assemble(
     formatters: Formatters | None = None,
     overrides: Overrides = NO_OVERRIDES,
 ) -> Server:
-    """Create the server's components and wire them together."""
+    """Create the server's components and wire them together.
+
+    `record` gets the member's initial state, and returns the function that observes its inputs.
+    """
     now_ns = time.time_ns()
     startup = startup or new_startup_values(now_ns, data.member_id)
-    member = Member(
-        data.member_id,
-        replace(build_raft_config(settings), parts=overrides),
-        data.stored,
-        seed=startup.seed,
-        first_draw=startup.first_draw,
-        started_at=startup.started_at,
-        cluster_id=data.cluster_id,
-    )
+    member = _build_member(settings, data, startup, overrides)
     start = MemberStart(member, data.stored, startup.seed, startup.clock.wall_ms, settings.profile)
-    facts = build_server_info(settings, data.cluster_id, now_ns)
-    member.v3.on_applied = facts.meters.store.record_applied
+    info = build_server_info(settings, data.cluster_id, now_ns)
+    member.v3.on_applied = info.meters.store.record_applied
 
     driver = MemberDriver(
         member,
@@ -128,44 +120,40 @@ def assemble(
         clock=startup.clock,
         observer=record(start),
         disk_use=PurgeLimits(settings.max_wals, settings.max_snapshots),
-        meters=facts.meters,
+        meters=info.meters,
         tokens=Tokens(settings.auth_token_ttl or TTL_S),
     )
     driver.sync_delay_s = parse_duration(settings.slow_disk) or 0
 
-    local = LocalIdentity(data.member_id, data.cluster_id, settings.initial_advertise_peer_urls)
     clients_tls = Tls(client_tls_files(settings))
-    peers_tls = Tls(peer_tls_files(settings))
-    client = HttpClient(PEER_RESPONSE_S, settings.peer_routes, peers_tls)
-    peers = Peers(driver, local, client, data.members, facts.meters)
+    peers, peers_server = _build_peer_transport(settings, data, driver)
     driver.send = peers.send
-    facts.connected_for_s = peers.connected_for_s
+    info.connected_for_s = peers.connected_for_s
 
+    # A client's request passes through the trace stream and the explainer on its way to the API.
     fanout = TraceFanout(driver)
-    api = Api(member, facts)
+    api = Api(member, info)
     explainer = ExplainMiddleware(api.handle, fanout)
     handle: Handle = explainer.handle
     if settings.trace_stream:
         assert formatters is not None, "a trace stream needs its texts"
-        handle = TraceStream(explainer.handle, driver, fanout, formatters, settings, facts).handle
+        handle = TraceStream(explainer.handle, driver, fanout, formatters, settings, info).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
     clients_server.descriptors = max_client_descriptors()
+    driver.in_batch = clients_server.poller.in_batch
 
-    v3_api = V3Api(driver, peers, facts, clients_server.slow_workers, progress_interval_s(settings))
+    v3_api = V3Api(driver, peers, info, clients_server.slow_workers, progress_interval_s(settings))
     max_message_bytes = settings.max_request_bytes + REQUEST_OVERHEAD
     v3_service = Service(
-        v3_api.handlers, facts.meters, max_message_bytes, keepalive_from_settings(settings)
+        v3_api.handlers, info.meters, max_message_bytes, keepalive_from_settings(settings)
     )
     clients_server.connect_http2 = partial(connect_grpc_client, v3_service)
     if settings.enable_grpc_gateway:
-        gateway = Gateway(v3_service, clients_server, facts.origins, explainer)
+        gateway = Gateway(v3_service, clients_server, info.origins, explainer)
         clients_server.max_body_bytes = max(MAX_FORM_BYTES, gateway.max_body_bytes)
         # The result may be a stream, a type that the v2 API does not know about.
         api.fallback = cast("FallbackHandler", gateway.handle)
 
-    peers_server = HttpServer(peers.handle, driver, None, peers_tls)
-    peers_server.on_failure = partial(fail_peer_request, driver)
-    driver.in_batch = clients_server.poller.in_batch
     return Server(
         settings,
         data,
@@ -178,6 +166,35 @@ def assemble(
         v3_api,
         v3_service,
     )
+
+
+def _build_member(
+    settings: Settings, data: MemberData, startup: StartupValues, overrides: Overrides
+) -> Member:
+    """Create the pure member from its stored state."""
+    return Member(
+        data.member_id,
+        replace(build_raft_config(settings), parts=overrides),
+        data.stored,
+        seed=startup.seed,
+        first_draw=startup.first_draw,
+        started_at=startup.started_at,
+        cluster_id=data.cluster_id,
+    )
+
+
+def _build_peer_transport(
+    settings: Settings, data: MemberData, driver: MemberDriver
+) -> tuple[Peers, HttpServer]:
+    """Create the links to the other members, and the server for their requests."""
+    local = LocalIdentity(data.member_id, data.cluster_id, settings.initial_advertise_peer_urls)
+    tls = Tls(peer_tls_files(settings))
+    client = HttpClient(PEER_RESPONSE_S, settings.peer_routes, tls)
+    peers = Peers(driver, local, client, data.members, driver.meters)
+    # There is no limit on a body, because it may be a snapshot.
+    server = HttpServer(peers.handle, driver, max_body_bytes=None, tls=tls)
+    server.on_failure = partial(fail_peer_request, driver)
+    return peers, server
 
 
 def new_startup_values(now_ns: int, member_id: int) -> StartupValues:

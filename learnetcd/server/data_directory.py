@@ -82,7 +82,7 @@ def is_first_start(files: Files, settings: Settings) -> bool:
 
 
 def open_or_create_data(files: Files, settings: Settings, cluster: Cluster | None) -> MemberData:
-    """Open the member's data directory, or create it on the first start."""
+    """Open the member's data directory, or create it for `cluster` on the first start."""
     if cluster is None:
         return open_data(files, settings)
     return create_data(files, settings, cluster)
@@ -132,8 +132,9 @@ def commit_through_v3_index(stored: StoredState) -> StoredState:
     state = stored.hard_state
     if not isinstance(v3, Mvcc) or v3.consistent_index <= state.commit_index:
         return stored
-    end = stored.snapshot.index + len(stored.entries)
-    empty = tuple(Entry(index, state.term) for index in range(end + 1, v3.consistent_index + 1))
+    last_index = stored.snapshot.index + len(stored.entries)
+    missing_indexes = range(last_index + 1, v3.consistent_index + 1)
+    empty = tuple(Entry(index, state.term) for index in missing_indexes)
     committed = replace(state, commit_index=v3.consistent_index)
     return StoredState(stored.snapshot, committed, stored.entries + empty)
 
@@ -153,12 +154,9 @@ def remove_other_members(storage: Storage, stored: StoredState, settings: Settin
 
 def is_backup(stored: StoredState) -> bool:
     """Whether entries are committed but no members are named: `etcdctl backup` leaves them out."""
-    changes = (entry for entry in stored.entries if isinstance(entry.payload, ConfigChange))
-    return (
-        stored.hard_state.commit_index > 0
-        and not stored.snapshot.configuration.voters
-        and next(changes, None) is None
-    )
+    if stored.hard_state.commit_index == 0 or stored.snapshot.configuration.voters:
+        return False
+    return not any(isinstance(entry.payload, ConfigChange) for entry in stored.entries)
 
 
 def create_data(files: Files, settings: Settings, cluster: Cluster) -> MemberData:

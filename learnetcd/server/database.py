@@ -48,7 +48,7 @@ class V3Database:
         self._storage = driver.storage
         self._lock = trio.Lock()
         """Held by the task that writes."""
-        self._has_unswept = False
+        self._saved_mid_compaction = False
         """Whether the last commit was made in the middle of a compaction."""
 
     async def keep_saving(self) -> None:
@@ -63,9 +63,9 @@ class V3Database:
     def has_unsaved_changes(self) -> bool:
         """Whether the v3 store has changes that are not yet in the database."""
         store = self._driver.member.v3.store
-        # A sweep alone is committed only at its end: each commit would rewrite the same pages.
-        has_swept = self._has_unswept and not store.keys.is_compacting
-        return has_swept or store.consistent_index > self._storage.backend.index
+        # A compaction alone is committed only at its end: each commit would rewrite the same pages.
+        has_compaction_ended = self._saved_mid_compaction and not store.keys.is_compacting
+        return has_compaction_ended or store.consistent_index > self._storage.backend.index
 
     def take_snapshot(self) -> Snapshot:
         """Take a snapshot of both stores."""
@@ -80,13 +80,14 @@ class V3Database:
 
     async def _commit(self) -> None:
         async with self._lock:
-            self._has_unswept = self._driver.member.v3.store.keys.is_compacting
+            self._saved_mid_compaction = self._driver.member.v3.store.keys.is_compacting
             await self._write(partial(self._storage.save_v3, self.take_snapshot()))
 
     async def save_snapshot(self, snapshot: Snapshot) -> None:
         """Save a snapshot, and the database with it."""
         async with self._lock:
-            self._has_unswept |= isinstance(snapshot.v3, Mvcc) and snapshot.v3.keys.is_compacting
+            if isinstance(snapshot.v3, Mvcc) and snapshot.v3.keys.is_compacting:
+                self._saved_mid_compaction = True
             save = partial(self._storage.save_snapshot, snapshot)
             await self._write(save, self._driver.meters.snapshot_save)
 
@@ -109,7 +110,9 @@ class V3Database:
         except Exception as error:
             self._driver.fail(error)
             await trio.sleep_forever()  # until all tasks are cancelled
-        (meter or self._driver.meters.backend_commit).observe(time.perf_counter() - began)
+        if meter is None:
+            meter = self._driver.meters.backend_commit
+        meter.observe(time.perf_counter() - began)
         self._report_size()
         return result
 

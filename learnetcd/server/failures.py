@@ -16,14 +16,18 @@ from traceback import extract_tb
 from learnetcd.errors import unwrap_exception_group
 from learnetcd.server import server_log
 
+# A client chooses the path, and an exception may quote a request, so both are cut short.
+MAX_PATH_LENGTH = 200
+MAX_CAUSE_LENGTH = 1000
+
 
 def log_failed_request(path: str, error: BaseException) -> None:
     """Log the exception that made a request fail, and the line that raised it."""
     cause = unwrap_exception_group(error)
-    frames = extract_tb(cause.__traceback__)[-1:]
+    frames = extract_tb(cause.__traceback__)[-1:]  # the innermost, if there is a traceback
     server_log.error(
         "a request failed with an internal error",
-        path=path[:200],
-        cause=f"{type(cause).__name__}: {cause}"[:1000],
+        path=path[:MAX_PATH_LENGTH],
+        cause=f"{type(cause).__name__}: {cause}"[:MAX_CAUSE_LENGTH],
         raised_at=[f"{Path(frame.filename).name}:{frame.lineno}" for frame in frames],
     )

@@ -17,7 +17,7 @@ member's inputs (due, received, synced, delivered, committed); while they are al
 is frozen.
 
     gates.synced.hold()               a client writes: its entry is on disk, and it waits
-    gates.synced.release_first()    advance by one step
+    gates.synced.release_first()      advance by one step
     gates.synced.release()            run all waiting actions, in order of arrival
 
 An open gate costs only a check of `held`. A held gate queues the next action as a function rather

@@ -54,7 +54,7 @@ class GroupCommit:
         self._meters = meters
         self._sync_requested = trio.Event()
         self._batch = 0
-        """The last batch that needs a sync."""
+        """The last batch that needs a sync. The member numbers its batches of writes in order."""
         self._synced_batch = 0
         self._snapshots: list[int] = []
         """Local snapshots whose files are written. They are reported saved after the next sync."""
@@ -88,8 +88,10 @@ class GroupCommit:
                 await trio.sleep(driver.sync_delay_s)
             self._meters.fsync.observe(time.perf_counter() - began)
             if batch > self._synced_batch or snapshots:
-                synced = partial(driver.in_batch, partial(self._report_synced, batch, snapshots))
-                driver.gates.synced.run_or_queue(synced, WalSynced(driver.now_ms, batch))
+                report = partial(self._report_synced, batch, snapshots)
+                # `in_batch` sends the responses to all these writes together.
+                action = partial(driver.in_batch, report)
+                driver.gates.synced.run_or_queue(action, WalSynced(driver.now_ms, batch))
 
     def _report_synced(self, batch: int, snapshots: list[int]) -> None:
         """Tell the member which writes are now durable."""

@@ -80,6 +80,7 @@ from learnetcd.server.waiting_client import (
 )
 
 MAX_WALL_CLOCK_DRIFT_MS = 100
+"""The member is told the time of day again when its own estimate is off by more than this."""
 
 
 def ignore(value: object) -> None:
@@ -122,7 +123,7 @@ class MemberDriver:
         """The auth tokens that v3 clients present instead of passwords."""
         self.sync_delay_s = 0.0
         """Added to each fsync of the WAL (`--slow-disk`)."""
-        self._disk_use = disk_use or PurgeLimits()
+        self._purge_limits = disk_use or PurgeLimits()
         self._group_commit = GroupCommit(self, self.meters)
         self._applier = Applier(self)
         self._clock = clock or Clock()
@@ -133,7 +134,7 @@ class MemberDriver:
         self._held_requests: set[int] = set()
         """Requests held at a gate, which the member has not seen yet."""
         self._queue: deque[Effect | Gate] = deque()
-        """The effects to perform, in order."""
+        """The effects to perform, in order. A held gate among them delays those behind it."""
         self._is_running_effects = False
         self._snapshot_saved = Gate("snapshot saved")
         """Held while a snapshot is being written."""
@@ -168,6 +169,7 @@ class MemberDriver:
             self.fail(error)
 
     def _feed_when_open(self, gate: Gate, input: Input) -> None:
+        """Feed an input once it passes a gate, stamped with the time at which it does."""
         gate.run_or_queue(lambda: self.feed(replace(input, at=self.now_ms)), input)
 
     def _resume_effects(self) -> None:
@@ -301,7 +303,8 @@ class MemberDriver:
         """Submit a request and wait for the response."""
         client = LocalClient()
         request_id = self.next_request_id()
-        LOCAL_CLIENT_HOOK.get()(request_id, request)
+        announce_request = LOCAL_CLIENT_HOOK.get()
+        announce_request(request_id, request)
         self.submit(request_id, request, client)
         try:
             if client.response is None:  # a read may have been served already
@@ -338,6 +341,7 @@ class MemberDriver:
 
     def receive(self, message: Message) -> None:
         """Deliver a message from a peer to the member."""
+        # One message can commit many writes, whose responses are then sent together.
         report = partial(self.in_batch, lambda: self.feed(MessageReceived(self.now_ms, message)))
         self.gates.delivered.run_or_queue(report, message)
 
@@ -375,7 +379,8 @@ class MemberDriver:
     def _read_wall_clock(self) -> None:
         at = self.now_ms
         wall_ms = self._clock.wall_ms
-        if abs(self.member.wall_minus_now_ms - (wall_ms - at)) > MAX_WALL_CLOCK_DRIFT_MS:
+        expected_wall_ms = at + self.member.wall_minus_now_ms
+        if abs(wall_ms - expected_wall_ms) > MAX_WALL_CLOCK_DRIFT_MS:
             self.feed(WallClockRead(at, wall_ms))
 
     # -- from the start to the end ------------------------------------------------------------
@@ -392,7 +397,7 @@ class MemberDriver:
                 self._group_commit.keep_syncing,
                 self._group_commit.keep_commit_index_synced,
                 self.database.keep_saving,
-                partial(keep_purging, self.storage, self._disk_use),
+                partial(keep_purging, self.storage, self._purge_limits),
             ):
                 self._nursery.start_soon(work)
             await self._stopped.wait()

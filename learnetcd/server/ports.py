@@ -15,11 +15,7 @@ from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.server.http.server import (
-    as_tls_listener,
-    listen,
-    listen_at_path,
-)
+from learnetcd.server.http.server import as_tls_listener, listen, listen_at_path
 from learnetcd.server.options.settings import Settings
 
 CLIENT_PORT = 2379
@@ -79,4 +75,6 @@ def max_client_descriptors() -> int:
     limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     if limit == resource.RLIM_INFINITY:
         return sys.maxsize
-    return limit - min(RESERVED_DESCRIPTORS, limit // 8)  # macOS allows only 256
+    # Reserve fewer under a low limit, such as the 256 of macOS.
+    reserved = min(RESERVED_DESCRIPTORS, limit // 8)
+    return limit - reserved

@@ -90,8 +90,16 @@ def serve_blocking(
     overrides: Overrides = NO_OVERRIDES,
 ) -> int:
     """A synchronous version of `serve`, for callers without an event loop."""
-    serving = partial(serve, settings, started=started, record=record, files=files)
-    return trio.run(partial(serving, formatters=formatters, overrides=overrides))
+    main = partial(
+        serve,
+        settings,
+        started=started,
+        record=record,
+        files=files,
+        formatters=formatters,
+        overrides=overrides,
+    )
+    return trio.run(main)
 
 
 def log_start(settings: Settings, data: MemberData) -> None:
@@ -107,14 +115,14 @@ def log_start(settings: Settings, data: MemberData) -> None:
 
 
 async def run(server: Server, started: Callable[[Server], None]) -> int:
-    """Run the server until a signal arrives or the member fails."""
+    """Run the server until a signal arrives and return it, or raise the member's failure."""
     driver = server.driver
     ended_by = 0
     with trio.open_signal_receiver(*STOP_SIGNALS) as signals:
         async with trio.open_nursery() as nursery:
 
             async def run_all() -> None:
-                await run_components(server, started, trio.Event())
+                await run_components(server, started, begun=trio.Event())
                 nursery.cancel_scope.cancel()
 
             nursery.start_soon(run_all)

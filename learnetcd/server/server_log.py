@@ -70,7 +70,7 @@ def warn_rarely(message: str, **fields: object) -> None:
     """Log a given warning at most once a minute, since it may occur many times a second."""
     key = f"{message} {fields}"
     now = time.monotonic()
-    if now - _last_warnings.get(key, -REPEAT_S) < REPEAT_S:
+    if key in _last_warnings and now - _last_warnings[key] < REPEAT_S:
         return
     if len(_last_warnings) >= MAX_REMEMBERED:
         _last_warnings.clear()  # clients control some fields, so they could exhaust our memory
@@ -99,12 +99,13 @@ def set_level(name: str) -> None:
 
 def close_log() -> None:
     """Stop writing, and close the files."""
-    for handler in [handler for handler in LOGGER.handlers if isinstance(handler, LineWriter)]:
-        LOGGER.removeHandler(handler)
-        handler.close()
+    for handler in list(LOGGER.handlers):
+        if isinstance(handler, LineWriter):
+            LOGGER.removeHandler(handler)
+            handler.close()
 
 
-class LineWriter(logging.StreamHandler):  # type: ignore[type-arg]  # of text, at run time not generic
+class LineWriter(logging.StreamHandler):  # type: ignore[type-arg]  # the stream is any text file
     """Writes lines to one output. Lines that can't be written are lost."""
 
     def handleError(self, record: logging.LogRecord) -> None:

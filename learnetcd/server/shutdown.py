@@ -15,9 +15,7 @@ import trio
 from learnetcd.core.member.inputs import TransferAsked
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.etcd.api.member_changes import choose_transferee
-from learnetcd.server.http.server import (
-    HttpServer,
-)
+from learnetcd.server.http.server import HttpServer
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.ports import Ports
 

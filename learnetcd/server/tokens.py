@@ -14,7 +14,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 TTL_S = 300
-"""`--auth-token-ttl`."""
+"""The default of `--auth-token-ttl`."""
 
 
 class TokenInfo(NamedTuple):
@@ -40,14 +40,15 @@ class Tokens:
 
     def invalidate(self, user: str | None) -> None:
         """Invalidate a user's tokens, or all tokens if `user` is None."""
-        self._tokens = {
-            token: info for token, info in self._tokens.items() if user not in (None, info.user)
-        }
+        if user is None:
+            self._tokens = {}
+            return
+        self._tokens = {token: info for token, info in self._tokens.items() if info.user != user}
 
     def use(self, token: str, now_ms: int) -> str | None:
         """Return a token's user and extend its lifetime, or return None if it is invalid."""
         self._remove_expired(now_ms)
-        info = self._tokens.pop(token, None)
+        info = self._tokens.pop(token, None)  # so that `add` puts it last
         if info is None:
             return None
         self.add(token, info.user, now_ms)

@@ -99,6 +99,7 @@ class Registry:
         except NoResponseError:
             self._may_have_created = True
             raise
+        # After a lost response, the key that exists may be our own.
         return self._may_have_created or response.get("errorCode") != KEY_EXISTS
 
     async def wait_for_change(self, index: int) -> None:
@@ -112,10 +113,13 @@ class Registry:
     async def _send_request(
         self, method: str, target: str, form: bytes = b""
     ) -> tuple[dict[str, Any], int]:
+        """Send a request, and return the decoded response and the registry's etcd index."""
         headers = {"Content-Type": "application/x-www-form-urlencoded"}
         path = self._path + target
         response = await self._client.request(self._server, method, path, headers, form)
-        return parse_response(response), int(dict(response.headers).get("x-etcd-index", 0))
+        result = parse_response(response)
+        etcd_index = int(dict(response.headers).get("x-etcd-index", 0))
+        return result, etcd_index
 
 
 def parse_response(response: HttpResponse) -> dict[str, Any]:
@@ -221,7 +225,7 @@ def node_member_id(node: Node) -> str:
 
 
 def format_initial_cluster(nodes: list[Node], url: str) -> tuple[InitialMember, ...]:
-    """The members in the form of `--initial-cluster`."""
+    """Parse the registry's nodes, whose values have the form of `--initial-cluster`."""
     try:
         members = parse_initial_cluster(",".join(str(node.get("value", "")) for node in nodes))
     except UserError as error:

@@ -48,7 +48,8 @@ def no_peer_error(reasons: Iterable[str]) -> UserError:
 
 
 def check_not_bootstrapped(own_id: int, members: Iterable[ClusterMember], url: str) -> None:
-    """A member has client URLs only if it has started before and published them."""
+    """Reject an ID that has started before, according to the member list of the peer at `url`."""
+    # A member has client URLs only if it has started before and published them.
     if any(member.id == own_id and member.client_urls for member in members):
         raise UserError(
             f"member {own_id:x} has already been bootstrapped, according to {url}. "
@@ -75,9 +76,10 @@ def find_own_id(
             "correct the list."
         )
     if unknown := [member for urls, member in theirs.items() if urls not in ours]:
+        member = unknown[0]
+        name = member.name or f"{member.id:x}"  # a member has no name until it has started
         raise UserError(
             f"error validating peerURLs: {problem}. --initial-cluster is missing the member "
-            f"{unknown[0].name or format(unknown[0].id, 'x')} at "
-            f"{','.join(unknown[0].peer_urls)}, which {url} knows."
+            f"{name} at {','.join(member.peer_urls)}, which {url} knows."
         )
     return theirs[resolve(own_entry(settings).peer_urls)].id

@@ -90,9 +90,9 @@ async def check_own_urls(settings: Settings) -> None:
     """Reject settings that give this member conflicting peer URLs."""
     advertised = settings.initial_advertise_peer_urls
     for member in settings.initial_cluster:
-        if member.name == settings.name and not await resolve_to_same_addresses(
-            member.peer_urls, advertised
-        ):
+        if member.name != settings.name:
+            continue
+        if not await resolve_to_same_addresses(member.peer_urls, advertised):
             raise addresses_differ_error(member, advertised)
 
 
@@ -121,16 +121,14 @@ async def check_id_unused(cluster: Cluster, settings: Settings) -> None:
             continue
         if cluster_id != cluster.cluster_id:
             in_other_cluster.add(names[url])
-            error = (
-                f"{url} belongs to a different cluster: "
-                f"{explain_cluster_mismatch(cluster, members)}"
-            )
-            if 2 * len(in_other_cluster) >= len(cluster.members):
+            reason = explain_cluster_mismatch(cluster, members)
+            error = f"{url} belongs to a different cluster: {reason}"
+            if 2 * len(in_other_cluster) >= len(cluster.members):  # the rest are no majority
                 raise UserError(error)
             server_log.warn(error)
             continue
         check_not_bootstrapped(cluster.own_id, members, url)
-        return
+        return  # one peer of our own cluster is enough
 
 
 def explain_cluster_mismatch(ours: Cluster, theirs: tuple[ClusterMember, ...]) -> str:
@@ -156,28 +154,28 @@ def all_peer_urls(members: Iterable[ClusterMember | InitialMember]) -> frozenset
 
 async def fetch_existing_cluster(settings: Settings) -> Cluster:
     """The cluster that this member was added to, as another member describes it."""
-    reasons = []
-    errors = []
+    unreachable = []
+    mismatches = []
     tls = Tls(peer_tls_files(settings))
     for url in remote_peer_urls(settings):
         try:
             cluster_id, members = await fetch_cluster(url, TIMEOUT_S, settings.peer_routes, tls)
-            await wait_for_addresses(
-                all_peer_urls(members) ^ all_peer_urls(settings.initial_cluster)
-            )
+            in_one_list_only = all_peer_urls(members) ^ all_peer_urls(settings.initial_cluster)
+            await wait_for_addresses(in_one_list_only)
+            # In a thread, because `resolve_urls` may block on DNS.
             own_id = await trio.to_thread.run_sync(
                 find_own_id, members, settings, url, resolve_urls
             )
         except NoResponseError as error:
-            reasons.append(f"{url}: {error}")
+            unreachable.append(f"{url}: {error}")
         except UserError as problem:  # this peer may be the misconfigured one: try the next
-            errors.append(problem)
+            mismatches.append(problem)
         else:
             await check_cluster_version(url, settings.peer_routes, tls)
             return Cluster(cluster_id, members, own_id)
-    if errors:
-        raise errors[0]
-    raise no_peer_error(reasons)
+    if mismatches:
+        raise mismatches[0]
+    raise no_peer_error(unreachable)
 
 
 async def fetch_cluster(
@@ -199,9 +197,8 @@ async def check_cluster_version(url: str, routes: Sequence[tuple[str, str]], tls
     """Refuse to join a cluster whose log may hold entries of a newer version."""
     async with HttpClient(SHORT_TIMEOUT_S, routes, tls) as client:
         try:
-            cluster_version = parse_version(
-                await client.request(url, "GET", "/version"), "etcdcluster"
-            )
+            response = await client.request(url, "GET", "/version")
+            cluster_version = parse_version(response, "etcdcluster")
         except NoResponseError:
             return
     if not is_supported(cluster_version):

@@ -30,10 +30,11 @@ from learnetcd.net.http_client import PORTS
 from learnetcd.server.options.settings import InitialMember, Settings
 
 Addresses = frozenset[tuple[str, int]]
+"""The IP addresses that a URL resolves to, each with its port."""
 
 
 class Record(NamedTuple):
-    """The address of a service."""
+    """The host and port in an SRV record, and the scheme of its service."""
 
     host: str
     port: int
@@ -41,20 +42,16 @@ class Record(NamedTuple):
 
     @property
     def url(self) -> str:
-        """The address as a peer URL."""
+        """The record as a peer URL."""
         return f"{self.scheme}://{self.host}:{self.port}"
 
 
 async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
-    """The members in the form of `--initial-cluster`."""
+    """Look up the members in DNS, and check that this member is one of them."""
     suffix = f"-{settings.discovery_srv_name}" if settings.discovery_srv_name else ""
     http_name = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
     https_name = f"_etcd-server-ssl{suffix}._tcp.{settings.discovery_srv}"
-    records = [record._replace(scheme="https") for record in await optional_srv_records(https_name)]
-    if records:
-        records += await optional_srv_records(http_name)
-    else:
-        records = await srv_records(http_name)
+    records = await _fetch_records(https_name, http_name)
     own_addresses: Addresses = frozenset()
     for url in settings.initial_advertise_peer_urls:
         own_addresses |= await resolve_addresses(url)
@@ -66,6 +63,15 @@ async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
             f"member's address, {', '.join(settings.initial_advertise_peer_urls)}."
         )
     return members
+
+
+async def _fetch_records(https_name: str, http_name: str) -> list[Record]:
+    """Fetch the records of both services, at least one of which must exist."""
+    https_records = await optional_srv_records(https_name)
+    if not https_records:
+        return await srv_records(http_name)
+    records = [record._replace(scheme="https") for record in https_records]
+    return records + await optional_srv_records(http_name)
 
 
 def assign_names(
@@ -89,7 +95,8 @@ async def resolve_addresses(url: str) -> Addresses:
         results = await trio.socket.getaddrinfo(host, port, type=trio.socket.SOCK_STREAM)
     except OSError as error:
         raise UserError(f"--discovery-srv: cannot resolve {host}: {error.strerror}.") from error
-    return frozenset((str(address[0]), int(address[1])) for *_, address in results)
+    socket_addresses = [address for *_, address in results]
+    return frozenset((str(ip), int(port)) for ip, port, *_ in socket_addresses)
 
 
 async def optional_srv_records(request: str) -> list[Record]:
@@ -101,7 +108,7 @@ async def optional_srv_records(request: str) -> list[Record]:
 
 
 async def srv_records(request: str) -> list[Record]:
-    """Fetch SRV records."""
+    """Fetch the SRV records of the DNS name `request`, raising `UserError` if it has none."""
     from dns.asyncresolver import resolve  # slow to load, and rarely needed
     from dns.exception import DNSException
 

@@ -30,8 +30,12 @@ RETRY_DELAY_S = 1
 
 async def resolve_to_same_addresses(ours: Collection[str], theirs: Collection[str]) -> bool:
     """Whether both lists resolve to the same addresses, waiting for DNS if necessary."""
-    await wait_for_addresses({*ours} ^ {*theirs})
-    return set(ours) == set(theirs) or resolve_urls(ours) == resolve_urls(theirs)
+    in_one_list_only = set(ours) ^ set(theirs)
+    if not in_one_list_only:
+        return True
+    # This also caches the IP addresses of these hosts, which `resolve_urls` would block to get.
+    await wait_for_addresses(in_one_list_only)
+    return resolve_urls(ours) == resolve_urls(theirs)
 
 
 async def wait_for_addresses(urls: Iterable[str]) -> None:
@@ -54,10 +58,11 @@ async def is_resolvable(host: str) -> bool:
 
 @lru_cache  # a name in both lists must mean the same in both; errors are not kept
 def resolve_host(host: str) -> str:
-    """Resolve a host to its first address, raising an error if it has none."""
+    """Resolve a host to one IP address, raising an error if it has none."""
     results = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
-    _, address = min((family, address[0]) for family, *_, address in results)
-    return str(address)
+    # `min` prefers IPv4, and makes the choice independent of the order of the DNS response.
+    _, ip = min((family, socket_address[0]) for family, *_, socket_address in results)
+    return str(ip)
 
 
 def resolve_urls(urls: Iterable[str]) -> frozenset[str]:
@@ -66,7 +71,7 @@ def resolve_urls(urls: Iterable[str]) -> frozenset[str]:
 
 
 def resolve_url(url: str) -> str:
-    """A URL with the address of its host; unchanged if there is none."""
+    """Replace a URL's host with its IP address, unless the host does not resolve."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     if host == "localhost":  # refers to a different host on each machine

@@ -44,6 +44,7 @@ START_TIMEOUT_S = 300
 POLL_S = 0.2
 MAX_QUOTED_LOG_LENGTH = 300
 WATCHDOG = ("/bin/sh", "-c", "read _; kill -s KILL 0")
+"""Waits until its stdin closes, then kills its own process group (process ID 0)."""
 
 QUIET_FLAGS = (
     "--etcd-count-metric-poll-period=0",
@@ -65,7 +66,8 @@ class ControlPlane:
     def __init__(self, folder: Path, etcd_urls: Sequence[str], flags: Sequence[str] = ()) -> None:
         """Write the keys and the kubeconfig to a new folder. `flags` are for kube-apiserver."""
         self._programs = find_programs()
-        self.folder = folder = folder.absolute()
+        folder = folder.absolute()
+        self.folder = folder
         self.kubeconfig = folder / "kubeconfig"
         self.kubectl = folder / KUBECTL
         self._authority = folder / "certs" / "apiserver.crt"  # kube-apiserver creates it
@@ -78,6 +80,18 @@ class ControlPlane:
         self._write_files()
 
     def _write_files(self) -> None:
+        files = {
+            self.kubeconfig: self._kubeconfig_text(),
+            self.folder / "tokens.csv": f"{self._token},student,1,system:masters\n",
+            self.folder / "signing.key": generate_signing_key(),
+            self.kubectl: self._kubectl_script(),
+        }
+        for path, text in files.items():
+            mode = 0o700 if path == self.kubectl else 0o600
+            path.touch(mode)
+            path.write_text(text, encoding="utf-8")
+
+    def _kubeconfig_text(self) -> str:
         cluster = {"server": self.url, "certificate-authority": str(self._authority)}
         config = {
             "apiVersion": "v1",
@@ -89,20 +103,15 @@ class ControlPlane:
                 {"name": "learnetcd", "context": {"cluster": "learnetcd", "user": "student"}}
             ],
         }
+        return json.dumps(config, indent=2)
+
+    def _kubectl_script(self) -> str:
+        """Return a script that runs kubectl without the user's kubeconfig, cache or preferences."""
         program = shlex.quote(self._programs[KUBECTL])
         kubeconfig = shlex.quote(str(self.kubeconfig))
         cache = shlex.quote(str(self.folder / "cache"))
         variables = f"KUBECONFIG={kubeconfig} KUBECACHEDIR={cache} KUBERC=off"
-        files = {
-            self.kubeconfig: json.dumps(config, indent=2),
-            self.folder / "tokens.csv": f"{self._token},student,1,system:masters\n",
-            self.folder / "signing.key": generate_signing_key(),
-            self.kubectl: f'#!/bin/sh\n{variables} exec {program} "$@"\n',
-        }
-        for path, text in files.items():
-            mode = 0o700 if path == self.kubectl else 0o600
-            path.touch(mode)
-            path.write_text(text, encoding="utf-8")
+        return f'#!/bin/sh\n{variables} exec {program} "$@"\n'
 
     @property
     def url(self) -> str:
@@ -216,5 +225,8 @@ def generate_signing_key() -> str:
     A P-256 private key is just a random number, here in the DER structure of RFC 5915.
     """
     number = b"\x01" + secrets.token_bytes(31)  # neither zero nor above the order of the curve
-    der = bytes.fromhex("3031 020101 0420") + number + bytes.fromhex("a00a 0608 2a8648ce3d030107")
+    header = bytes.fromhex("3031 020101 0420")  # a sequence of 49 bytes: version 1, a 32-byte key
+    curve = bytes.fromhex("a00a 0608 2a8648ce3d030107")  # the object identifier of P-256
+    der = header + number + curve
+    # In PEM, a key differs from a certificate only in its label.
     return ssl.DER_cert_to_PEM_cert(der).replace("CERTIFICATE", "EC PRIVATE KEY")

@@ -27,6 +27,7 @@ import tempfile
 from argparse import Namespace
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
+from itertools import cycle
 from pathlib import Path
 from typing import NoReturn
 
@@ -38,7 +39,9 @@ from learnetcd.net.http_client import HttpClient, NoResponseError
 from learnetcd.net.tls import Tls
 from learnetcd.server.local import tutorial_cluster
 from learnetcd.server.local.local_member import (
+    ENABLE_V2,
     ETCD,
+    ETCD_PROGRAM,
     LocalMember,
     consecutive_addresses,
     environment,
@@ -59,7 +62,7 @@ PKI = "pki"
 RESPONSE_TIMEOUT_S = 5
 RETRY_DELAY_S = 0.1
 COLOURS = (36, 33, 35, 32, 34, 31)
-"""The colours of names: cyan, yellow, magenta ... Each name is written out, too."""
+"""The ANSI codes that color the members' names: cyan, yellow, magenta, green, blue and red."""
 
 
 def run(args: Namespace) -> int:
@@ -119,26 +122,37 @@ def members_from_args(args: Namespace, folder: Path) -> list[LocalMember]:
         require_free_ports(urls, "Use --first-port=N to choose other ports.")
     options = tls_flags(folder / PKI) if args.tls else ()
     if args.etcd:
-        require_etcd()
-        reject_learnetcd_flags(args)
-        if args.own is not None:
-            require_compatible_etcd()
-        command = ETCD if etcd_has_v2() else ETCD[:1]
-        members = local_members(folder, addresses, command, options)
+        members = local_members(folder, addresses, _etcd_command(args), options)
     else:
-        if args.profile is not None:
-            options += (f"--profile={args.profile}",)
-        if args.trace_stream:
-            options += ("--trace-stream", "--allow-hold")
+        options += _learnetcd_flags(args)
         members = local_members(folder, addresses, options=options)
-    if args.own is None:
-        return members
-    own = f"--impl={Path(args.own).absolute()}"
-    return [local_members(folder, addresses, options=(*options, own))[0], *members[1:]]
+    if args.own is not None:  # --impl: the first member is a learnetcd with the student's code
+        options += (f"--impl={Path(args.own).absolute()}",)
+        members[0] = local_members(folder, addresses, options=options)[0]
+    return members
+
+
+def _etcd_command(args: Namespace) -> tuple[str, ...]:
+    """Return the command for a real etcd, raising `UserError` if it cannot run this cluster."""
+    require_etcd()
+    reject_learnetcd_flags(args)
+    if args.own is not None:
+        require_compatible_etcd()
+    return ETCD if etcd_has_v2() else (ETCD_PROGRAM,)
+
+
+def _learnetcd_flags(args: Namespace) -> tuple[str, ...]:
+    """Return the requested flags that only `learnetcd serve` has."""
+    flags = []
+    if args.profile is not None:
+        flags.append(f"--profile={args.profile}")
+    if args.trace_stream:
+        flags += ["--trace-stream", "--allow-hold"]
+    return tuple(flags)
 
 
 def tls_flags(pki: Path) -> tuple[str, ...]:
-    """The flags for certificates, which are made unless they exist."""
+    """Create the certificates unless they exist, and return the flags that use them."""
     if not pki.exists():
         certificates.make_certificates(pki)
     return certificates.server_flags(pki)
@@ -198,6 +212,7 @@ class MemberProcesses:
 
     def __init__(self, nursery: trio.Nursery, terminal: Terminal) -> None:
         self.ended_by = 0
+        """The signal that stopped the cluster; 0 until one arrives."""
         self._nursery = nursery
         self._terminal = terminal
         self._processes: dict[str, trio.Process] = {}
@@ -283,6 +298,14 @@ async def report_when_ready(
     async with HttpClient(RESPONSE_TIMEOUT_S, tls=tls) as client:
         for member in members:
             await wait_until_responding(client, member)
+    _print_example_commands(members, terminal, pki)
+    # Repeat the process IDs, which have scrolled out of view by now.
+    terminal.print_line("", f"processes: {running.processes()}")
+
+
+def _print_example_commands(
+    members: Sequence[LocalMember], terminal: Terminal, pki: Path | None
+) -> None:
     urls = [member.client_url for member in members]
     flags = f" {shlex.join(certificates.client_flags(pki))}" if pki else ""
     v3_flags = f" {shlex.join(certificates.v3_client_flags(pki))}" if pki else ""
@@ -290,17 +313,15 @@ async def report_when_ready(
     endpoints = f"--endpoints={','.join(urls)}"
     terminal.print_line("", f"ready: learnetcd etcdctl{v3_flags} {endpoints} put greeting hello")
     command = members[0].command
-    has_v2 = command[0] != ETCD[0] or ETCD[1] in command  # a newer etcd has no v2 API
+    has_v2 = command[0] != ETCD_PROGRAM or ENABLE_V2 in command  # a newer etcd has no v2 API
     if has_v2:
         terminal.print_line(
             "",
             f"v2: curl{curl_flags} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
             f"or learnetcd ctl{flags} {endpoints} member list",
         )
-    if "--trace-stream" in members[0].command:
+    if "--trace-stream" in command:
         terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
-    # Repeat the process IDs, which have scrolled out of view by now.
-    terminal.print_line("", f"processes: {running.processes()}")
 
 
 async def wait_until_responding(client: HttpClient, member: LocalMember) -> None:
@@ -325,11 +346,12 @@ class Terminal:
         self.failure: OSError | None = None
         """The error that ended all output."""
         self._width = max(map(len, names))
-        coloured = sys.stdout.isatty() and not os.environ.get("NO_COLOR")
-        self._colours = dict(zip(names, COLOURS * len(names), strict=False)) if coloured else {}
+        self._colours: dict[str, int] = {}
+        if sys.stdout.isatty() and not os.environ.get("NO_COLOR"):
+            self._colours = dict(zip(names, cycle(COLOURS)))
 
     def print_line(self, name: str, line: str) -> None:
-        """Print a line."""
+        """Print a line after a member's name, which is "" for lines about the whole cluster."""
         label = f"{name:<{self._width}} |"
         if name in self._colours:
             label = f"\x1b[{self._colours[name]}m{label}\x1b[m"

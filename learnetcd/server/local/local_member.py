@@ -24,7 +24,9 @@ from urllib.parse import urlsplit
 from learnetcd.errors import UserError
 
 LEARNETCD_SERVE = (sys.executable, "-m", "learnetcd", "serve")
-ETCD = ("etcd", "--enable-v2")
+ETCD_PROGRAM = "etcd"
+ENABLE_V2 = "--enable-v2"
+ETCD = (ETCD_PROGRAM, ENABLE_V2)
 """The command for an etcd that has the v2 API; see `etcd_has_v2`."""
 VERSION_TIMEOUT_S = 30
 
@@ -34,7 +36,7 @@ PORT_RANGE = (15_000, 32_000)
 
 @dataclass(frozen=True, slots=True)
 class LocalMember:
-    """The command of a member, and its address."""
+    """A member's name, its client URL and the command that starts it."""
 
     name: str
     """Its name, for people."""
@@ -53,7 +55,7 @@ class Address:
     peer_url: str
     """The URL at which it listens for other members."""
     advertised_url: str = ""
-    """The URL that other members use, if it is another one."""
+    """The URL that other members use, if it differs from `peer_url`."""
 
     @property
     def public_url(self) -> str:
@@ -77,7 +79,10 @@ def consecutive_addresses(first_port: int, count: int, scheme: str = "http") -> 
 def free_addresses(count: int) -> list[Address]:
     """Like `consecutive_addresses`, but with arbitrary free ports."""
     urls = [localhost_url(port) for port in free_ports(2 * count)]
-    return [Address(*urls[first : first + 2]) for first in range(0, len(urls), 2)]
+    return [
+        Address(client_url=urls[index], peer_url=urls[index + 1])
+        for index in range(0, len(urls), 2)
+    ]
 
 
 def local_members(
@@ -129,7 +134,7 @@ def free_ports(count: int) -> list[int]:
 
 def require_etcd() -> None:
     """Raise `UserError` if etcd is not installed."""
-    if shutil.which(ETCD[0]) is None:
+    if shutil.which(ETCD_PROGRAM) is None:
         raise UserError(
             "--etcd requires the `etcd` program, which is not installed. Install it (on Debian: "
             "apt-get install etcd-server), or omit --etcd."
@@ -140,7 +145,7 @@ def etcd_has_v2() -> bool:
     """Whether an etcd is installed that accepts `--enable-v2`, which 3.6 has removed."""
     try:
         output = subprocess.run(
-            (ETCD[0], "--version"),
+            (ETCD_PROGRAM, "--version"),
             capture_output=True,
             env=environment(),
             timeout=VERSION_TIMEOUT_S,
@@ -149,7 +154,10 @@ def etcd_has_v2() -> bool:
     except (OSError, subprocess.TimeoutExpired):
         return False
     version = re.search(rb"etcd Version: (\d+)\.(\d+)", output)
-    return version is not None and (int(version[1]), int(version[2])) < (3, 6)
+    if version is None:
+        return False
+    major, minor = map(int, version.groups())
+    return (major, minor) < (3, 6)
 
 
 def require_compatible_etcd() -> None:

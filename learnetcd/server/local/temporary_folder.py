@@ -25,6 +25,7 @@ from pathlib import Path
 
 PREFIX = "learnetcd-live-"
 LOCK = "lock"
+NO_DESCRIPTOR = -1
 
 
 class TemporaryFolder:
@@ -33,10 +34,10 @@ class TemporaryFolder:
     def __init__(self) -> None:
         """Create a folder, and remove abandoned ones."""
         remove_abandoned()
-        self._descriptor = -1
-        while self._descriptor < 0:
+        self._descriptor = NO_DESCRIPTOR
+        while self._descriptor == NO_DESCRIPTOR:
             self.path = Path(tempfile.mkdtemp(prefix=PREFIX))
-            # Another process may just have removed it.
+            # This fails if another process has just taken the folder for an abandoned one.
             self._descriptor = try_lock(self.path, os.O_CREAT)
 
     def release_and_remove(self) -> None:
@@ -48,7 +49,10 @@ class TemporaryFolder:
 def remove_abandoned() -> None:
     """Remove folders of ours that no process has locked."""
     for folder in Path(tempfile.gettempdir()).glob(f"{PREFIX}*"):
-        if is_owned_by_user(folder) and (descriptor := try_lock(folder)) >= 0:
+        if not is_owned_by_user(folder):
+            continue
+        descriptor = try_lock(folder)
+        if descriptor != NO_DESCRIPTOR:
             shutil.rmtree(folder, ignore_errors=True)
             os.close(descriptor)
 
@@ -62,16 +66,16 @@ def is_owned_by_user(folder: Path) -> bool:
 
 
 def try_lock(folder: Path, flags: int = 0) -> int:
-    """Lock a folder, and return the descriptor; negative if it is locked, or has no lock."""
+    """Lock a folder and return the lock's descriptor, or `NO_DESCRIPTOR` if that fails."""
     try:
         descriptor = os.open(folder / LOCK, os.O_RDWR | flags, 0o600)
     except OSError:
-        return -1
+        return NO_DESCRIPTOR
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        if folder.exists():
+        if folder.exists():  # the lock's last holder may have removed it
             return descriptor
     except OSError:
-        pass
+        pass  # another process holds the lock
     os.close(descriptor)
-    return -1
+    return NO_DESCRIPTOR

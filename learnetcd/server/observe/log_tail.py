@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from learnetcd.etcd.disk.directory import SegmentName
 from learnetcd.etcd.disk.files import File
@@ -24,12 +25,19 @@ READ_BYTES = 1 << 16
 """Bytes read in one piece, unless a record is longer."""
 
 
+class TailRecord(NamedTuple):
+    """A record with its bytes, and its number counted from the oldest file that exists."""
+
+    number: int
+    located: LocatedRecord
+    data: bytes
+
+
 class LogTail:
     """The newest records of one member's log."""
 
     def __init__(self) -> None:
-        self.records: deque[tuple[int, LocatedRecord, bytes]] = deque(maxlen=MAX_RECORDS)
-        """Each with its bytes and its number, counted from the oldest file that exists."""
+        self.records: deque[TailRecord] = deque(maxlen=MAX_RECORDS)
         self._record_count = 0
         self._segment: SegmentName | None = None
         self._offset = 0
@@ -45,7 +53,8 @@ class LogTail:
             for record, data in _records(file, self._offset):
                 self._offset = record.end
                 self._record_count += 1
-                self.records.append((self._record_count, LocatedRecord(segment, record), data))
+                located = LocatedRecord(segment, record)
+                self.records.append(TailRecord(self._record_count, located, data))
 
     @property
     def end(self) -> int:
@@ -64,6 +73,7 @@ def _records(file: File, offset: int) -> Iterator[tuple[DecodedRecord, bytes]]:
                 record = unpack_record(chunk, offset - chunk_start)
                 if record is None:
                     return
+                # The record's offsets are within the chunk. Callers need them within the file.
                 end = chunk_start + record.end
                 yield replace(record, offset=offset, end=end), chunk[record.offset : record.end]
                 offset = end
@@ -72,4 +82,5 @@ def _records(file: File, offset: int) -> Iterator[tuple[DecodedRecord, bytes]]:
                 return  # real corruption, not just the end of the chunk
         if len(chunk) < size:
             return
+        # If not even one record fit into the chunk, try again with a larger one.
         size = READ_BYTES if offset > chunk_start else 2 * size

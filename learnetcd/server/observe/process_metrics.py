@@ -24,17 +24,18 @@ def usage() -> Usage:
     times = os.times()
     virtual_pages, resident_pages = pages()
     page_bytes = resource.getpagesize()
+    soft_file_limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     return Usage(
         cpu_seconds=times.user + times.system,
         resident_bytes=resident_pages * page_bytes,
         virtual_bytes=virtual_pages * page_bytes,
         open_files=count_open_files(),
-        max_open_files=resource.getrlimit(resource.RLIMIT_NOFILE)[0],
+        max_open_files=soft_file_limit,
     )
 
 
 def pages() -> tuple[int, int]:
-    """The number of pages: of address space, and of real memory."""
+    """Return the virtual and the resident size of this process, in pages."""
     try:
         virtual, resident, *_ = (PROC / "statm").read_text(encoding="ascii").split()
     except OSError:

@@ -61,6 +61,8 @@ MAX_KEYS_BYTES = 1 << 20
 
 AUTH_ERROR_STATUSES = (401, 403)
 NO_RESPONSE_YET = "it has not responded yet"
+OBSERVATION_ERRORS = (NoResponseError, ValueError, TypeError, RecursionError)
+"""Raised if a server is unreachable, or its JSON is invalid, misshapen or too deeply nested."""
 
 Json = dict[str, Any]
 
@@ -77,7 +79,7 @@ class WatchedServer:
     responses: Mapping[str, Json] = field(default_factory=dict)
     """The latest response for each path. The mapping is replaced, never modified."""
     watcher: int = 0
-    """Our number among the server's watchers."""
+    """Our number among the server's watchers; 0 until the server has assigned one."""
     wants_keys: bool = True
     """For an etcd: whether its keys may have changed since they were fetched."""
     has_many_keys: bool = False
@@ -106,6 +108,7 @@ class Attachment:
         self._client = HttpClient(RESPONSE_TIMEOUT_S, credentials=credentials)
         self._credentials = credentials
         self._v3_client = HttpClient(RESPONSE_TIMEOUT_S, credentials=credentials.certificates)
+        """Sends no v2 password, which the gateway would mistake for a token."""
         self._all_polled = trio.Event()
 
     async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
@@ -118,13 +121,14 @@ class Attachment:
     async def _keep_watching(self, server: WatchedServer) -> None:
         while True:
             try:
+                # Tell the kinds of server apart by the endpoints that they lack.
                 server.is_etcd = await self._fetch_json(server, MEMBER) is None
                 if server.is_etcd and await self._fetch_json(server, V2_SELF) is None:
                     await self._observe_v3(server)
                 else:
                     await self._observe(server)
                 self._note_change(server, "it closed the connection")
-            except* (NoResponseError, ValueError, TypeError, RecursionError) as problems:
+            except* OBSERVATION_ERRORS as problems:
                 self._note_change(server, str(unwrap_exception_group(problems)))
             server.watcher = 0
             server.wants_keys = True
@@ -187,7 +191,9 @@ class Attachment:
             server.has_many_keys = len(response.body) > MAX_KEYS_BYTES
             if response.status == 200 and not server.has_many_keys:
                 return parse_json_object(response.body)
-        return None if server.has_many_keys else dict(server.responses.get(KEYS, {}))
+        if server.has_many_keys:
+            return None
+        return dict(server.responses.get(KEYS, {}))  # the keys of the last poll
 
     # -- the events of a server ---------------------------------------------------------------
 
@@ -210,21 +216,21 @@ class Attachment:
         observer = V3Observer(self._v3_client, server.url, self._credentials)
         await observer.log_in()
         status = await observer.call(v3_observer.STATUS, {})
+        keep_polling = partial(self._keep_polling_v3, server, observer, status)
         if status.get("isLearner"):  # a learner serves no watches
-            await self._keep_polling_v3(server, observer, status)
-        await self._watch_v3(
-            server, observer, partial(self._keep_polling_v3, server, observer, status)
-        )
+            await keep_polling()
+        else:
+            await self._watch_v3(server, observer, keep_polling)
 
     async def _observe_v3_beside_v2(self, server: WatchedServer) -> None:
         """Observe the v3 store if possible. A v2 account may be unable to, which is no error."""
         observer = V3Observer(self._v3_client, server.url, self._credentials)
 
         async def keep_fetching_keys() -> None:
-            seen = -1
+            events_seen = None
             while True:
-                if seen != self._event_count:
-                    seen = self._event_count
+                if events_seen != self._event_count:
+                    events_seen = self._event_count
                     server.v3_keys = await observer.keys()
                 await trio.sleep(ETCD_POLL_S)
 
@@ -232,7 +238,7 @@ class Attachment:
             try:
                 await observer.log_in()
                 await self._watch_v3(server, observer, keep_fetching_keys)
-            except* (NoResponseError, ValueError, TypeError, RecursionError):
+            except* OBSERVATION_ERRORS:
                 server.v3_keys = None
             await trio.sleep(V3_RETRY_S)
 
@@ -243,7 +249,8 @@ class Attachment:
         with closing(await observer.watch()) as connection:
             async with aclosing(lines(connection)) as stream, trio.open_nursery() as nursery:
                 # The first line confirms the watch, so no change after the first poll is missed.
-                v3_observer.parse_watch_events(parse_json_object(await anext(stream, b"{}")))
+                confirmation = parse_json_object(await anext(stream, b"{}"))
+                v3_observer.parse_watch_events(confirmation)  # raises if it is a rejection
                 nursery.start_soon(poll)
                 async for line in stream:
                     for event in v3_observer.parse_watch_events(parse_json_object(line)):
@@ -259,7 +266,7 @@ class Attachment:
                 server.wants_keys = False
                 keys = await observer.keys()
             members = await observer.members()
-            if members and status.get("isLearner"):
+            if members and status.get("isLearner"):  # a learner would not have served the list
                 raise NoResponseError("it has just been promoted")  # start again, now with a watch
             server.responses = {
                 v3_observer.STATUS: status,
@@ -274,11 +281,11 @@ class Attachment:
 
     async def control_gate(self, server: WatchedServer, name: str, operation: str) -> None:
         """Hold, step or open a gate, raising `UserError` if the server rejects that."""
-        form = {"Content-Type": "application/x-www-form-urlencoded"}
+        headers = {"Content-Type": "application/x-www-form-urlencoded"}
         body = f"watcher={server.watcher}&do={operation}".encode()
         try:
             response = await self._client.request(
-                server.url, "PUT", f"/debug/gates/{name}", form, body
+                server.url, "PUT", f"/debug/gates/{name}", headers, body
             )
         except NoResponseError as problem:
             raise UserError(f"{server.url} is not responding: {problem}.") from None

@@ -1,6 +1,6 @@
 """Trace fan-out: the trace of a running member, for any number of listeners.
 
-    no listener         member.tracer is `discard`, as at its birth         costs nothing
+    no listener         member.tracer is `discard`, as at its start         costs nothing
     one or more         inputs are counted, and each event goes to all listeners
     the last one left   `discard` again
 
@@ -27,10 +27,12 @@ class TraceFanout:
     def __init__(self, driver: MemberDriver) -> None:
         self._driver = driver
         self._observer = driver.observer
+        """The driver's original observer, which still gets every input."""
         self._listeners: list[Listener] = []
         self._cause: Input
-        self._inputs = 0
-        self._events = 0
+        """The input that the member is processing."""
+        self._input_count = 0
+        self._event_count = 0
         """The number of events of the last input, so far."""
 
     def add(self, listener: Listener) -> None:
@@ -52,12 +54,12 @@ class TraceFanout:
     def _begin_input(self, input: Input) -> None:
         self._observer(input)
         self._cause = input
-        self._events = 0
-        self._inputs += 1
+        self._event_count = 0
+        self._input_count += 1
 
     def _on_event(self, member: int, event: TraceEvent) -> None:
-        self._events += 1
-        traced = TracedEvent(member, self._inputs, self._events, self._cause, event)
+        self._event_count += 1
+        traced = TracedEvent(member, self._input_count, self._event_count, self._cause, event)
         for listener in tuple(self._listeners):
             try:
                 listener(traced)

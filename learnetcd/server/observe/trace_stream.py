@@ -104,7 +104,7 @@ class TraceStream:
         self._formatters = formatters
         self._settings = settings
         self._watchers: dict[OutgoingStream, Watcher] = {}
-        self._numbers = 0
+        self._last_watcher_number = 0
         self._holders: dict[str, Watcher] = {}
         """For each held gate, the watcher that holds it."""
 
@@ -112,18 +112,18 @@ class TraceStream:
         """Handle a request."""
         match request.method, request.path.split("/")[1:]:
             case "GET", ["debug", "trace"]:
-                response: Callable[[], HttpResponse | Stream] = self._handle_stream
+                respond: Callable[[], HttpResponse | Stream] = self._handle_stream
             case "GET", ["debug", "member"]:
-                response = self._handle_member_status
+                respond = self._handle_member_status
             case "PUT", ["debug", "gates", name] if name in Gates.__slots__:
-                response = partial(self._handle_gate, name, request)
+                respond = partial(self._handle_gate, name, request)
             case _:
                 return self._handle(request)
         rejection = reject_browser_request(request, self._settings)
         if rejection is not None:
             return rejection
         # The result may be a stream, a type that `require_root` does not know about.
-        then = cast("Callable[[], Result]", response)
+        then = cast("Callable[[], Result]", respond)
         return require_root(self._driver.member, self._facts, request, then, NOT_ALLOWED)
 
     # -- watching -----------------------------------------------------------------------------
@@ -136,15 +136,17 @@ class TraceStream:
         return Stream(HttpResponse(200, (NDJSON_CONTENT_TYPE,)), self._begin, self._end)
 
     def _begin(self, sink: OutgoingStream) -> None:
-        self._numbers += 1
-        watcher = self._watchers[sink] = Watcher(self._numbers, sink, self._formatters.sentence)
+        self._last_watcher_number += 1
+        watcher = Watcher(self._last_watcher_number, sink, self._formatters.sentence)
+        self._watchers[sink] = watcher
         sink.write(encode_line({"watcher": watcher.number}))
         self._fanout.add(watcher.send_event)
 
     def _end(self, sink: OutgoingStream) -> None:
         watcher = self._watchers.pop(sink)
         self._fanout.remove(watcher.send_event)
-        for name in [name for name, holder in self._holders.items() if holder is watcher]:
+        held = [name for name, holder in self._holders.items() if holder is watcher]
+        for name in held:
             self._open_gate(name)
 
     def _handle_member_status(self) -> HttpResponse:
@@ -166,18 +168,14 @@ class TraceStream:
         except EtcdError as error:
             return responses.plain_error(400, error.cause)
         number = form.get("watcher", "")
-        watcher = next(
-            (candidate for candidate in self._watchers.values() if str(candidate.number) == number),
-            None,
-        )
+        watcher = self._find_watcher(number)
         if watcher is None:
             return responses.plain_error(
                 400, f"There is no watcher {number!a}: read /debug/trace first."
             )
-        if self._holders.get(name, watcher) is not watcher:
-            return responses.plain_error(
-                409, f"Watcher {self._holders[name].number} holds that gate."
-            )
+        holder = self._holders.get(name)
+        if holder is not None and holder is not watcher:
+            return responses.plain_error(409, f"Watcher {holder.number} holds that gate.")
         gate: Gate = getattr(self._driver.gates, name)
         match form.get("do"):
             case "hold":
@@ -191,6 +189,12 @@ class TraceStream:
                 return responses.plain_error(400, "Expected do=hold, do=step or do=open.")
         return responses.json_response(json.dumps(state_of(gate)))
 
+    def _find_watcher(self, number: str) -> Watcher | None:
+        for watcher in self._watchers.values():
+            if str(watcher.number) == number:
+                return watcher
+        return None
+
     def _open_gate(self, name: str) -> None:
         self._holders.pop(name, None)
         gate: Gate = getattr(self._driver.gates, name)
@@ -198,7 +202,7 @@ class TraceStream:
 
 
 def state_of(gate: Gate) -> dict[str, Any]:
-    """A gate, and how many actions wait there."""
+    """Describe a gate as JSON: whether it is held, how many actions wait, and what comes first."""
     subject = gate.waiting[0].subject if gate.waiting else None
     first = "" if subject is None else type(subject).__name__
     return {"held": gate.held, "waiting": len(gate.waiting), "first": first}
@@ -208,8 +212,7 @@ def reject_browser_request(request: HttpRequest, settings: Settings) -> HttpResp
     """Reject a request that may come from a web page's script in a local browser."""
     host = request_host(request)
     # An attacker can point a host name at us (DNS rebinding), but not an IP address.
-    if "origin" in request.headers or not (
-        host == "localhost" or host in settings.host_whitelist or is_ip_address(host)
-    ):
+    is_trusted_host = host == "localhost" or host in settings.host_whitelist or is_ip_address(host)
+    if "origin" in request.headers or not is_trusted_host:
         return responses.plain_error(403, "Requests from web pages are not allowed here.")
     return None

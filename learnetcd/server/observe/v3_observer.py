@@ -85,6 +85,7 @@ class V3Observer:
         response = await self.call(RANGE, {**ALL_KEYS, "limit": self._limit, "serializable": True})
         sizes = [len(dict(kv).get("value", "")) for kv in response.get("kvs", [])]
         if sum(sizes) > MAX_VALUE_BYTES:
+            # Next time, ask only for as many keys as would have fit.
             self._limit = max(len(sizes) * MAX_VALUE_BYTES // sum(sizes), 1)
         return response
 

@@ -45,7 +45,7 @@ def read_settings(
     settings = with_defaults(given)
     check_addresses(settings)
     check_timers(settings)
-    retention_from_settings(settings)
+    retention_from_settings(settings)  # raises if the auto-compaction flags are invalid
     if settings.proxy == "off":
         check_cluster(settings)
     else:
@@ -136,7 +136,7 @@ def with_defaults(given: Iterable[GivenSetting]) -> Settings:
 
 
 def parse_initial_cluster(text: str) -> tuple[InitialMember, ...]:
-    """`a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`; a member with two URLs is named twice."""
+    """Parse `a=http://10.0.0.1:2380,b=...`, in which a member with two URLs is named twice."""
     urls: dict[str, list[str]] = {}
     for part in split_commas(text):
         name, equals, url = part.partition("=")
@@ -168,7 +168,7 @@ def check_unique_peer_urls(members: Iterable[InitialMember]) -> None:
 
 
 def check_addresses(settings: Settings) -> None:
-    """Listen only on addresses of this machine; advertise URLs that others can look up."""
+    """Require an IP address or localhost in each URL to listen on, and a host in each other URL."""
     for flag, urls in (
         ("--listen-peer-urls", settings.listen_peer_urls),
         ("--listen-client-urls", settings.listen_client_urls),
@@ -201,30 +201,32 @@ def reject_unix_sockets(flag: str, url: str) -> None:
 def plain_http_warnings(settings: Settings) -> list[str]:
     """Warn about a certificate that is unused because the URL is plain HTTP."""
     warnings = []
-    for flag, urls, cert_flag, cert_file in (
-        ("--listen-client-urls", settings.listen_client_urls, "--cert-file", settings.cert_file),
-        (
-            "--listen-peer-urls",
-            settings.listen_peer_urls,
-            "--peer-cert-file",
-            settings.peer_cert_file,
-        ),
-    ):
-        for url in urls:
-            if cert_file and url.startswith("http:"):
-                warnings.append(f"{flag}: {url} does not use TLS, even though {cert_flag} is set.")
+    if settings.cert_file:
+        urls = settings.listen_client_urls
+        warnings += _unused_certificate_warnings("--listen-client-urls", urls, "--cert-file")
+    if settings.peer_cert_file:
+        urls = settings.listen_peer_urls
+        warnings += _unused_certificate_warnings("--listen-peer-urls", urls, "--peer-cert-file")
     return warnings
+
+
+def _unused_certificate_warnings(flag: str, urls: Iterable[str], cert_flag: str) -> list[str]:
+    return [
+        f"{flag}: {url} does not use TLS, even though {cert_flag} is set."
+        for url in urls
+        if url.startswith("http:")
+    ]
 
 
 def check_certificates(settings: Settings) -> None:
     """Differs: `--client-cert-auth` needs `--trusted-ca-file`. Without it, etcd accepts client
     certificates of every authority that the machine trusts.
     """
-    for prefix, wants, has_authority in (
+    for prefix, requires_certificates, ca_file in (
         ("", settings.client_cert_auth, settings.trusted_ca_file),
         ("peer-", settings.peer_client_cert_auth, settings.peer_trusted_ca_file),
     ):
-        if wants and not has_authority:
+        if requires_certificates and not ca_file:
             raise UserError(
                 f"--{prefix}client-cert-auth requires --{prefix}trusted-ca-file, the CA that "
                 "signed the certificates."
@@ -292,16 +294,16 @@ def check_timers(settings: Settings) -> None:
 
 def check_cluster(settings: Settings) -> None:
     """A member must find itself in `--initial-cluster`."""
-    if {",", "="} & {*settings.name}:
+    if "," in settings.name or "=" in settings.name:
         raise UserError(
             f"--name: {settings.name!r} contains a comma or an equals sign, which are separators "
             "in --initial-cluster. Choose a name without them."
         )
-    own_entry(settings)
+    own_entry(settings)  # raises if it is not listed
 
 
 def check_proxy(settings: Settings) -> None:
-    """A proxy is not a member: it need not be in the list, and it has no trace."""
+    """Reject settings that a proxy cannot use. It need not be in `--initial-cluster`."""
     if settings.proxy_refresh_interval_ms == 0:
         raise UserError("--proxy-refresh-interval must be more than 0 ms.")
     if settings.record or settings.trace_stream or settings.own:
@@ -311,7 +313,7 @@ def check_proxy(settings: Settings) -> None:
 
 
 def check_discovery(settings: Settings) -> None:
-    """Discovery is for members of a new cluster."""
+    """Reject invalid discovery settings, and discovery for a cluster that already exists."""
     url = settings.discovery
     if url:
         reject_unix_sockets("--discovery", url)
@@ -319,7 +321,7 @@ def check_discovery(settings: Settings) -> None:
             raise UserError(
                 f"--discovery: expected a URL such as http://HOST:PORT/v2/keys/NAME, not {url!r}."
             )
-    parse_proxy_flag("--discovery-proxy", settings.discovery_proxy)
+    parse_proxy_flag("--discovery-proxy", settings.discovery_proxy)  # raises if it is invalid
     if (url or settings.discovery_srv) and settings.initial_cluster_state == "existing":
         flag = "--discovery" if url else "--discovery-srv"
         raise UserError(
@@ -331,13 +333,12 @@ def is_valid_discovery_url(url: str) -> bool:
     """Whether a URL has a host, a key path and, if it has a port, a valid one."""
     try:
         parts = urlsplit(url)
-        return (
-            parts.scheme in {"http", "https"}
-            and bool(parts.hostname and parts.path.strip("/"))
-            and parts.port != 0
-        )
+        port = parts.port  # raises if it is not a port number
     except ValueError:
         return False
+    if parts.scheme not in {"http", "https"} or not parts.hostname:
+        return False
+    return port != 0 and parts.path.strip("/") != ""
 
 
 def check_log_outputs(settings: Settings) -> None:

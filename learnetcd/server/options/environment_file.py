@@ -36,6 +36,7 @@ ASSIGNMENT = re.compile(
     (?:[ \t]+\#[^\n]*)? [ \t]* (?:\n|\Z)""",
     re.VERBOSE | re.DOTALL,
 )
+"""`NAME=`, a value in one of the three forms above, and an optional comment."""
 NO_SETTING = re.compile(r"[ \t]*(\[[^]\n]*\][ \t]*)?([#;][^\n]*)?(?:\n|\Z)")
 """Empty lines, comments, and the headings that make such a file easier to read."""
 
@@ -57,6 +58,7 @@ def from_environment_file(path: str, text: str) -> dict[str, str]:
 
 
 def _unescaped_value(assignment: re.Match[str]) -> str:
+    """Return the value without its escapes. An escaped newline is removed altogether."""
     if assignment["single_quoted"] is not None:
         return assignment["single_quoted"]
     if assignment["double_quoted"] is not None:

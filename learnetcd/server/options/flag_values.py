@@ -22,6 +22,8 @@ from learnetcd.core.raft.config import PROFILES
 from learnetcd.duration import parse_duration
 from learnetcd.fast_dataclass import fast_dataclass
 
+MAX_INT64 = (1 << 63) - 1
+
 
 class InvalidValueError(ValueError):
     """A bad value; the message says in a few words what is expected."""
@@ -61,8 +63,8 @@ def read_number(text: str) -> int:
         number = int(text, base)
     except ValueError:
         raise InvalidValueError("expected a non-negative integer") from None
-    if number >= 1 << 63:
-        raise InvalidValueError(f"expected an integer up to {(1 << 63) - 1}")
+    if number > MAX_INT64:
+        raise InvalidValueError(f"expected an integer up to {MAX_INT64}")
     return number
 
 
@@ -104,7 +106,9 @@ def read_url(text: str) -> str:
         raise InvalidValueError(f"{text!r} must begin with 'http://' or 'https://'")
     if url.scheme.startswith("unix"):
         return text
-    if not has_port or "@" in url.netloc or not re.fullmatch(r"[\x21-\x7e]*", text):
+    is_visible_ascii = re.fullmatch(r"[\x21-\x7e]*", text) is not None
+    has_credentials = "@" in url.netloc
+    if not has_port or has_credentials or not is_visible_ascii:
         raise InvalidValueError(
             f"{text!r} must have a host and a port, as in 'http://127.0.0.1:2379'"
         )
@@ -145,9 +149,9 @@ def one_of(*choices: str, may_be_empty: bool = False) -> ValueKind:
     """One of a few words; an empty value, if allowed, means the default."""
 
     def read_choice(text: str) -> str:
-        if text not in choices and (text or not may_be_empty):
-            raise InvalidValueError(f"expected one of {', '.join(map(repr, choices))}")
-        return text
+        if text in choices or (may_be_empty and not text):
+            return text
+        raise InvalidValueError(f"expected one of {', '.join(map(repr, choices))}")
 
     return ValueKind(read_choice, placeholder="|".join(choices))
 

@@ -6,6 +6,7 @@ It is generated from the flag table, so it always lists every flag with its actu
 from __future__ import annotations
 
 import textwrap
+from collections import defaultdict
 
 from learnetcd.server.options.flags import FLAGS, Flag, FlagSupport
 
@@ -41,8 +42,8 @@ down gracefully; as with etcd, its parent process sees the signal.
 
 
 def help_text() -> str:
-    """The whole text."""
-    groups = {flag.group: "" for flag in FLAGS if flag.support is FlagSupport.HONOURED}
+    """Return the output of `learnetcd serve --help`."""
+    groups: defaultdict[str, str] = defaultdict(str)
     for flag in FLAGS:
         if flag.support is FlagSupport.HONOURED:
             groups[flag.group] += format_flag(flag)

@@ -32,4 +32,8 @@ def build_raft_config(settings: Settings) -> Config:
 def backend_quota(settings: Settings, profile: Config) -> int:
     """The size at which the database is full."""
     quota = settings.quota_backend_bytes
-    return UNLIMITED if quota < 0 else quota or profile.quota_bytes
+    if quota < 0:
+        return UNLIMITED
+    if quota == 0:
+        return profile.quota_bytes
+    return quota

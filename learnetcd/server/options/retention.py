@@ -34,7 +34,9 @@ class PeriodicRetention:
         """Start from the current revision."""
         self._interval_ms = min(period_ms, HOUR_MS)
         self.pause_ms = max(self._interval_ms // SAMPLES_PER_INTERVAL, 1)
+        """The time between two calls of `due_revision`."""
         self._samples = deque([revision], maxlen=period_ms // self.pause_ms + 1)
+        """The revisions sampled during the last period, the oldest first."""
         self._next_ms = now_ms + period_ms
 
     def due_revision(self, now_ms: int, revision: int) -> int:
@@ -51,7 +53,7 @@ class PeriodicRetention:
 class RevisionRetention:
     """Keep a fixed number of revisions."""
 
-    pause_ms = HOUR_MS // 12
+    pause_ms = 5 * 60 * 1000
 
     def __init__(self, revisions: int) -> None:
         self._revisions = revisions
@@ -74,6 +76,7 @@ def retention_from_settings(
     text = settings.auto_compaction_retention
     number = int(text) if text.isascii() and text.isdecimal() else None
     if settings.auto_compaction_mode == "revision":
+        # As in etcd, a duration is accepted here, although it compacts nothing.
         if number is None and parse_duration(text) is None:
             raise UserError(
                 f"--auto-compaction-retention: expected a number of revisions, not {text!r}."

@@ -39,11 +39,10 @@ class GivenSetting:
     """The value that one source gives to a flag."""
 
     flag: Flag
-    """The flag."""
     origin: str
     """The place: `--max-wals`, `ETCD_MAX_WALS`, or a line of a file."""
     value: object
-    """The value."""
+    """The value as parsed by the flag's kind."""
 
 
 def gather_settings(
@@ -51,16 +50,12 @@ def gather_settings(
 ) -> tuple[list[GivenSetting], list[str]]:
     """Collect the values from all applicable sources, and any warnings."""
     command_line = from_command_line(args)
-    environment_file = typed_flag_value(command_line, "environment-file") or environ.get(
-        "ETCD_ENVIRONMENT_FILE", ""
-    )
+    environment_file = _flag_or_variable("environment-file", command_line, environ)
     if environment_file:
         text = read_text_file(environment_file, read_file)
         # The environment itself wins: the user may have set it for this one start.
         environ = {**from_environment_file(environment_file, text), **environ}
-    config_file = typed_flag_value(command_line, "config-file") or environ.get(
-        "ETCD_CONFIG_FILE", ""
-    )
+    config_file = _flag_or_variable("config-file", command_line, environ)
     if config_file:
         given, warnings = from_config_file(config_file, read_text_file(config_file, read_file))
         return given, [*warnings, *ignored_setting_warnings(config_file, command_line, environ)]
@@ -99,8 +94,16 @@ def ignored_setting_warnings(
     return [f"Because {config_file} is used, these are ignored: {', '.join(sorted(ignored))}."]
 
 
+def _flag_or_variable(
+    name: str, command_line: Mapping[str, GivenSetting], environ: Mapping[str, str]
+) -> str:
+    """The value of a flag on the command line, or else that of its variable, or ""."""
+    variable = FLAG_OF_NAME[name].env_variable
+    return typed_flag_value(command_line, name) or environ.get(variable, "")
+
+
 def typed_flag_value(command_line: Mapping[str, GivenSetting], name: str) -> str:
-    """The value of a flag that was typed, or ""."""
+    """The value of a flag on the command line, or ""."""
     return str(command_line[name].value) if name in command_line else ""
 
 
@@ -140,6 +143,7 @@ def from_command_line(args: Sequence[str]) -> dict[str, GivenSetting]:
 
 def split_argument(arg: str) -> tuple[Flag, str | None]:
     """Split `--max-wals=5`; None if the word has no value."""
+    # One or two dashes, the name, and optionally "=" and the value.
     match = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", arg, re.DOTALL)
     if match is None and arg.startswith("-") and arg not in {"-", "--"}:
         raise FlagUsageError(f"{arg!r} is not a flag. Expected --name=VALUE.")
@@ -224,12 +228,12 @@ def from_config_file(path: str, text: str) -> tuple[list[GivenSetting], list[str
         if value is None or value == "":
             continue  # as in etcd's sample file, this means the default
         if flag is None:
-            hint = unknown_flag_hint(name.rpartition(": ")[2], str)
+            _section, _, name_in_section = name.rpartition(": ")
+            hint = unknown_flag_hint(name_in_section, format_name=str)
             warnings.append(f"{path}: {name!r} is not a setting, and is ignored.{hint}")
         else:
-            given.append(
-                GivenSetting(flag, f"{name} in {path}", read_yaml_value(path, name, flag, value))
-            )
+            parsed = read_yaml_value(path, name, flag, value)
+            given.append(GivenSetting(flag, f"{name} in {path}", parsed))
     return given, warnings
 
 
@@ -247,6 +251,7 @@ def config_file_entries(path: str, text: str) -> list[tuple[str, str, object]]:
 
 
 HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
+"""A line such as `ETCD_NAME=...`, even if it is commented out."""
 
 
 def load_yaml(path: str, text: str) -> dict[object, object]:
@@ -285,6 +290,11 @@ def read_yaml_value(path: str, name: str, flag: Flag, value: object) -> object:
         raise UserError(
             f"{name} in {path}: expected {type_names[flag.kind.in_yaml]}, not {value!r}."
         )
-    text = ",".join(map(str, value)) if isinstance(value, list) else str(value)
-    text = text.lower() if isinstance(value, bool) else text
+    # Write the value as on a command line, so that one parser serves all sources.
+    if isinstance(value, list):
+        text = ",".join(map(str, value))
+    elif isinstance(value, bool):
+        text = str(value).lower()
+    else:
+        text = str(value)
     return read_value(flag.kind, f"{name} in {path}", text)

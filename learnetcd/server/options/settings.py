@@ -123,7 +123,7 @@ class Settings:
     proxy_write_timeout_ms: int = 5000
     proxy_read_timeout_ms: int = 0
 
-    # --- the journal ----------------------------------------------------------------------------
+    # --- logging --------------------------------------------------------------------------------
 
     logger: str = "capnslog"
     log_outputs: tuple[str, ...] = ("default",)
@@ -138,7 +138,7 @@ class Settings:
     peer_routes: tuple[tuple[str, str], ...] = ()
     """Pairs of URLs: a member's peer URL, and the address to connect to instead."""
     own: str = ""
-    """A learner's file with parts of a member, in place of ours; "" for none."""
+    """`--impl`: a student's file whose functions replace some of the member's; "" for none."""
     record: str = ""
     trace_stream: bool = False
     allow_hold: bool = False

@@ -42,6 +42,7 @@ from learnetcd.extras import install_command
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.net.tls import TlsFiles
 
+# Each function imports `cryptography` itself, so that `require_cryptography` can report it missing.
 if TYPE_CHECKING:
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
@@ -119,12 +120,17 @@ def make_certificates(
         authority = make_authority("learnetcd test CA", AUTHORITY_DAYS)
         certificates = {
             "ca": authority,
-            "server": make_certificate("server", authority, all_hosts, ("server",)),
-            "peer": make_certificate("peer", authority, all_hosts, ("server", "client")),
-            "client": make_certificate("client", authority, (), ("client",)),
+            "server": make_certificate("server", authority, all_hosts, uses=("server",)),
+            "peer": make_certificate("peer", authority, all_hosts, uses=("server", "client")),
+            "client": make_certificate("client", authority, uses=("client",)),
         }
     for user in users:
-        certificates[user] = make_certificate(user, authority, (), ("client",))
+        certificates[user] = make_certificate(user, authority, uses=("client",))
+    return _write_all(folder, certificates)
+
+
+def _write_all(folder: Path, certificates: dict[str, SignedCertificate]) -> list[Path]:
+    """Write certificates and keys under their names, or nothing if any of the files exists."""
     # Never mix two authorities in one folder: their certificates would not fit together.
     for name in certificates:
         for path in (folder / f"{name}.pem", folder / f"{name}-key.pem"):
@@ -168,7 +174,7 @@ def load_authority(folder: Path) -> SignedCertificate:
     cert_file = folder / "ca.pem"
     key_file = folder / "ca-key.pem"
     try:
-        key = load_pem_private_key(key_file.read_bytes(), None)
+        key = load_pem_private_key(key_file.read_bytes(), password=None)
         if isinstance(key, EllipticCurvePrivateKey):
             certificate = x509.load_pem_x509_certificate(cert_file.read_bytes())
             return SignedCertificate(certificate, key)
@@ -181,7 +187,7 @@ def load_authority(folder: Path) -> SignedCertificate:
 
 def make_authority(name: str, days: int = DAYS) -> SignedCertificate:
     """Create a CA with a self-signed certificate."""
-    return make_certificate(name, None, (), (), days)
+    return make_certificate(name, authority=None, days=days)
 
 
 def make_certificate(
@@ -191,7 +197,10 @@ def make_certificate(
     uses: Sequence[str] = (),
     days: int = DAYS,
 ) -> SignedCertificate:
-    """Make a certificate signed by `authority`, or an authority's own; `days` may be negative."""
+    """Make a certificate signed by `authority`, or a self-signed CA certificate if that is None.
+
+    `uses` may contain "server" and "client". With negative `days`, it has already expired.
+    """
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes
     from cryptography.hazmat.primitives.asymmetric import ec
@@ -279,7 +288,7 @@ def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
         return files
     require_cryptography()
     folder.mkdir(parents=True, exist_ok=True)
-    own = make_certificate("learnetcd", None, hosts, ("server", "client"))
+    own = make_certificate("learnetcd", authority=None, hosts=hosts, uses=("server", "client"))
     own.write(folder, "cert")
     return files
 
@@ -348,7 +357,7 @@ def curl_flags(folder: Path) -> tuple[str, ...]:
 
 
 def client_files(folder: Path) -> TlsFiles:
-    """The same for our own HTTP client."""
+    """The files with which our own HTTP client presents the `client` certificate."""
     return TlsFiles(
         str(folder / "client.pem"), str(folder / "client-key.pem"), str(folder / "ca.pem")
     )

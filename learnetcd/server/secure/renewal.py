@@ -63,22 +63,34 @@ def renew(folder: Path, days: int = DAYS) -> None:
     for path, old in load_certificates(folder).items():
         if old == authority.certificate or not is_signed_by(old, authority):
             continue
-        builder = x509.CertificateBuilder(
-            issuer_name=old.issuer,
-            subject_name=old.subject,
-            public_key=old.public_key(),
-            serial_number=x509.random_serial_number(),
-            extensions=list(old.extensions),
-        )
-        builder = builder.not_valid_before(now + timedelta(days=min(days, 0) - 1))
-        builder = builder.not_valid_after(now + timedelta(days=days))
-        # A running server reads the file at each handshake, so it must never be half written.
-        new = path.with_suffix(".new")
-        try:
-            new.write_bytes(builder.sign(authority.key, hashes.SHA256()).public_bytes(Encoding.PEM))
-            new.replace(path)
-        except OSError as error:
-            raise UserError(f"Cannot write {path}: {error.strerror}.") from None
+        _replace_file(path, _sign_again(old, authority, now, days))
+
+
+def _sign_again(
+    old: x509.Certificate, authority: SignedCertificate, now: datetime, days: int
+) -> x509.Certificate:
+    """Return a copy of a certificate that expires `days` from now."""
+    expires = now + timedelta(days=days)  # in the past if `days` is negative
+    begins = min(now, expires) - timedelta(days=1)  # for clocks that are behind
+    builder = x509.CertificateBuilder(
+        issuer_name=old.issuer,
+        subject_name=old.subject,
+        public_key=old.public_key(),
+        serial_number=x509.random_serial_number(),
+        extensions=list(old.extensions),
+    )
+    builder = builder.not_valid_before(begins).not_valid_after(expires)
+    return builder.sign(authority.key, hashes.SHA256())
+
+
+def _replace_file(path: Path, certificate: x509.Certificate) -> None:
+    """Replace a certificate atomically, because a running server reads it at each handshake."""
+    draft = path.with_suffix(".new")
+    try:
+        draft.write_bytes(certificate.public_bytes(Encoding.PEM))
+        draft.replace(path)
+    except OSError as error:
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from None
 
 
 def is_signed_by(certificate: x509.Certificate, authority: SignedCertificate) -> bool:

@@ -26,11 +26,12 @@ from learnetcd.server.secure.tls_trial import rejection_reason
 
 
 def prepare_tls(settings: Settings) -> Settings:
-    """The settings, with self-signed certificates if asked for; a `UserError` if a file is bad."""
+    """Create any self-signed certificates, check all files, and return the updated settings."""
     settings = with_auto_certificates(settings)
-    check_tls_files(client_tls_files(settings), settings.listen_client_urls, "")
-    require_certificate(client_tls_files(settings), settings.listen_metrics_urls, "metrics", "")
-    check_tls_files(peer_tls_files(settings), settings.listen_peer_urls, "peer-")
+    client_files = client_tls_files(settings)
+    check_tls_files(client_files, settings.listen_client_urls, prefix="")
+    require_certificate(client_files, settings.listen_metrics_urls, port="metrics", prefix="")
+    check_tls_files(peer_tls_files(settings), settings.listen_peer_urls, prefix="peer-")
     return settings
 
 
@@ -77,7 +78,7 @@ def require_certificate(files: TlsFiles, urls: tuple[str, ...], port: str, prefi
 
 
 def check_tls_files(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
-    """Reject bad files before startup."""
+    """Reject bad files before startup. Their flags begin with `prefix`, which is "" or "peer-"."""
     purpose = "peer" if prefix else "client"
     require_certificate(files, urls, purpose, prefix)
     if bool(files.cert_file) != bool(files.key_file):
@@ -85,6 +86,7 @@ def check_tls_files(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None
     if not files.names:
         return  # loading the system's CAs would double the startup time
     try:
+        # Building a context loads the files, and raises if one is unusable.
         if files.cert_file:
             server_context(files)
             reject_weak_digests(files.cert_file)
@@ -129,7 +131,7 @@ def with_auto_certificates(settings: Settings) -> Settings:
         cert, key = make_self_signed(fixtures / "client", hosts)
         settings = replace(settings, cert_file=cert, key_file=key)
     elif settings.auto_tls:
-        settings = replace(settings, auto_tls=False)
+        settings = replace(settings, auto_tls=False)  # the operator's certificate comes first
     if settings.peer_auto_tls and not settings.peer_cert_file:
         urls = settings.listen_peer_urls + settings.initial_advertise_peer_urls
         cert, key = make_self_signed(fixtures / "peer", hosts_of(urls))

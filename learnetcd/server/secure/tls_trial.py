@@ -37,8 +37,8 @@ def rejection_reason(cert_file: str, key_file: str) -> str:
         server.wrap_bio(to_server, to_client, server_side=True),
     )
     try:
-        for side in sides * ROUNDS:
-            with suppress(ssl.SSLWantReadError):
+        for side in sides * ROUNDS:  # client and server take turns
+            with suppress(ssl.SSLWantReadError):  # it is waiting for the other side
                 side.do_handshake()
     except ssl.SSLCertVerificationError as error:
         return error.verify_message

@@ -72,6 +72,7 @@ class ClusterThread:
     def call(self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
         """Run this in the thread, and wait for its result."""
         if self._thread.is_alive():
+            # Either exception means that the thread is ending.
             with suppress(trio.RunFinishedError, trio.Cancelled):
                 return trio.from_thread.run(work, *arguments, trio_token=self._token)
         raise UserError(f"The members have stopped: {self._failure or 'they were closed'}.")

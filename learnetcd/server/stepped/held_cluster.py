@@ -77,6 +77,9 @@ LOST_S = 2
 """A message that has not arrived after this long is considered lost."""
 UNREACHABLE_S = 0.1
 """The shorter limit used if the sender has reported a delivery failure or has died."""
+POLL_STEP_S = 0.0005
+MAX_POLL_S = 0.01
+"""The pause between two looks at a gate grows in steps, up to this limit."""
 
 Observer = Callable[[int, Input], None]
 """Called before each input, with the number of the member and the input."""
@@ -245,7 +248,7 @@ class HeldCluster:
             self._seed,
             self.request_ids,
             started_at=slot.clock.now_ms,
-            first_draw=slot.start_count << 32,
+            first_draw=slot.start_count << 32,  # as in the simulator, each start has its own range
         )
         slot.start_count += 1
 
@@ -282,19 +285,19 @@ class HeldCluster:
 
     async def deliver_timer(self, member: int) -> None:
         """Deliver a member's timer input. Its clock must already have reached the deadline."""
-        await self._release_matching(self.slots[member].gates.due, lambda subject: True, TIMEOUT_S)
+        await self._release_first(self.slots[member].gates.due)
 
     async def deliver_sync(self, member: int, is_reported: Callable[[], bool]) -> None:
-        """Tell a member that its writes are synced; a sync may have nothing new for it."""
+        """Deliver completed syncs until `is_reported()`, since one may have nothing new in it."""
         gate = self.slots[member].gates.synced
         while not is_reported():
-            if not await self._release_matching(gate, lambda subject: True, TIMEOUT_S):
+            if not await self._release_first(gate):
                 return
 
     async def deliver_apply(self, member: int) -> None:
         """Let a member apply the committed entries."""
         gate = self.slots[member].gates.committed
-        while await self._release_matching(gate, lambda subject: True, TIMEOUT_S):
+        while await self._release_first(gate):
             if not gate.waiting:
                 return
 
@@ -303,14 +306,18 @@ class HeldCluster:
     ) -> bool:
         """Deliver a message to a member. Return False if it was lost in flight."""
         gate = self.slots[member].gates.delivered
-        sender = self.slots.get(message.sender)
-        is_unreachable = sender is not None and any(
-            isinstance(waiting.subject, PeerUnreachable) and waiting.subject.member == member
-            for waiting in sender.gates.delivered.waiting
-        )
-        timeout_s = UNREACHABLE_S if is_unreachable or sender_has_died else LOST_S
-        return await self._release_matching(
-            gate, partial(is_same_message, message=message), timeout_s
+        is_probably_lost = sender_has_died or self._has_failed_to_reach(message.sender, member)
+        timeout_s = UNREACHABLE_S if is_probably_lost else LOST_S
+        matches = partial(is_same_message, message=message)
+        return await self._release_matching(gate, matches, timeout_s)
+
+    def _has_failed_to_reach(self, sender: int, receiver: int) -> bool:
+        """Whether a report that the receiver is unreachable waits at the sender's gate."""
+        if sender not in self.slots:
+            return False
+        return any(
+            isinstance(waiting.subject, PeerUnreachable) and waiting.subject.member == receiver
+            for waiting in self.slots[sender].gates.delivered.waiting
         )
 
     async def deliver_snapshot_report(self, member: int, peer: int) -> bool:
@@ -344,6 +351,10 @@ class HeldCluster:
         if waiting is not None:
             gate.waiting.append(WaitingAction(waiting.action, waiting.subject))
 
+    async def _release_first(self, gate: Gate) -> bool:
+        """Wait for any action at a gate and run it. Return False if none arrives."""
+        return await self._release_matching(gate, lambda subject: True, TIMEOUT_S)
+
     async def _release_matching(
         self, gate: Gate, matches: Callable[[object], bool], timeout_s: float
     ) -> bool:
@@ -363,7 +374,7 @@ class HeldCluster:
                     if matches(waiting.subject):
                         return waiting
                 await trio.sleep(pause)
-                pause = min(0.01, pause + 0.0005)
+                pause = min(pause + POLL_STEP_S, MAX_POLL_S)
         return None
 
     # -- own requests -------------------------------------------------------------------------
@@ -386,9 +397,13 @@ class HeldCluster:
         await trio.testing.wait_all_tasks_blocked()
 
     # -- inspection ---------------------------------------------------------------------------
+    # These are async even if they never wait, so that `ClusterThread.call` can run them.
 
     async def waiting_requests(self) -> list[tuple[int, RequestSubmitted]]:
-        """List the requests waiting at the gates, oldest first, skipping disconnected clients."""
+        """List the waiting requests, oldest first, each with its member.
+
+        Requests whose clients have disconnected are removed from the gates.
+        """
         requests = []
         for slot in self.slots.values():
             for waiting in tuple(slot.gates.received.waiting):
@@ -470,7 +485,9 @@ class HeldCluster:
         for gate in (slot.gates.delivered, slot.gates.received):
             for waiting in tuple(gate.waiting):
                 match waiting.subject:
-                    case PeerUnreachable(_, subject_id) | RequestCancelled(_, subject_id):
+                    case (
+                        PeerUnreachable(member=subject_id) | RequestCancelled(request_id=subject_id)
+                    ):
                         if isinstance(waiting.subject, kind) and subject_id == number:
                             gate.release_action(waiting)
                             return
@@ -504,5 +521,6 @@ def is_same_message(subject: object, message: Message) -> bool:
             and subject.snapshot.index == message.snapshot.index
             and subject.snapshot.term == message.snapshot.term
         )
+    # Compare the encodings, because a message may lose a field on the wire:
     # etcd's bytes have no field for the member that forwarded a request for another leader.
     return messages.encode(subject) == messages.encode(message)

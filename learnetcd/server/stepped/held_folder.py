@@ -18,6 +18,7 @@ import socket
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.server.options.settings import InitialMember, Settings
@@ -29,8 +30,13 @@ MAX_MEMBERS = 7
 DEFAULT_PROXY_PORT = 23790
 """The port of the proxy in etcd's Procfile."""
 
-Address = tuple[str, str, str]
-"""Name, client URL, peer URL."""
+
+class Address(NamedTuple):
+    """A line of the addresses file."""
+
+    name: str
+    client_url: str
+    peer_url: str
 
 
 def load_or_create_settings(
@@ -78,7 +84,7 @@ def read_addresses(folder: Path) -> list[Address]:
     path = folder / ADDRESSES
     try:
         lines = path.read_text(encoding="utf-8").splitlines()
-        return [(name, client, peer) for name, client, peer in map(str.split, lines)]
+        return [Address(name, client, peer) for name, client, peer in map(str.split, lines)]
     except FileNotFoundError:
         return []
     except (OSError, ValueError) as error:
@@ -89,12 +95,12 @@ def new_addresses(folder: Path, size: int, *, default_ports: bool = True) -> lis
     """Choose ports for a new cluster, and write them into the folder."""
     if not 1 <= size <= MAX_MEMBERS:
         raise UserError(f"A cluster must have 1 to {MAX_MEMBERS} members, not {size}.")
-    # etcd's Procfile has 2379, 22379, 32379: there is no 12379.
-    client_ports = [2379, *(10_000 * number + 2379 for number in range(2, size + 1))]
-    defaults = [port for client_port in client_ports for port in (client_port, client_port + 1)]
-    ports = free_ports(defaults) if default_ports else any_free_ports(len(defaults))
-    urls = [f"http://127.0.0.1:{port}" for port in ports]
-    addresses = [(f"S{index + 1}", urls[2 * index], urls[2 * index + 1]) for index in range(size)]
+    ports = free_ports(_procfile_ports(size)) if default_ports else any_free_ports(2 * size)
+    urls = (f"http://127.0.0.1:{port}" for port in ports)
+    addresses = [
+        Address(f"S{number}", client_url=next(urls), peer_url=next(urls))
+        for number in range(1, size + 1)
+    ]
     try:
         folder.mkdir(parents=True, exist_ok=True)
         text = "".join(f"{' '.join(address)}\n" for address in addresses)
@@ -104,8 +110,17 @@ def new_addresses(folder: Path, size: int, *, default_ports: bool = True) -> lis
     return addresses
 
 
+def _procfile_ports(size: int) -> list[int]:
+    """Each member's client and peer port, as in etcd's Procfile: 2379, 2380, 22379, 22380 ..."""
+    ports = [2379, 2380]
+    for number in range(2, size + 1):
+        ports += [10_000 * number + 2379, 10_000 * number + 2380]
+    return ports
+
+
 def free_ports(preferred: list[int]) -> list[int]:
     """Return the preferred ports if they are all free, or else the same number of others."""
+    # OverflowError: the seventh member's preferred port, 72379, does not exist.
     with ExitStack() as opened, suppress(OSError, OverflowError):
         for port in preferred:
             opened.enter_context(socket.create_server(("127.0.0.1", port)))

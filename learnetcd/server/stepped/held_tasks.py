@@ -66,6 +66,14 @@ def list_task_tree(task: trio.lowlevel.Task) -> list[RunningTask]:
 
 
 def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[RunningTask]:
+    yield _describe(task, depth)
+    for nursery in task.child_nurseries:
+        for child in sorted(nursery.child_tasks, key=_sort_key):
+            yield from _walk(child, depth + 1)
+
+
+def _describe(task: trio.lowlevel.Task, depth: int) -> RunningTask:
+    """Describe a task by its innermost frame in our code, and the function that it awaits there."""
     our_frame = None
     awaited_function = ""
     for frame, line_number in task.iter_await_frames():
@@ -75,13 +83,16 @@ def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[RunningTask]:
             awaited_function = ""
         elif not awaited_function:
             awaited_function = function
-    name = ".".join(task.name.split(".")[-2:]).removeprefix("<locals>.")
+    name = _short_name(task)
     waits_for = WAITS.get(awaited_function, awaited_function) or "its turn"
     where, line = _source_location(*our_frame) if our_frame else ("", "")
-    yield RunningTask(name, depth, waits_for, where, line)
-    for nursery in task.child_nurseries:
-        for child in sorted(nursery.child_tasks, key=_sort_key):
-            yield from _walk(child, depth + 1)
+    return RunningTask(name, depth, waits_for, where, line)
+
+
+def _short_name(task: trio.lowlevel.Task) -> str:
+    """Shorten a task's name to `Class.method`, `module.function` or a nested function's name."""
+    last_two_parts = task.name.split(".")[-2:]
+    return ".".join(last_two_parts).removeprefix("<locals>.")
 
 
 def _sort_key(task: trio.lowlevel.Task) -> tuple[str, bool]:
