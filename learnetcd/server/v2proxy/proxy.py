@@ -205,6 +205,7 @@ class ForwardedRequest:
         if self._has_begun:
             self.client.close()  # so that the client can tell the response is incomplete
             return
+        self._body.clear()  # a retry gets the whole response again
         self._proxy.director.mark_failed(self.endpoint, reason)
         if self.request.method in {"GET", "HEAD"}:
             self._try_next_endpoint()

@@ -9,6 +9,7 @@ from trio.testing import wait_all_tasks_blocked
 
 from learnetcd.errors import UserError
 from learnetcd.server.data_directory import should_run_as_proxy
+from learnetcd.server.http.responder import Stream
 from learnetcd.server.http.server import listen
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.v2proxy import proxy
@@ -206,3 +207,18 @@ def test_proxy_fails_on_a_port_in_use(tmp_path):
     settings = Settings(data_dir=str(tmp_path), proxy="on", listen_client_urls=(url,))
     with taken, pytest.raises(UserError, match="Cannot listen"):
         trio.run(proxy.serve, settings)
+
+
+def test_a_retried_read_contains_nothing_of_the_failed_response(tmp_path):
+    def send_half_a_response(client):
+        client.transport.write(b"HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nhalf")
+        client.send_now()
+        client.close()
+
+    async def test(setup):
+        first, second = setup.first(), setup.second()
+        first.server.handle = lambda request: Stream(None, send_half_a_response, lambda _: None)
+        response = await setup.request("GET", "/x")
+        assert response.body == f"{second.name} heard /x".encode()
+
+    with_proxy(tmp_path, test)
