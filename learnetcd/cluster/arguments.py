@@ -71,4 +71,5 @@ def no_attribute_error(owner: object, name: str) -> AttributeError:
     """Build the error for a wrong attribute. Notebooks do not show Python's own suggestion."""
     known = [attribute for attribute in dir(type(owner)) if not attribute.startswith("_")]
     hint = ELSEWHERE.get(name) or did_you_mean(name, known) or f"It has: {', '.join(known)}."
+    # An empty `name` keeps Python from adding a second suggestion to the traceback.
     return AttributeError(f"{type(owner).__name__} has no attribute {name!r}. {hint}", name="")

@@ -12,7 +12,7 @@ from learnetcd.cluster import arguments, commands, explanations, leaders, notebo
 from learnetcd.cluster.arguments import Duration
 from learnetcd.cluster.client import ClientMethods
 from learnetcd.cluster.errors import RequestRejectedError, TimeLimitError
-from learnetcd.cluster.hooks import ALL_EVENTS, Hook, check_function, parse_event_types
+from learnetcd.cluster.hooks import ALL_EVENTS, EventTypes, Hook, check_function, parse_event_types
 from learnetcd.cluster.member import Member
 from learnetcd.cluster.message import Message
 from learnetcd.cluster.request import LIMIT_MS, Request
@@ -128,6 +128,7 @@ class BaseCluster(ClientMethods):
             case ():
                 raise UserError("run_until() needs a type of event, or a predicate.")
             case (Request() as request,) if where is None:
+                # The request may belong to the cluster from which this one was forked.
                 return Request(self._runner, request._sent).wait(limit_ms=limit_ms)
             case (predicate,) if not isinstance(predicate, type | tuple | str):
                 check_function("A predicate", predicate)
@@ -136,14 +137,19 @@ class BaseCluster(ClientMethods):
                 assert callable(predicate)
                 failure = "The predicate did not become true"
                 return self._runner.run_until(predicate, limit_ms, failure)
-        types = parse_event_types(until)
+        return self._run_until_event(parse_event_types(until), where, limit_ms)
+
+    def _run_until_event(
+        self, types: EventTypes, where: Callable[[Any], object] | None, limit_ms: int
+    ) -> Event:
         _check_filter(where)
         names = " or ".join(sorted(event_type.__name__ for event_type in types))
         failure = f"There was no new {names}"
         if where is not None:
             failure += " that satisfies where="
         with self._runner.move(), self._runner.collect(types, where) as events:
-            return self._runner.run_until(lambda: events, limit_ms, failure)[0]
+            self._runner.run_until(lambda: len(events) > 0, limit_ms, failure)
+            return events[0]
 
     def wait_for_leader(self, *, limit_ms: int = LIMIT_MS) -> Member:
         """Run until there is a leader, and return it.
@@ -254,6 +260,7 @@ class BaseCluster(ClientMethods):
         return commands.run_scene_command(self._runner, arguments.text("A command", command))
 
     def _choose_member(self, *, may_run: bool) -> int:
+        """Return the leader's ID. Without a leader, wait if `may_run`, or else pick any member."""
         if may_run:
             try:
                 return self.wait_for_leader()._id
@@ -262,7 +269,8 @@ class BaseCluster(ClientMethods):
         if leader := self.leader:
             return leader._id
         running = [member for member in self.members if member.running]
-        return (running or self.members)[0]._id
+        candidates = running or self.members
+        return candidates[0]._id
 
     # -- hooks ------------------------------------------------------------------------------------
 
@@ -391,6 +399,7 @@ class BaseCluster(ClientMethods):
         """
         if picture is not None and arguments.text("A picture", picture) not in PICTURES:
             raise unknown_name_error("picture", picture, PICTURES)
+        # IPython in a terminal has no kernel, and cannot display widgets.
         if not hasattr(notebook.running_shell(), "kernel"):
             print(self.draw("now").text)
             return
@@ -439,7 +448,7 @@ class BaseCluster(ClientMethods):
     def _ipython_key_completions_(self) -> list[str]:
         return [member.name for member in self.members]
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
             if not name.startswith("_") and name in vars(Member):

@@ -20,17 +20,19 @@ BREAKPOINTS = {name: kind for name, kind in EVENT_TYPES.items() if kind is not H
 """The events that a view can wait for. Only a `LiveCluster` reports HTTP requests."""
 
 SYNTAX = re.compile(r"(?:events\.)?(?P<name>[A-Za-z]+)(?: (?:at )?(?P<member>[Ss]\w+))?")
+"""An event and an optional member: `VoteRejected`, or `events.VoteRejected at S2`."""
 CLASS_NAME = re.compile(r"([A-Z][a-z]+){2,}")
 
 
 def run_until(session: Session, text: str, limit_ms: int) -> RunOutcome:
-    """Run until the next event of the type that `text` names, or else until it holds."""
+    """Run until the event that `text` names occurs. Any other text is run as a condition."""
     typed = SYNTAX.fullmatch(" ".join(text.split()))
     event_type = _find_event_type(typed["name"]) if typed else None
     if typed is None or event_type is None:
         return session.run_until(text, limit_ms)
+    member = typed["member"] or ""
     with session.lock:
-        search = EventSearch(session, event_type, (typed["member"] or "").capitalize())
+        search = EventSearch(session, event_type, member.capitalize())
     condition = Condition(text, search.has_occurred)
     outcome = free_run.run_until(search.runner.stepper, session.lock, condition, limit_ms)
     if event := search.found:
@@ -65,7 +67,7 @@ class EventSearch:
             raise unknown_name_error("member", member, names)
 
     def has_occurred(self, world: World) -> bool:
-        """Search the steps that the session has taken since the last call."""
+        """Replay the steps taken since the last call, and store the first match in `found`."""
         for decision in self.runner.cursor.timeline.decisions_between(self._copy.step, world.step):
             step = self._observer.observe(self._copy, decision, self._copy.decide)
             for event in events_of(self.runner, step, self._types):

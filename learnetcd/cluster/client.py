@@ -88,6 +88,7 @@ class ClientMethods:
             revision=arguments.whole_number("revision", revision),
             serializable=bool(serializable),
         )
+        # A hook may not run the cluster, but this read is answered without running it.
         if serializable and wait and self._runner.is_in_hook:
             return self._send(request, may_run=False).result()
         return self._call(request, wait)
@@ -172,6 +173,7 @@ class ClientMethods:
         return self._call(kv.CompactionRequest(arguments.whole_number("revision", revision)), wait)
 
     def _call(self, message: LoggedRequest | UnloggedRequest, wait: bool) -> object:
+        """Send a request, and return its result if `wait` is true, or else the `Request`."""
         if not wait:
             return self._send(message, may_run=False)
         with self._runner.move():
@@ -179,6 +181,7 @@ class ClientMethods:
             return self._send(message, may_run=True).result()
 
     def _send(self, message: LoggedRequest | UnloggedRequest, *, may_run: bool) -> Request[Any]:
+        """Send a request. With `may_run`, the cluster may first run until it has a leader."""
         runner = self._runner
         with runner.move():
             member = self._choose_member(may_run=may_run)
@@ -200,7 +203,7 @@ def _put_request(key: str, value: str, lease: int) -> kv.PutRequest:
 def _key_range(key: str, prefix: bool) -> tuple[bytes, bytes]:
     start = text_to_bytes(arguments.text("A key", key))
     if prefix:
-        return start or b"\0", end_of_prefix(start)
+        return start or b"\0", end_of_prefix(start)  # an empty prefix starts at the lowest key
     if not start:
         raise UserError("A key cannot be empty.")
     return start, b""

@@ -100,10 +100,12 @@ class Cluster(BaseCluster):
         table = parse_table(logs)
         if "size" in settings or settings.get("learners"):
             raise UserError("Each row of the table is a voter, so leave out size and learners.")
-        return cls._of(Session(from_logs(table.text(), build_setup(len(table.rows), **settings))))
+        setup = build_setup(len(table.rows), **settings)
+        return cls._of(Session(from_logs(table.text(), setup)))
 
     @classmethod
     def _of(cls, session: Session) -> Self:
+        """Wrap an existing session, bypassing `__init__`, which would start a new one."""
         cluster = cls.__new__(cls)
         cluster._runner = Runner(session)
         return cluster
@@ -145,7 +147,9 @@ class Cluster(BaseCluster):
 
     def lose_entry(self, member: Member | str, index: int) -> None:
         """Play a run that overwrites a member's entry everywhere, or raise `UserError`."""
-        self.act(f"lose entry {self[member].name} {arguments.whole_number('index', index)}")
+        name = self[member].name
+        index = arguments.whole_number("index", index)
+        self.act(f"lose entry {name} {index}")
 
     def add_member(self, *, learner: bool = False, start: bool = True) -> Member:
         """Add a member, and return it once the leader has applied the change.

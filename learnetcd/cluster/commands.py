@@ -1,4 +1,8 @@
-"""Commands in text form: a line of a scene, or a line at the prompt."""
+"""Commands in text form: a line of a scene, or a line at the prompt.
+
+A scene command first makes a *plan*: the decisions that will reach its goal. If a hook acts in the
+meantime, the rest of that plan is outdated.
+"""
 
 from __future__ import annotations
 
@@ -26,8 +30,10 @@ def run_scene_command(runner: Runner, line: str) -> Request[Any] | None:
             return None
         step_size = StepSize.EFFECT if runner.is_in_hook else StepSize.MESSAGE
         request: Request[Any] | None = None
-        for decision in runner.stepper.assign_request_ids(command.plan(runner.world, step_size)):
+        plan = command.plan(runner.world, step_size)
+        for decision in runner.stepper.assign_request_ids(plan):
             runner.stepper.execute(decision)
+            # The writes of a background load are not this command's requests.
             if isinstance(decision, Submit) and not load.is_write(decision):
                 request = Request(runner, runner.world.clients[decision.request_id])
             if runner.stepper.is_plan_outdated:

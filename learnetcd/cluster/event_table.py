@@ -45,12 +45,13 @@ if TYPE_CHECKING:
     from learnetcd.cluster.runner import Runner
 
 Fields: TypeAlias = dict[str, Any]
-"""The arguments of one event."""
+"""The arguments of one event. Its `origin`, which supplies its sentence and its source code, is the
+trace event unless the fields name another."""
 
 
 def events_of(runner: Runner, step: ObservedStep, types: EventTypes) -> list[Event]:
     """Return a step's events of these types, in order."""
-    causes, rows, effects = _select(types)
+    causes, rows, effects = _select_derivations(types)
     wanted = [(member, traced) for member, traced in step.traced if type(traced) in rows]
     if not (causes or wanted or effects):
         return []
@@ -59,11 +60,7 @@ def events_of(runner: Runner, step: ObservedStep, types: EventTypes) -> list[Eve
     for derive in causes:
         derived += derive(builder)
     for member, traced in wanted:
-        builder.member_id = member
-        for row in rows[type(traced)]:
-            for fields in row.convert(builder, traced):
-                origin = fields.pop("origin", traced)
-                derived.append(builder.event(row.event_type, member, origin, **fields))
+        derived += builder.convert(member, traced, rows[type(traced)])
     for derive in effects:
         derived += derive(builder)
     return [event for event in derived if type(event) in types]
@@ -79,6 +76,14 @@ class EventBuilder:
         """The member whose trace event is being converted."""
         self.revision = step.revision_before
         """The last revision whose changes have been reported."""
+
+    def convert(self, member: int, traced: TraceEvent, rows: list[Row]) -> Iterator[Event]:
+        """Yield the events that rows of `TABLE` make of one member's trace event."""
+        self.member_id = member
+        for row in rows:
+            for fields in row.convert(self, traced):
+                origin = fields.pop("origin", traced)
+                yield self.event(row.event_type, member, origin, **fields)
 
     def event(
         self, event_type: type[Event], member: int, origin: TraceEvent | Origin, **fields: object
@@ -118,6 +123,7 @@ def copy(*same: str, **renamed: str) -> Converter:
 
 
 def _public_value(builder: EventBuilder, name: str, value: Any) -> object:  # noqa: ANN401  # any field
+    """Convert a trace event's field to the form that programs see: an ID becomes an object."""
     match name:
         case "member" | "leader" | "candidate" | "target":
             return builder.runner.member(value)
@@ -181,12 +187,13 @@ def each_changed_key(builder: EventBuilder, traced: storage.EntryApplied) -> Ite
         # A later entry of this step may have compacted the changes, so make them again.
         store = builder.step.store_before
         if traced.index > store.consistent_index:
-            store.apply(V3Command(0, traced.command).raft_request, traced.index)
+            command = V3Command(request_id=0, request=traced.command)
+            store.apply(command.raft_request, traced.index)
     if not isinstance(traced.result, Response) or traced.result.header is None:
         return
     revision = traced.result.header.revision
     if revision <= builder.revision:
-        return
+        return  # the entry changed no key
     builder.revision = revision
     for record in store.keys.changes(revision, revision):
         change = decode_change(record.kv)
@@ -272,6 +279,8 @@ TABLE = (
 
 # --- from the decision and the world --------------------------------------------------------------
 
+RESPONSES = (clients.RequestAnswered, clients.RequestTimedOut)
+
 FAULT = "learnetcd.simulator.interventions:apply_intervention"
 NETWORK = "learnetcd.simulator.network:Network"
 SENT = Origin("{member} sends {kind} to {receiver}.", f"{NETWORK}.send")
@@ -320,7 +329,7 @@ def sent_messages(builder: EventBuilder) -> Iterator[Event]:
     newest_first = reversed(world.network.packets.values())
     packets = list(takewhile(lambda packet: packet.sent_in == world.step, newest_first))
     for packet in reversed(packets):
-        if not packet.copy:
+        if not packet.copy:  # no member sends a duplicate
             fields = _message_fields(builder, packet)
             yield builder.event(events.MessageSent, packet.sender, SENT, **fields)
 
@@ -388,9 +397,6 @@ def completed_requests(builder: EventBuilder) -> Iterator[Event]:
         )
 
 
-RESPONSES = (clients.RequestAnswered, clients.RequestTimedOut)
-
-
 def violations(builder: EventBuilder) -> Iterator[Event]:
     """Report the invariants that the step has broken."""
     step = builder.step
@@ -419,7 +425,7 @@ EFFECTS: dict[Derivation, set[type[Event]]] = {
 
 
 @lru_cache(maxsize=64)
-def _select(
+def _select_derivations(
     types: EventTypes,
 ) -> tuple[list[Derivation], dict[type[TraceEvent], list[Row]], list[Derivation]]:
     """Return the parts of `CAUSES`, `TABLE` and `EFFECTS` that can yield these types."""

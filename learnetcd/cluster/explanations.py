@@ -36,13 +36,15 @@ def explain(runner: Runner, subject: object, index: int | None) -> Explanation:
 
 
 def _explain_event(runner: Runner, event: Event) -> Explanation:
+    """Explain the event's sentence or, if the narration lacks it, the step that contains it."""
     require_in_past(runner, event)
     narration = runner.session.narration(event.step, event.step)
     for sentence in narration:
         if sentence.text == event.sentence:
             return runner.session.why(Subject.event(sentence.event_id))
     step = runner.session.why(Subject.event(narration[0].event_id))
-    return Explanation(event.sentence, ((" ", f"step {event.step}: {step.title}", ""), *step.lines))
+    heading = (" ", f"step {event.step}: {step.title}", "")  # no sign and no citation
+    return Explanation(event.sentence, (heading, *step.lines))
 
 
 def require_in_past(runner: Runner, event: object) -> None:

@@ -82,6 +82,7 @@ class Hooks:
 # --- running a cell again -------------------------------------------------------------------------
 
 IN_NOTEBOOK: WeakSet[Hooks] = WeakSet()
+"""The hooks of every cluster to which a notebook cell has added one."""
 
 
 def _remove_hooks_of_cell(about_to_run: object) -> None:
@@ -90,7 +91,10 @@ def _remove_hooks_of_cell(about_to_run: object) -> None:
 
 
 def _is_redefinition(old: Hook, new: Hook) -> bool:
-    """Where cells have no IDs, whether a later one has defined the same function again."""
+    """Whether a later cell has defined the function of `old` again, as that of `new`.
+
+    This is how a repeated cell is recognized in front ends that give their cells no IDs.
+    """
     if old.cell is None or old.cell.id or old.cell == new.cell:
         return False
     if not isfunction(old.function) or not isfunction(new.function):
@@ -98,6 +102,7 @@ def _is_redefinition(old: Hook, new: Hook) -> bool:
     name = old.function.__qualname__
     if name == "<lambda>":
         return old.function.__code__ == new.function.__code__ and old.types == new.types
+    # Only top-level functions count: closures such as `make.<locals>.hook` all share one name.
     return name.isidentifier() and name == new.function.__qualname__
 
 
@@ -115,11 +120,15 @@ def parse_event_types(given: Iterable[object]) -> EventTypes:
         elif isinstance(item, type) and item in ALL_EVENTS:
             types.add(item)
         else:
-            name = str(getattr(item, "__name__", item))
-            known = [f"events.{known_name}" for known_name in EVENT_TYPES]
-            hint = did_you_mean(f"events.{name}", known).replace("'", "")
-            raise UserError(f"Expected a class of learnetcd.events, found {item!r}. {hint}".strip())
+            raise _not_an_event_type_error(item)
     return frozenset(types) or ALL_EVENTS
+
+
+def _not_an_event_type_error(item: object) -> UserError:
+    name = str(getattr(item, "__name__", item))
+    known = [f"events.{known_name}" for known_name in EVENT_TYPES]
+    hint = did_you_mean(f"events.{name}", known).replace("'", "")  # quotes would suggest a string
+    return UserError(f"Expected a class of learnetcd.events, found {item!r}. {hint}".strip())
 
 
 def check_function(purpose: str, function: object, *parameters: str) -> None:

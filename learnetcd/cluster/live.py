@@ -167,7 +167,7 @@ class LiveRunner(Runner):
             return self.cursor.world.fork()
 
     def decide(self, timeline: Timeline, decision: Decision) -> None:
-        """Also note how a request has arrived, because the server keeps only the latest ones."""
+        """Execute a decision, and keep the HTTP request line, which the server soon forgets."""
         if isinstance(decision, Submit):
             line = self.session.request_line(decision.request_id)
             if line is not None:
@@ -176,20 +176,21 @@ class LiveRunner(Runner):
 
     def next_decision(self, deadline: int) -> Decision | None:
         """Wait until something is due, or a client sends a request."""
-        while (now := self._read_clock()) < deadline:
+        while (now := self._advance_clock()) < deadline:
             if decision := self.stepper.next_decision_by(now):
                 return decision
             time.sleep(POLL_S)
         return super().next_decision(deadline)
 
-    def _read_clock(self) -> int:
-        """Return the time up to which the cluster may run."""
+    def _advance_clock(self) -> int:
+        """Add the real time that has passed, and return how far the cluster may now run."""
         read_at = time.monotonic()
         elapsed_ms = min(1000 * (read_at - self._clock_read_at), MAX_CATCH_UP_MS)
         self._clock_read_at = read_at
         world = self.cursor.world
         self._clock_ms = max(self._clock_ms + elapsed_ms, world.now)
         if (due := world.next_at()) is not None:
+            # Stay close to the next step, so that a cluster that lags builds up no backlog.
             self._clock_ms = min(self._clock_ms, max(due, world.now) + MAX_CATCH_UP_MS)
         return int(self._clock_ms)
 
@@ -202,11 +203,11 @@ class LiveRunner(Runner):
                 logger.exception("The cluster has stopped running. Set autorun to continue.")
 
     def _take_due_steps(self) -> None:
-        with self.session.lock, self._bookkeeping():
+        with self.session.lock, self._record_move():
             for _ in range(STEPS_PER_TURN):
                 if not self.autorun:
                     return
-                decision = self.stepper.next_decision_by(self._read_clock())
+                decision = self.stepper.next_decision_by(self._advance_clock())
                 if decision is None:
                     return
                 self.stepper.execute(decision)
@@ -217,8 +218,10 @@ class LiveRunner(Runner):
             if not hook.is_internal:
                 self.hooks.remove(hook)
                 logger.error("The hook %s failed, and was removed.", hook.name, exc_info=error)
-        if filters := {hook: error for hook, error in failures.items() if hook.is_internal}:
-            super().report_failures(filters)
+        # An internal hook fails in the `where=` of a `run_until`, whose caller is waiting.
+        internal = {hook: error for hook, error in failures.items() if hook.is_internal}
+        if internal:
+            super().report_failures(internal)
 
     def close(self) -> None:
         """Stop the thread, and then the members."""

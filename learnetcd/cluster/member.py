@@ -163,7 +163,8 @@ class Member(ClientMethods):
         """A copy of the keys and values that it has applied. Empty while it is down."""
         if self.crashed:
             return {}
-        pairs = self._runner.world.member(self._id).v3.store.keys.in_range(KeyRange(b"", None))
+        all_keys = KeyRange(b"", None)
+        pairs = self._runner.world.member(self._id).v3.store.keys.in_range(all_keys)
         return {bytes_to_text(pair.key): bytes_to_text(pair.value) for pair in pairs}
 
     @property
@@ -283,7 +284,7 @@ class Member(ClientMethods):
     def __repr__(self) -> str:
         return f"<Member {self.name}>"
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
             raise arguments.no_attribute_error(self, name)

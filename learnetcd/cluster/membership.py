@@ -32,7 +32,7 @@ def add(runner: Runner, *, learner: bool, start: bool) -> int:
         if not start:
             runner.execute(Crash(member, is_clean=True))
         kind = ChangeKind.ADD_LEARNER if learner else ChangeKind.ADD_VOTER
-        _request(runner, leader, Change(kind, member))
+        _change_and_wait(runner, leader, Change(kind, member))
         return member
 
 
@@ -42,7 +42,7 @@ def promote(runner: Runner, member: int) -> None:
         leader = _wait_for_ready_leader(runner)
         if member not in leader.configuration.learners:
             raise RequestRejectedError(f"{member_name(member)} is not a learner.")
-        _request(runner, leader, Change(ChangeKind.ADD_VOTER, member))
+        _change_and_wait(runner, leader, Change(ChangeKind.ADD_VOTER, member))
 
 
 def remove(runner: Runner, member: int) -> None:
@@ -51,7 +51,7 @@ def remove(runner: Runner, member: int) -> None:
         leader = _wait_for_ready_leader(runner)
         if member not in (*leader.configuration.voters, *leader.configuration.learners):
             raise RequestRejectedError(f"{member_name(member)} does not belong to the cluster.")
-        _request(runner, leader, Change(ChangeKind.REMOVE, member))
+        _change_and_wait(runner, leader, Change(ChangeKind.REMOVE, member))
         if runner.world.alive(member):
             runner.execute(Crash(member, is_clean=True))
 
@@ -73,7 +73,7 @@ def _wait_for_ready_leader(runner: Runner) -> Raft:
         raise RequestRejectedError(f"The request was not sent. {error}") from None
 
 
-def _request(runner: Runner, leader: Raft, change: Change) -> None:
+def _change_and_wait(runner: Runner, leader: Raft, change: Change) -> None:
     submit = calls.submit(runner.world, leader.id, MembershipRequest(ConfigChange((change,))))
     runner.execute(submit)
-    Request(runner, runner.world.clients[submit.request_id]).result()
+    Request(runner, runner.world.clients[submit.request_id]).result()  # raises if it fails

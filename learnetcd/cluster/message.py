@@ -95,8 +95,8 @@ class Message:
         with self._runner.move():
             packet = self._current_packet()
             self._runner.execute(Duplicate(*packet.key))
-            copy = self._runner.world.packet((*packet.link, packet.number, packet.copies + 1))
-            return Message(self._runner, copy)
+            copy_key = (*packet.link, packet.number, packet.copies + 1)
+            return Message(self._runner, self._runner.world.packet(copy_key))
 
     def _current_packet(self) -> Packet:
         if not self.in_flight:
@@ -117,7 +117,7 @@ class Message:
     def __repr__(self) -> str:
         return f"<{self}, term {self.term}>"
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
             if not name.startswith("_") and hasattr(self.body, name):

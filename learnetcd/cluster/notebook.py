@@ -25,10 +25,14 @@ def running_cell() -> Cell | None:
     shell = running_shell()
     if shell is None:
         return None
+    # Only a kernel's shell has a "parent": the front end's request to execute the cell.
     request = shell.get_parent() if hasattr(shell, "get_parent") else {}
-    return Cell(request.get("metadata", {}).get("cellId", ""), shell.execution_count)
+    metadata = request.get("metadata", {})
+    return Cell(metadata.get("cellId", ""), shell.execution_count)
 
 
 def runs_again(cell: Cell | None, about_to_run: object) -> bool:
     """Whether the argument of IPython's `pre_run_cell` callback is about this cell."""
-    return cell is not None and bool(cell.id) and cell.id == getattr(about_to_run, "cell_id", None)
+    if cell is None or not cell.id:
+        return False
+    return cell.id == getattr(about_to_run, "cell_id", None)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import AppendEntries
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.simulator.decisions import ApplyCommitted, Decision, Link
@@ -22,6 +23,7 @@ class ObservedStep:
     decision: Decision
     world: World
     traced: list[tuple[int, TraceEvent]]
+    """The trace events, each with the ID of the member that emitted it."""
     cuts_before: frozenset[Link]
     open_requests_before: tuple[int, ...]
     packet: Packet | None = None
@@ -50,26 +52,41 @@ class Observer:
     def observe(
         self, world: World, decision: Decision, decide: Callable[[Decision], None]
     ) -> ObservedStep:
-        """Call `decide`, which executes the decision in `world`."""
+        """Call `decide`, which executes the decision in `world`, and return what happened."""
         world.set_tracer(self)
-        step = ObservedStep(decision, world, [], world.cuts, world.clients.open_ids())
-        if isinstance(decision, MessageDecision):
-            step.packet = world.packet(decision.key)
-            member = decision.receiver
-        else:
-            member = getattr(decision, "member", 0)
-        if world.alive(member):
-            actor = step.actor = world.writable_machine(member).member
-            assert actor is not None
-            if isinstance(decision, ApplyCommitted):
-                step.revision_before = actor.v3.store.revision
-                if len(actor.apply_queue) > 1:
-                    step.store_before = actor.v3.store.fork()
-            elif step.packet is None or isinstance(step.packet.message, AppendEntries):
-                step.last_index_before = actor.raft.log.last_index
+        step = _capture_state_before(world, decision)
         self._traced = step.traced
         try:
             decide(decision)
         finally:
             self._traced = None
         return step
+
+
+def _capture_state_before(world: World, decision: Decision) -> ObservedStep:
+    """Begin the record of a step with the state that the decision may overwrite."""
+    step = ObservedStep(
+        decision,
+        world,
+        traced=[],
+        cuts_before=world.cuts,
+        open_requests_before=world.clients.open_ids(),
+    )
+    if isinstance(decision, MessageDecision):
+        step.packet = world.packet(decision.key)
+        member = decision.receiver
+    else:
+        member = getattr(decision, "member", NO_MEMBER)
+    if not world.alive(member):
+        return step
+    # Machines are copied on write. Take the copy that the step will change.
+    actor = world.writable_machine(member).member
+    assert actor is not None
+    step.actor = actor
+    if isinstance(decision, ApplyCommitted):
+        step.revision_before = actor.v3.store.revision
+        if len(actor.apply_queue) > 1:
+            step.store_before = actor.v3.store.fork()
+    elif step.packet is None or isinstance(step.packet.message, AppendEntries):
+        step.last_index_before = actor.raft.log.last_index
+    return step

@@ -109,6 +109,7 @@ class Request(Generic[Result]):
             self._runner.execute(Cancel(self._sent.member, self._sent.request_id))
 
     def _record(self) -> ClientRecord:
+        """Return the request's current record. `_sent` is the one that this object began with."""
         record = self._runner.world.clients.get(self._sent.request_id)
         if record is None or not _is_same_request(record, self._sent):
             raise UserError(f"The cluster was rewound to before `{self.command}` was sent.")
@@ -129,7 +130,7 @@ class Request(Generic[Result]):
             status = "undone"
         return f"<Request {self.name} at {self.member}, {self.command}: {status}>"
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
             raise no_attribute_error(self, name)
@@ -181,10 +182,12 @@ def _failure_reason(record: ClientRecord) -> str:
         return str(response.error or "the member is down")
     if response.error is None:
         return "the connection was closed"
-    return f"it timed out after {record.answered_at - record.asked_at:,} ms"
+    waited_ms = record.answered_at - record.asked_at
+    return f"it timed out after {waited_ms:,} ms"
 
 
 def _compaction_notice(record: ClientRecord) -> WatchResponse | None:
+    """Return the response that ended a watch whose revision was compacted, if there is one."""
     match record.notices:
         case (*_, WatchResponse(canceled=True) as notice):
             return notice
@@ -213,7 +216,7 @@ def _result_of(record: ClientRecord) -> object:
             values = {bytes_to_text(pair.key): bytes_to_text(pair.value) for pair in pairs}
             if isinstance(request.message, kv.RangeRequest) and request.message.range_end:
                 return values
-            return next(iter(values.values()), None)
+            return next(iter(values.values()), None)  # a single key, which may be missing
         case kv.DeleteRangeResponse(deleted=deleted):
             return deleted
         case kv.TxnResponse(succeeded=succeeded):

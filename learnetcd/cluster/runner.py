@@ -6,6 +6,9 @@
 
 A hook's action takes effect at once, but its events wait in the queue. Hooks therefore never nest,
 and each sees the events in the order of `trace`.
+
+A *step* executes one decision. A *move* is all the steps of one call, such as `put` or `run`, and
+is what a view undoes at once.
 """
 
 from __future__ import annotations
@@ -91,7 +94,7 @@ class Runner:
         Unlike a view's move, it copies no world, and stays where it is if it fails.
         """
         try:
-            with self.session.lock, self._bookkeeping():
+            with self.session.lock, self._record_move():
                 yield
             return
         except ListenerError as wrapper:
@@ -99,7 +102,7 @@ class Runner:
         finally:
             if not self._is_moving and not self.is_in_hook:
                 self.announce_move()
-        raise error
+        raise error  # outside `except`, so that the wrapper does not appear in its traceback
 
     def announce_move(self) -> None:
         """Let the displays know that the cluster may have changed."""
@@ -107,7 +110,8 @@ class Runner:
             callback()
 
     @contextmanager
-    def _bookkeeping(self) -> Iterator[None]:
+    def _record_move(self) -> Iterator[None]:
+        """Add the block's steps to the history as one move, unless a move is already under way."""
         if self._is_moving or self.is_in_hook:
             yield
             return
@@ -124,6 +128,7 @@ class Runner:
             self._finish_move(start)
 
     def _finish_move(self, start: Position) -> None:
+        """Make the steps since `start` undoable, if there were any."""
         cursor = self.cursor
         if cursor.timeline.step == start.step:
             cursor.follows = start.follows
@@ -226,7 +231,10 @@ class Runner:
         self._queue += events_of(self, step, self.hooks.wanted)
 
     def react(self) -> bool:
-        """Call the hooks for the queued events. If one fails, the others still get theirs."""
+        """Call the hooks for the queued events, and return whether they executed any steps.
+
+        If one hook fails, the others still get their events.
+        """
         if self.is_in_hook or not self._queue:
             return False
         failures: dict[Hook, Exception] = {}

@@ -57,9 +57,9 @@ def build_setup(
         profile=arguments.text("profile", profile),
     )
     setup = replace(
-        setup.with_knobs(**_knobs(config)),
+        setup.with_knobs(**_check_config_fields(config)),
         learners=tuple(range(voters + 1, total + 1)),
-        weather=(arguments.thousandths("loss", loss, 0, 1), 0, 0),
+        weather=(arguments.thousandths("loss", loss, 0, 1), 0, 0),  # no duplication or reordering
         broken_rules=_rule_names(rules_off),
     )
     if latency_ms is not None:
@@ -75,7 +75,8 @@ def build_setup(
     return with_timeouts(setup, timeouts, heartbeat)
 
 
-def _knobs(config: Mapping[str, object]) -> dict[str, SettingValue]:
+def _check_config_fields(config: Mapping[str, object]) -> dict[str, SettingValue]:
+    """Validate the settings that are fields of Raft's `Config`, which a setup calls knobs."""
     knobs: dict[str, SettingValue] = {}
     for name, value in config.items():
         if name not in CONFIG_SETTINGS:

@@ -113,12 +113,13 @@ class Caller:
     # -- the user -----------------------------------------------------------------------------
 
     async def _headers(self) -> dict[str, str]:
-        """Return the headers for a request."""
+        """Return the headers for a request, first logging in if the user has no token."""
         if self._credentials.username and self._token is None:
             self._token = await self._authenticate()
         return {**JSON_HEADERS, "Authorization": self._token} if self._token else JSON_HEADERS
 
     async def _authenticate(self) -> str:
+        """Exchange the password for a token. Return "" if authentication is disabled."""
         request = AuthenticateRequest(self._credentials.username, self._credentials.password)
         try:
             response = await self._send(
@@ -144,19 +145,22 @@ class Stream(Generic[MessageT]):
 
     async def next(self) -> MessageT:
         """Wait for the next response. If cancelled, reading can resume without losing any."""
+        line = await self._read_line()
+        return parse_message(self.url, self._status, line, self._response_type)
+
+    async def _read_line(self) -> bytes:
         scanned = 0
         while (end := self._unread.find(b"\n", scanned)) < 0:
             scanned = len(self._unread)
             chunk = await self._body.read_chunk()
             if not chunk:
-                if self._unread:
-                    end = scanned
-                    break
-                raise NoResponseError("the member closed the stream")
+                if not self._unread:
+                    raise NoResponseError("the member closed the stream")
+                chunk = b"\n"  # the last line may lack its newline
             self._unread += chunk
         line = bytes(self._unread[:end])
         del self._unread[: end + 1]
-        return parse_message(self.url, self._status, line, self._response_type)
+        return line
 
     def close(self) -> None:
         """End the call."""
@@ -168,14 +172,15 @@ def parse_message(url: str, status: int, body: bytes, response_type: type[Messag
     try:
         fields = json.loads(body)
         if status == 200 and "error" not in fields:
-            return read_message(response_type, fields.get("result", fields), response_type.__name__)
+            message = fields.get("result", fields)  # only streams wrap their responses
+            return read_message(response_type, message, response_type.__name__)
     except (ValueError, TypeError, AttributeError):
         pass  # the response did not come from etcd
     raise error_for_response(url, status, body)
 
 
 def error_for_response(url: str, status: int, body: bytes) -> ClientError:
-    """Return the exception for an error."""
+    """Return the exception for an HTTP response that does not hold the expected message."""
     rpc_status = parse_status(body)
     if rpc_status is not None:
         if rpc_status.code in UNKNOWN_OUTCOME_CODES:

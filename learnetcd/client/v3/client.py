@@ -105,25 +105,24 @@ class Client:
             order_by=order_by,
             descending=descending,
         )
-        return result_of_response(
-            await self._caller.call("kv/range", request, RangeResponse, idempotent=True)
-        )
+        response = await self._caller.call("kv/range", request, RangeResponse, idempotent=True)
+        return result_of_response(response)
 
     async def put(
         self, key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = False
     ) -> KeyValueResult:
         """Write a key, optionally with a lease. With `previous`, return the replaced pair."""
         request = requests.put(key, value, lease=lease, previous=previous)
-        return result_of_response(await self._caller.call("kv/put", request, PutResponse))
+        response = await self._caller.call("kv/put", request, PutResponse)
+        return result_of_response(response)
 
     async def delete(
         self, key: Text, *, prefix: bool = False, previous: bool = False
     ) -> KeyValueResult:
         """Delete a key, or all keys with a prefix. `count` is the number of keys deleted."""
         request = requests.delete(key, prefix=prefix, previous=previous)
-        return result_of_response(
-            await self._caller.call("kv/deleterange", request, DeleteRangeResponse)
-        )
+        response = await self._caller.call("kv/deleterange", request, DeleteRangeResponse)
+        return result_of_response(response)
 
     async def txn(
         self,
@@ -134,9 +133,11 @@ class Client:
     ) -> TxnResult:
         """Atomically execute `then` if all conditions hold, and `otherwise` if they don't."""
         request = TxnRequest(
-            tuple(when), tuple(map(operation, then)), tuple(map(operation, otherwise))
+            compare=tuple(when),
+            success=tuple(map(operation, then)),
+            failure=tuple(map(operation, otherwise)),
         )
-        only_reads = all(isinstance(request, RangeRequest) for request in (*then, *otherwise))
+        only_reads = all(isinstance(part, RangeRequest) for part in (*then, *otherwise))
         response = await self._caller.call("kv/txn", request, TxnResponse, idempotent=only_reads)
         results = tuple(map(result_of_operation, response.responses))
         revision = response.header.revision if response.header else 0

@@ -92,13 +92,15 @@ class Files:
         while True:
             last = (await self._client.get(counter)).pair
             version = last.version if last else 0
-            key = f"{counter}{version + 1:020}"
+            number = version + 1
+            key = f"{counter}{number:020}"  # padded, so that the keys sort by number
             result = await self._client.txn(
                 when=[Key(counter).version == version],
                 then=[put(counter, ""), put(key, value, lease=lease)],
             )
-            if result:  # otherwise, another client got there first
-                return change_for_put("create", key, value, result.results[1])
+            if result.succeeded:  # otherwise, another client got there first
+                _, file_result = result.results
+                return change_for_put("create", key, value, file_result)
 
     async def swap(
         self,
@@ -120,10 +122,12 @@ class Files:
         pair, revision = await self._read(key, quorum=True)
         if previous not in (None, pair.value):
             raise v2_error(COMPARE_FAILED, f"[{previous} != {pair.value}]", revision)
-        try:
-            remaining_s = await self._client.lease(pair.lease, ttl_s).renew() if pair.lease else 0
-        except LeaseNotFoundError:
-            raise v2_error(KEY_NOT_FOUND, key, revision) from None
+        remaining_s = 0
+        if pair.lease:
+            try:
+                remaining_s = await self._client.lease(pair.lease, ttl_s).renew()
+            except LeaseNotFoundError:
+                raise v2_error(KEY_NOT_FOUND, key, revision) from None
         if remaining_s < ttl_s:  # a lease's TTL is fixed when it is granted
             return await self.swap(key, pair.value, index=pair.mod_revision, ttl_s=ttl_s)
         return Change("update", to_node(pair), None, revision)
@@ -142,27 +146,28 @@ class Files:
         request = delete(clean(key), previous=True)
         result = await self._modify_if(key, request, conditions(key, index, previous))
         previous_node = to_node(result.pair) if result.pair else None
-        return Change(
-            "delete", Node(clean(key), None, 0, result.revision), previous_node, result.revision
-        )
+        return _change_for_delete(clean(key), result.revision, previous_node)
 
     async def _delete_all(self, path: str) -> Change:
         below = f"{path.rstrip('/')}/"
         result = await self._client.txn(then=[delete(path), delete(below, prefix=True)])
         if not any(deletion.count for deletion in result.results):
             raise v2_error(KEY_NOT_FOUND, path, result.revision)
-        return Change("delete", Node(path, None, 0, result.revision), None, result.revision)
+        return _change_for_delete(path, result.revision)
 
     async def _grant_lease(self, ttl_s: int | None) -> int:
         """Grant a lease for one file. If the file is never written, the lease simply expires."""
-        return 0 if ttl_s is None else (await self._client.grant(ttl_s)).id
+        if ttl_s is None:
+            return 0  # no lease
+        lease = await self._client.grant(ttl_s)
+        return lease.id
 
     async def _modify_if(
         self, key: str, request: Request, when: list[Compare], code: int = COMPARE_FAILED
     ) -> KeyValueResult:
         """Modify a file conditionally, raising the equivalent v2 error if a condition fails."""
         result = await self._client.txn(when=when, then=[request], otherwise=[get(clean(key))])
-        if result:
+        if result.succeeded:
             return result.results[0]
         if result.results[0].pair is None:
             raise v2_error(KEY_NOT_FOUND, key, result.revision)
@@ -186,10 +191,9 @@ class Changes:
         while True:
             change = await anext(self._watch)
             if is_file_in(self._key, change.pair):
-                name = change.pair.key
                 revision = change.pair.mod_revision
                 if change.is_removal:
-                    return Change("delete", Node(name, None, 0, revision), None, revision)
+                    return _change_for_delete(change.pair.key, revision)
                 return Change("set", to_node(change.pair), None, revision)
 
 
@@ -220,9 +224,12 @@ def change_for_put(action: str, key: str, value: str, result: KeyValueResult) ->
     """Build the result of a put from a response that includes the previous pair."""
     previous_node = to_node(result.pair) if result.pair else None
     created = previous_node.created_index if previous_node else result.revision
-    return Change(
-        action, Node(clean(key), value, created, result.revision), previous_node, result.revision
-    )
+    node = Node(clean(key), value, created_index=created, modified_index=result.revision)
+    return Change(action, node, previous_node, result.revision)
+
+
+def _change_for_delete(path: str, revision: int, previous_node: Node | None = None) -> Change:
+    return Change("delete", Node(path, modified_index=revision), previous_node, revision)
 
 
 def v2_error(code: int, cause: str, revision: int) -> RequestRejectedError:

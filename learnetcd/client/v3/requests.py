@@ -71,7 +71,7 @@ def get(
         raise unknown_name_error("order", order_by, ORDERS)
     low, end = key_range(key, prefix)
     if after:
-        low = max(low, to_bytes(after) + b"\0")
+        low = max(low, to_bytes(after) + b"\0")  # the first possible key after it
     sort_order = SortOrder.DESCEND if descending else SortOrder.NONE
     return RangeRequest(
         low,
@@ -154,5 +154,6 @@ class CompareOperand:
     def _compare(self, result: CompareResult, other: Text | int) -> Compare:
         low, end = key_range(self._key, self._prefix)
         right = other if isinstance(other, int) else to_bytes(other)
-        named = {self._name: right}
-        return Compare(result, TARGETS[self._name], low, range_end=end, **named)  # type: ignore[arg-type]
+        # `Compare` has a field for each target, and only the one that is compared is set.
+        operand = {self._name: right}
+        return Compare(result, TARGETS[self._name], low, range_end=end, **operand)  # type: ignore[arg-type]

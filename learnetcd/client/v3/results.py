@@ -142,6 +142,7 @@ class V3RejectedError(RequestRejectedError):
 
     def __init__(self, message: str, status: Status) -> None:
         """Store a message for the user, along with etcd's original `code` and `cause`."""
+        # Skip the parent class, which would format the message as a v2 error.
         ClientError.__init__(self, message)
         self.code = status.code
         self.cause = status.message
@@ -175,8 +176,8 @@ V3_ERROR_CLASSES: dict[str, tuple[type[V3RejectedError], str]] = {
 
 def error_for_status(status: Status) -> RequestRejectedError:
     """Return the exception for an error that retrying can't fix."""
+    if status.message in V3_ERROR_CLASSES:
+        error_class, message = V3_ERROR_CLASSES[status.message]
+        return error_class(message, status)
     reason = status.message.removeprefix("etcdserver: ").removeprefix("mvcc: ")
-    error_class, message = V3_ERROR_CLASSES.get(
-        status.message, (V3RejectedError, (f"the cluster rejected the request: {reason}"))
-    )
-    return error_class(message, status)
+    return V3RejectedError(f"the cluster rejected the request: {reason}", status)

@@ -57,6 +57,8 @@ class Watch:
         self._previous = previous
         self._changes: deque[Change] = deque()
         self._stream: Stream[WatchResponse] | None = None
+        self._trio_token: trio.lowlevel.TrioToken
+        """Set along with the stream, so that `__del__` can reach trio from any thread."""
 
     def __aiter__(self) -> Self:
         """Iterate over the changes indefinitely."""
@@ -65,9 +67,8 @@ class Watch:
     async def __anext__(self) -> Change:
         """Wait for the next change. If cancelled, iteration can resume without losing events."""
         while not self._changes:
-            self._handle_response(
-                await self._members.try_members(self._receive_from, inf, idempotent=True)
-            )
+            response = await self._members.try_members(self._receive_from, inf, idempotent=True)
+            self._handle_response(response)
         return self._changes.popleft()
 
     def close(self) -> None:
@@ -83,12 +84,12 @@ class Watch:
         """
         if self._stream is not None:
             with suppress(trio.RunFinishedError):  # the connections closed when trio exited
-                self._trio.run_sync_soon(self._stream.close)
+                self._trio_token.run_sync_soon(self._stream.close)
 
     async def _receive_from(self, url: str) -> WatchResponse:
         """Wait for a response on the open stream, or open one to this member first."""
         if self._stream is None:
-            self._trio = trio.lowlevel.current_trio_token()
+            self._trio_token = trio.lowlevel.current_trio_token()
             key, range_end = self._key_range
             request = WatchCreateRequest(
                 key, range_end, self.after + 1, progress_notify=True, prev_kv=self._previous
@@ -101,9 +102,10 @@ class Watch:
                 with trio.move_on_after(IDLE_TIMEOUT_S) as quiet:
                     response = await self._stream.next()
                 if quiet.cancelled_caught:
+                    # This raises if the member does not respond, and the watch then fails over.
                     await self._members.transport.request(self._stream.url, "GET", "/version")
                 elif response.canceled or not response.created:
-                    return response
+                    return response  # anything but the confirmation that the watch exists
         except Exception:
             self.close()
             raise
@@ -135,4 +137,5 @@ def cancellation_error(response: WatchResponse, after: int) -> RequestRejectedEr
             COMPACTED,
         )
     # "rpc error: code = PermissionDenied desc = etcdserver: permission denied"
-    return error_for_status(Status(Code.CANCELED, response.cancel_reason.rpartition("desc = ")[2]))
+    _, _, message = response.cancel_reason.rpartition("desc = ")
+    return error_for_status(Status(Code.CANCELED, message))
