@@ -1,4 +1,8 @@
-"""The full edition's code for a trace event, from replaying its step on a copy of the world."""
+"""The full edition's code for a trace event, from replaying its step on a copy of the world.
+
+The full edition is `learnetcd.core`, as opposed to `learnetcd.tiny`. A *symbol* names one of its
+functions as `module:function`.
+"""
 
 from __future__ import annotations
 
@@ -29,22 +33,26 @@ def code_of_event(timeline: Timeline, step: int, member: int, event: TraceEvent)
     name = member_name(member)
     if compiled.is_enabled():
         return listing(name, event.source, COMPILED)
-    for symbol in filter(None, [DECIDED_IN.get(type(event)), event.source]):
+    for symbol in (DECIDED_IN.get(type(event)), event.source):
+        if not symbol:
+            continue
         if calls := _replay(timeline, step, member, type(event), symbol):
             call, effect = calls[0]
             return view_of(call, name, effect=effect)
-    return listing(name, event.source, "")
+    return listing(name, event.source, reason="")
 
 
 def _replay(
     timeline: Timeline, step: int, member: int, kind: type[TraceEvent], symbol: str
 ) -> list[tuple[Call, ast.AST]]:
-    """The calls of `symbol`, each with its last statement. Those that led to the event come first,
-    with the statement that was running at that moment.
+    """Replay a step, and return its calls of `symbol`, each with the last statement that it ran.
+
+    The calls that led to the event come first, with the statement that was running at that moment.
     """
     candidates: list[tuple[Call, ast.AST]] = []
 
     def on_event(emitter: int, event: TraceEvent) -> None:
+        # This runs during `world.decide` below, while `record` is filling `calls`.
         if calls and emitter == member and type(event) is kind:
             candidates.append((calls[-1], _latest_statement(calls[-1])))
 
@@ -65,4 +73,5 @@ def listing(member: str, symbol: str, reason: str) -> CodeView:
     """A symbol's lines, with the reason why none of them is marked."""
     path, first, texts = source_of(symbol)
     lines = tuple(CodeLine(number, text) for number, text in enumerate(texts, first))
-    return CodeView(member, path, (), symbol.partition(":")[2], lines, reason)
+    _, _, function = symbol.partition(":")
+    return CodeView(member, path, callers=(), function=function, lines=lines, summary=reason)

@@ -35,7 +35,9 @@ class Source:
     def _index(self, node: ast.AST) -> None:
         for child in ast.iter_child_nodes(node):
             if isinstance(child, Function):
-                self.functions[min(part.lineno for part in [child, *child.decorator_list])] = child
+                # Like `co_firstlineno`, count the decorators as part of the function.
+                first_line = min(part.lineno for part in [child, *child.decorator_list])
+                self.functions[first_line] = child
             if isinstance(child, ast.stmt | ast.match_case | ast.ExceptHandler):
                 self._index(child)
                 self.statements.update(dict.fromkeys(own_lines(child), child))
@@ -46,6 +48,7 @@ parse_source = lru_cache(maxsize=32)(Source)
 
 def own_lines(statement: ast.AST) -> range:
     """The line numbers of a statement, without those of the blocks that it contains."""
+    # A `case` has no position of its own, but its pattern does.
     start: Any = statement.pattern if isinstance(statement, ast.match_case) else statement
     if not hasattr(statement, "body") and not isinstance(statement, ast.Match):
         return range(start.lineno, start.end_lineno + 1)
@@ -112,7 +115,8 @@ def comparison(clause: Clause[Any], facts: object) -> tuple[str, str]:
     if calls:
         for statement, note in reversed(calls[0].ran.items()):
             if note and isinstance(statement, ast.If | ast.Return):
-                return ast.unparse(statement).split("\n")[0], note.text
+                first_line, _, _ = ast.unparse(statement).partition("\n")
+                return first_line, note.text
     # A lambda has no statements to record, so read its expression directly.
     source = parse_source(Path(path).read_text("utf-8"))
     for node in ast.walk(source.statements[line]):
@@ -135,6 +139,7 @@ class _Recorder:
         self.is_open = True
 
     def on_call(self, frame: FrameType, event: str, argument: object) -> TraceFunction | None:
+        """Return the trace function for a frame that starts or resumes; see `sys.settrace`."""
         resumed = self._tracer_of(frame)
         outer = self.outer(frame, event, argument) if self.outer else None
         if resumed:
@@ -159,6 +164,7 @@ class _Recorder:
         return code.co_filename in self.names or code.co_filename.startswith(self.folders)
 
     def _start_call(self, frame: FrameType) -> Call | None:
+        """Add a `Call` for this frame, and return it. Return None if it is not to be recorded."""
         code = frame.f_code
         path = frame.f_code.co_filename
         if self.only not in ("", code.co_name, code.co_qualname) or not self._is_recorded(frame):
@@ -199,7 +205,9 @@ class _FrameTracer:
     caller: _FrameTracer | None
     outer: TraceFunction | None
     statement: ast.AST | None = None
+    """The statement that is running."""
     results: dict[str, list[object]] = field(default_factory=dict)
+    """What functions have returned to that statement so far, by their names."""
 
     def __call__(self, frame: FrameType, event: str, argument: Any) -> TraceFunction | None:  # noqa: ANN401 (as settrace passes it)
         if not self.recorder.is_open:
@@ -213,27 +221,37 @@ class _FrameTracer:
         return self
 
     def _follow(self, call: Call, frame: FrameType, event: str, argument: Any) -> None:  # noqa: ANN401
+        """Update the call's record for one of Python's trace events."""
         current = self.statement
         if event == "line":
-            following = call.source.statements.get(frame.f_lineno)
-            if following is current or following is None:
-                return
-            if current:
-                is_entered = following in getattr(current, "body", ())
-                if not isinstance(current, ast.Return):  # which is on its way through `finally`
-                    call.ran[current] = Reader(frame, self.results).note(current, is_entered)
-            call.ran.pop(following, None)
-            call.verdicts.pop(following, None)
-            call.ran[following] = None
-            self.statement = following
-            self.results = {}
-        elif current and event == "exception" and argument[0] is not StopIteration:
-            call.ran[current] = Note(f"raises {argument[0].__name__}")
-            call.raised_at = current
-            self.statement = None
+            self._advance_statement(call, frame)
+        elif current and event == "exception":
+            exception_type, _, _ = argument
+            if exception_type is not StopIteration:  # which is how an `await` or a loop ends
+                call.ran[current] = Note(f"raises {exception_type.__name__}")
+                call.raised_at = current
+                self.statement = None
         elif current and event == "return" and not _can_suspend(current):
+            # If a function ends at a condition, that condition was false.
             outcome = argument if isinstance(current, ast.Return) else False
             call.ran[current] = Reader(frame, self.results).note(current, outcome)
+
+    def _advance_statement(self, call: Call, frame: FrameType) -> None:
+        """If the frame has reached another statement, note the value of the one that it left."""
+        current = self.statement
+        following = call.source.statements.get(frame.f_lineno)
+        if following is current or following is None:
+            return
+        # A `return` that is followed by a statement is still on its way through `finally`.
+        if current and not isinstance(current, ast.Return):
+            is_entered = following in getattr(current, "body", ())
+            call.ran[current] = Reader(frame, self.results).note(current, is_entered)
+        # In a loop, forget the statement's previous run, and move it to the end of the order.
+        call.ran.pop(following, None)
+        call.verdicts.pop(following, None)
+        call.ran[following] = None
+        self.statement = following
+        self.results = {}
 
     def take_result(self, callee: FrameType, result: object) -> None:
         """Remember what a function returned to the current statement."""
@@ -247,5 +265,6 @@ class _FrameTracer:
 
 
 def _can_suspend(statement: ast.AST) -> bool:
+    """Whether a statement awaits or yields, which Python also traces as a "return"."""
     head = getattr(statement, "test", statement)
     return any(isinstance(node, ast.Await | ast.Yield | ast.YieldFrom) for node in ast.walk(head))

@@ -21,6 +21,7 @@ from typing import Any
 
 MAX_WIDTH = 56
 MAX_ITEMS = 5
+MAX_DEPTH = 3
 SCALARS = (bool, int, float, str, bytes, type(None))
 CONTAINERS: dict[type, str] = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", dict: "{}"}
 BUILTINS: dict[str, Callable[..., object]] = {"min": min, "max": max}
@@ -81,7 +82,7 @@ class Reader:
                     return None
         except UNREADABLE:
             return None
-        if all(isinstance(part, ast.Constant) for part in getattr(source, "elts", [source])):
+        if _is_literal(source):
             return None  # the line already says it
         return self.condition(source, value) if isinstance(value, bool) else Note(short(value))
 
@@ -90,8 +91,10 @@ class Reader:
         try:
             match test:
                 case ast.BoolOp(op=op, values=parts) if isinstance(op, ast.Or) == outcome:
-                    first = next(part for part in parts if bool(self._plain(part)) == outcome)
-                    return self.condition(first, outcome)
+                    # A true `or` and a false `and` stop at the first part with that value.
+                    for part in parts:
+                        if bool(self._read_plain(part)) == outcome:
+                            return self.condition(part, outcome)
                 case ast.BoolOp(op=op, values=parts):
                     if all(isinstance(part, ast.Compare) for part in parts):
                         word = " and " if isinstance(op, ast.And) else " or "
@@ -105,16 +108,17 @@ class Reader:
                         return Note(f"{self._filled_in(test)} is {outcome}", is_comparison=True)
                 case ast.Name(id=name):
                     return Note(str(outcome), name)
-        except (*UNREADABLE, StopIteration):
-            pass
+        except UNREADABLE:
+            pass  # show the outcome alone
         return Note(str(outcome))
 
     def _filled_in(self, test: ast.expr) -> str:
+        """Format a comparison with values in place of its operands: `2 == 3`."""
         assert isinstance(test, ast.Compare)
-        words = [short(self._plain(test.left))]
+        words = [short(self._read_plain(test.left))]
         for op, operand in zip(test.ops, test.comparators, strict=True):
             symbol, _ = OPERATORS[type(op)]
-            words += [symbol, short(self._plain(operand))]
+            words += [symbol, short(self._read_plain(operand))]
         return " ".join(words)
 
     def read(self, node: ast.expr) -> Any:  # noqa: ANN401 (any value of the traced program)
@@ -135,42 +139,51 @@ class Reader:
             case ast.Subscript(value=owner, slice=key):
                 items = self.read(owner)
                 if type(items) in CONTAINERS:
-                    return items[self._plain(key)]
+                    return items[self._read_plain(key)]
             case ast.Call(func=ast.Name(id="len"), args=[argument]):
                 items = self.read(argument)
                 if type(items) in (*CONTAINERS, str, bytes):
                     return len(items)
             case ast.Call(func=ast.Name(id=name), args=arguments, keywords=[]) if name in BUILTINS:
-                return BUILTINS[name](*map(self._plain, arguments))
+                return BUILTINS[name](*map(self._read_plain, arguments))
             case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):
                 return self._result(name)
             case ast.UnaryOp(op=ast.Not() | ast.USub() as op, operand=operand):
-                value = self._plain(operand)
+                value = self._read_plain(operand)
                 return not value if isinstance(op, ast.Not) else -value
             case ast.BinOp(left=left, op=op, right=right):
                 return self._apply(op, left, right)
             case ast.BoolOp(op=op, values=parts):
-                values = map(self._plain, parts)
+                values = map(self._read_plain, parts)
                 return any(values) if isinstance(op, ast.Or) else all(values)
             case ast.Compare(left=left, ops=ops, comparators=others):
+                # `a < b < c` means `a < b and b < c`.
                 return all(map(self._apply, ops, [left, *others], others))
         raise LookupError(node)
 
     def _apply(self, op: ast.AST, left: ast.expr, right: ast.expr) -> object:
         _, function = OPERATORS[type(op)]
-        return function(self._plain(left), self._plain(right))
+        return function(self._read_plain(left), self._read_plain(right))
 
     def _result(self, name: str) -> object:
+        """Return what the tracer saw a function or property of this name return."""
         first, *others = self.results[name]
         if any(other is not first for other in others):
             raise LookupError(name)  # called twice, and we cannot tell which call this is
         return first
 
-    def _plain(self, node: ast.expr) -> Any:  # noqa: ANN401
+    def _read_plain(self, node: ast.expr) -> Any:  # noqa: ANN401
+        """Read a value to which operators can be applied without running the program's code."""
         value = self.read(node)
         if not _is_plain(value):
             raise TypeError(node)
         return value
+
+
+def _is_literal(node: ast.expr) -> bool:
+    """Whether an expression is a constant, or a tuple, list or set of constants."""
+    parts = node.elts if isinstance(node, ast.Tuple | ast.List | ast.Set) else [node]
+    return all(isinstance(part, ast.Constant) for part in parts)
 
 
 def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
@@ -183,14 +196,19 @@ def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
 
 def short(value: object) -> str:
     """A value in a few characters, or "" if it has no short form."""
-    text = _format(value, 3)
+    text = _format(value, MAX_DEPTH)
     if len(text) > MAX_WIDTH and isinstance(value, list | tuple) and is_dataclass(value[0]):
         counts = Counter(type(item).__name__ for item in value)
         return ", ".join(f"{count} × {name}" for name, count in counts.items())
-    for depth in (3, 2, 1):
+    for depth in range(MAX_DEPTH, 0, -1):
         text = _format(value, depth)
         if len(text) <= MAX_WIDTH:
             return "" if text == "…" else text
+    return _truncate(text)
+
+
+def _truncate(text: str) -> str:
+    """Shorten a long text. A collection is cut after an item, and keeps its closing bracket."""
     items, comma, _ = text[: MAX_WIDTH - 2].rpartition(", ")
     if comma and text[-1] in ")]}":
         return f"{items}, …{text[-1]}"
@@ -198,8 +216,9 @@ def short(value: object) -> str:
 
 
 def _format(value: Any, depth: int) -> str:  # noqa: ANN401
+    """Format a value with `depth` levels of its contents. What cannot be shown becomes "…"."""
     kind = type(value)
-    max_length = 12 * (depth + 1)
+    max_length = 12 * (depth + 1)  # nested strings get less room
     if kind in (str, bytes) and len(value) > max_length:
         return repr(value[:max_length]) + "…"
     if kind in SCALARS:
@@ -207,13 +226,24 @@ def _format(value: Any, depth: int) -> str:  # noqa: ANN401
     if isinstance(value, Enum):
         return value.name
     if is_dataclass(kind):
-        names = [field.name for field in fields(kind)] if depth else []
-        parts = [f"{name}={_format(getattr(value, name, ...), depth - 1)}" for name in names]
-        shown = [part for part in parts if not part.endswith("=…")]
-        return f"{kind.__name__}({', '.join(shown)})" if shown else kind.__name__
+        return _format_dataclass(value, depth)
     if kind in CONTAINERS and depth:
         return _format_container(value, depth)
     return "…"
+
+
+def _format_dataclass(value: Any, depth: int) -> str:  # noqa: ANN401
+    kind = type(value)
+    name: str = kind.__name__
+    if not depth:
+        return name
+    parts = []
+    for field in fields(kind):
+        item = getattr(value, field.name, ...)  # an object under construction lacks some fields
+        text = _format(item, depth - 1)
+        if text != "…":
+            parts.append(f"{field.name}={text}")
+    return f"{name}({', '.join(parts)})" if parts else name
 
 
 def _format_container(value: Any, depth: int) -> str:  # noqa: ANN401

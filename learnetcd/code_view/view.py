@@ -1,4 +1,11 @@
-"""A call as a pane shows it: its lines, which of them ran, and the one that decided."""
+"""A call as a pane shows it: its lines, which of them ran, and the one that decided.
+
+    is_newer = term > self.term      2 > 3 is False      the decisive statement
+    if is_newer:
+
+The *deciding* statements are the condition that settled the call, followed by the assignments from
+which its outcome came. The last of them is the *decisive* one, which the pane emphasizes.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +19,8 @@ from learnetcd.code_view.values import Note
 MAX_VALUES = 4
 MAX_CALLERS = 2
 MAX_ARGUMENTS_WIDTH = 72
+CLAUSE_INDENT = 8
+"""How far a rule's clauses are indented from the statement that evaluates it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +61,7 @@ def most_relevant(calls: Sequence[Call], about: str = "") -> Call | None:
         only_dispatches = len(work) < len(call.ran) or call.has_run("isinstance(")
         weight: float = len(work) + len(changes)
         if only_dispatches:
-            weight /= 4
+            weight /= 4  # it runs many lines, but leaves the work to another function
         return call.has_run(about), call.function != "__init__", weight
 
     return max(calls, key=rank, default=None)
@@ -93,21 +102,23 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
     definition = call.definition
     values = _chosen_values(call, deciding)
     ran = _lines_taken(call)
+    decisive = deciding[-1] if deciding else None
     clauses = {
-        own_lines(node)[-1]: _clause_lines(call, node, node in deciding[-1:])
-        for node in call.verdicts
+        _last_line(node): _clause_lines(call, node, node is decisive) for node in call.verdicts
     }
-    marked = own_lines(deciding[-1]) if deciding else ()
-    emphasized = () if marked and clauses.get(marked[-1]) else marked
+    emphasized = range(0)
+    if decisive and not clauses.get(_last_line(decisive)):  # or else its clauses are emphasized
+        emphasized = own_lines(decisive)
     omitted = own_lines(definition.body[0]) if ast.get_docstring(definition) else range(0)
     indent = call.source.lines[definition.lineno - 1][: definition.col_offset]
     lines: list[CodeLine] = []
     for number in range(definition.lineno, (definition.end_lineno or 0) + 1):
         text = call.source.lines[number - 1].removeprefix(indent)
         if lines and _is_comment(text) and _is_comment(lines[-1].text):
-            comment = lines[-1].text + text.strip()[1:]  # a pane wraps it
+            comment = lines[-1].text + text.strip().removeprefix("#")  # a pane wraps it
             lines[-1] = replace(lines[-1], text=comment)
         elif number not in omitted:
+            # `else:` is not a statement, so the tracer never sees it run.
             has_run = number in ran or (text.strip() == "else:" and number + 1 in ran)
             value = values.get(number, "")
             is_decisive = number in emphasized
@@ -116,13 +127,21 @@ def _code_lines(call: Call, deciding: list[ast.AST]) -> tuple[CodeLine, ...]:
     return tuple(lines)
 
 
+def _last_line(statement: ast.AST) -> int:
+    return own_lines(statement)[-1]
+
+
 def _is_comment(text: str) -> bool:
     return text.lstrip().startswith("# ")
 
 
 def _clause_lines(call: Call, statement: ast.AST, is_decisive: bool) -> list[CodeLine]:
-    """A rejection is decided by the clauses that fail, and a permission by all of them."""
-    indent = " " * (getattr(statement, "col_offset", 0) - call.definition.col_offset + 8)
+    """Build a line for each clause of the rules that a statement evaluated.
+
+    A rejection is decided by the clauses that fail, and a permission by all of them.
+    """
+    column = getattr(statement, "col_offset", 0) - call.definition.col_offset
+    indent = " " * (column + CLAUSE_INDENT)
     lines = []
     for verdict in call.verdicts[statement]:
         for clause, (holds, reason) in zip(verdict.rule.clauses, verdict.reasons(), strict=True):
@@ -189,7 +208,10 @@ def _deciding_statements(call: Call, effect: ast.AST | None) -> list[ast.AST]:
 
 
 def _last_condition_and_inputs(ran: list[ast.AST], notes: dict[ast.AST, Note]) -> list[ast.AST]:
-    """Prefer an `if` whose note says why it went the way that it did."""
+    """Return the last condition that ran, followed by the assignments on which it depended.
+
+    An `if` whose note says why it went the way that it did is preferred to a later condition.
+    """
     annotated = [node for node in ran if node in notes]
     conditions = [node for node in annotated if notes[node].text.endswith(("True", "False"))]
     if not conditions:
@@ -199,7 +221,7 @@ def _last_condition_and_inputs(ran: list[ast.AST], notes: dict[ast.AST, Note]) -
     last = explained[-1] if explained else conditions[-1]
     chain = [last]
     for node in reversed(ran[: ran.index(last)]):
-        targets = [getattr(target, "id", None) for target in getattr(node, "targets", ())]
+        targets = [target.id for target in _targets(node) if isinstance(target, ast.Name)]
         if node in conditions and notes[chain[-1]].depends_on in targets:
             chain.append(node)
     return chain
@@ -217,21 +239,41 @@ def _chosen_values(call: Call, deciding: list[ast.AST]) -> dict[int, str]:
                 notes.pop(node, None)  # its value is from a later pass through a loop
 
     def rank(node: ast.AST) -> tuple[bool, bool, bool]:
-        is_used = any(used & _names(target) for target in getattr(node, "targets", []))
+        is_used = any(used & _names(target) for target in _targets(node))
         return node is decisive, is_used, notes[node].is_comparison
 
-    texts = {node: note.text for node, note in notes.items()}
-    for node, note in notes.items():
-        text = note.text
-        is_evident = isinstance(node, ast.If | ast.While) and text in ("True", "False")
-        is_clutter = is_evident or text == "()" or text.endswith(", …)")
-        if (is_clutter and node is not decisive) or node in call.verdicts:
-            del texts[node]  # the marked lines or the clauses say more
-        elif isinstance(node, ast.Assign) and node is not decisive and note.is_comparison:
-            texts[node] = text.rpartition(" ")[2]
+    texts = _informative_texts(call, notes, decisive)
     chosen = sorted(texts, key=rank)[-MAX_VALUES:]
-    values = {own_lines(node)[-1]: texts[node] for node in chosen}
-    return {own_lines(call.definition)[-1]: _format_arguments(call), **values}
+    values = {_last_line(node): texts[node] for node in chosen}
+    return {_last_line(call.definition): _format_arguments(call), **values}
+
+
+def _informative_texts(
+    call: Call, notes: dict[ast.AST, Note], decisive: ast.AST | None
+) -> dict[ast.AST, str]:
+    """Return the notes that are worth showing, as text. The decisive one is never shortened."""
+    texts = {}
+    for node, note in notes.items():
+        if node in call.verdicts:
+            continue  # the rule's clauses say more
+        if node is decisive:
+            texts[node] = note.text
+        elif isinstance(node, ast.Assign) and note.is_comparison:
+            _, _, outcome = note.text.rpartition(" ")  # of `2 > 3 is False`
+            texts[node] = outcome
+        elif not _is_clutter(node, note.text):
+            texts[node] = note.text
+    return texts
+
+
+def _is_clutter(statement: ast.AST, text: str) -> bool:
+    """Whether a value is evident from the lines that ran, empty or cut short."""
+    is_evident = isinstance(statement, ast.If | ast.While) and text in ("True", "False")
+    return is_evident or text == "()" or text.endswith(", …)")
+
+
+def _targets(statement: ast.AST) -> list[ast.expr]:
+    return statement.targets if isinstance(statement, ast.Assign) else []
 
 
 def _format_arguments(call: Call) -> str:
@@ -245,4 +287,5 @@ def _format_arguments(call: Call) -> str:
 def _names(node: ast.AST) -> set[str]:
     """The variables and attributes that an expression or a simple statement mentions."""
     parts = [part for part in ast.walk(node) if isinstance(part, ast.Name | ast.Attribute)]
+    # Nearly every statement mentions one of these three, so they connect nothing.
     return {ast.unparse(part) for part in parts} - {"self", "raft", "member"}

@@ -80,6 +80,7 @@ UNLISTED_ACTIONS = ("delete", "ctl")
 
 def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     """Parse the key, value and options in `x=1 ttl:5`; the value defaults to empty."""
+    # The key and the value match as little as possible, which leaves the options for the end.
     pattern = rf"(?P<key>[^=]*?)(?:=(?P<value>.*?))?(?P<options>(?: +(?:{OPTION}))*)"
     match = re.fullmatch(pattern, without_comment(text).strip(), re.DOTALL)
     assert match is not None, "the pattern matches any text"
@@ -87,7 +88,7 @@ def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     value = match["value"]
     if not key:
         raise UserError("Type a key and a value, as in x=1.")
-    if prefix := re.match(r"(?:put )?[Ss]\d+ |put ", key):
+    if prefix := re.match(r"(?:put )?[Ss]\d+ |put ", key):  # typed like the scene line `put S1 x=1`
         rest = text.strip()[prefix.end() :]
         raise UserError(f"Leave out {prefix[0].strip()!r}: {rest!r} goes to the selected member.")
     if value is None and " " in key:
@@ -119,11 +120,15 @@ def as_transaction(key: str, value: str, options: list[str]) -> str:
 
 def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
     """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`."""
-    key, *options = without_comment(text).split() or [last_key]
+    words = without_comment(text).split()
+    if not words:
+        return last_key, ""
+    key, *options = words
     if not options:
         return key, ""
     mode, *extra = options
-    if re.fullmatch(r"etcdctl|get|--\w.*", key) and mode not in (*READS, *V2_READS):
+    looks_like_etcdctl = re.fullmatch(r"etcdctl|get|--\w.*", key)
+    if looks_like_etcdctl and mode not in (*READS, *V2_READS):
         raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
     read = CONSISTENCIES.get(mode, mode)
     if read not in (*READS, *V2_READS):
@@ -152,7 +157,8 @@ def is_scene_command(text: str) -> bool:
         return bool(rest)
     if action == "transfer":
         return len(without_comment(rest).split()) > 1
-    if re.match(r"S\d+\b|s\d+[ >]", rest) and action not in MEMBER_ARGUMENT_ACTIONS:
+    starts_with_member = re.match(r"S\d+\b|s\d+[ >]", rest)
+    if starts_with_member and action not in MEMBER_ARGUMENT_ACTIONS:
         return True
     return action in SCENE_VERBS and action not in SELECTED_MEMBER_ACTIONS
 
@@ -165,14 +171,15 @@ def member_name_replacer(members: Iterable[MemberView]) -> Callable[[str], str]:
     names = {member_name(member.id): member.name for member in members}
     if all(short == name for short, name in names.items()):
         return lambda text: text
-    pattern = re.compile(rf"\b({'|'.join(map(re.escape, names))})\b")
+    alternatives = "|".join(map(re.escape, names))
+    pattern = re.compile(rf"\b({alternatives})\b")
     return lambda text: pattern.sub(lambda match: names[match[0]], text)
 
 
 def parse_number(text: str, label: str) -> int:
     """Parse an integer, or raise `UserError` saying what was expected."""
     try:
-        return int(text.strip().lstrip("Ss"))
+        return int(text.strip().lstrip("Ss"))  # a member may be given as `S2`
     except ValueError:
         raise UserError(f"{label} must be a number, not {text.strip()!r}.") from None
 

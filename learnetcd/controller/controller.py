@@ -86,6 +86,7 @@ class Controller:
     def __init__(self, session: ReadableSession, score: Score | None = None) -> None:
         """Take control of a session, carrying over the score from earlier predictions."""
         self.session = session
+        # The attributes without a value here get theirs in `set_session`.
         self.member: int
         """The selected member, which is the target of all member actions."""
         self.follows_leader: bool
@@ -112,17 +113,17 @@ class Controller:
         """Whether the last action was rejected; `notice` gives the reason."""
         self.pace = speed.PlaybackSpeed()
         self.last_key = "x"
+        """The store key of the last request, which a read uses by default."""
         self.was_warned = False
+        """Whether the user has been told that the simulated past affects no real members."""
         self.live_session: ReadableSession | None = None
         """The live session, kept while the user views another one."""
         self.past_session: Session | None = None
         """The simulated past of the real members as the user left it, with all its branches."""
         self.predictions_enabled = False
-        """Whether prediction questions are enabled."""
         self.question: Prediction | None = None
         self.card: PredictionCard | None = None
         self.asked_questions: set[str] = set()
-        """The questions that have already been asked."""
         self.score = score or Score()
         self.expression = ""
         """The expression that the user is watching."""
@@ -207,24 +208,18 @@ class Controller:
             return
         session = self.session
         before = self.session.view()
-        branches = len(session.branches())
+        branch_count = len(session.branches())
         as_user = session.acting_as(YOU) if isinstance(session, Session) else nullcontext()
         try:
             with as_user:
                 ACTIONS[action](self, text)
-        except UserError as error:
-            first, *others = str(error).splitlines()
-            more = f" ({count(len(others), 'more line')} not shown.)" if others else ""
-            self.notice = first + more
-            self.was_rejected = True
-            return
-        except OSError as error:
-            self.notice = f"Cannot open {error.filename or text}: {error.strerror}."
+        except (UserError, OSError) as error:
+            self.notice = _describe_rejection(error, text)
             self.was_rejected = True
             return
         if self.session is session:
             self.highlight_new_sentences(before)
-            self._report_new_branch(branches)
+            self._report_new_branch(branch_count)
         if self.predictions_enabled and self.session.view() != before and action != "predict":
             prediction.show_next_question(self)
         if all(member.id != self.member for member in self.session.view().members):
@@ -276,7 +271,7 @@ class Controller:
             first = min(first, self.selected.index)
         narration = self.narration(max(1, first - NARRATION_STEPS), view.step)
         choices = session.choices()
-        self.cursor = max(0, min(self.cursor, len(choices) - 1))
+        self.cursor = max(0, min(self.cursor, len(choices) - 1))  # the list may have shrunk
         return ViewState(
             view=view,
             choices=choices,
@@ -331,12 +326,9 @@ class Controller:
         return ClusterMode.SIMULATED if self.live_session is None else ClusterMode.PAST
 
     def warn_if_simulated_past(self, action: str) -> bool:
-        """Warn once that an action in the simulated past won't affect the real members."""
-        if (
-            self.cluster_mode is not ClusterMode.PAST
-            or self.was_warned
-            or action not in CLUSTER_ACTIONS
-        ):
+        """Warn once that the simulated past won't affect real members; return True if warned."""
+        needs_warning = self.cluster_mode is ClusterMode.PAST and action in CLUSTER_ACTIONS
+        if not needs_warning or self.was_warned:
             return False
         self.was_warned = True
         self.notice = (
@@ -354,6 +346,7 @@ class Controller:
         for candidate in sentences:
             if self.selected and candidate.event_id == self.selected.event:
                 sentence = candidate
+        # Finding the code replays a step, so do it only on demand, and only once.
         code = cache(partial(code_of_sentence, self.session, sentence))
         return Source(sentence.source, code, sentence.step, sentence.citation)
 
@@ -376,12 +369,12 @@ class Controller:
             return
         before = self.session.view()
         if self.pace.is_unlimited:
-            due = MAX_SPEED_FRAME_MS
+            cluster_ms = MAX_SPEED_FRAME_MS
         else:
-            due = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
-        if due > 0:
+            cluster_ms = self.pace.cluster_ms_for(seconds, self.idle_ms(before))
+        if cluster_ms > 0:
             try:
-                self.session.advance(due)
+                self.session.advance(cluster_ms)
             except UserError as error:  # a real member may fail
                 self.pause()
                 self.notice = str(error)
@@ -404,7 +397,8 @@ class Controller:
         if not self.is_loading:
             return ""
         session = self.session.full()
-        return f"{100 * session.replayed_to // max(1, session.view().length)}% loaded"
+        percent = 100 * session.replayed_to // max(1, session.view().length)
+        return f"{percent}% loaded"
 
     def continue_loading(self) -> None:
         """Load more of a long recording, and seek to the requested step once it is available."""
@@ -435,19 +429,19 @@ class Controller:
         """Run for one frame toward the `goal` condition."""
         before = self.session.view()
         try:
-            reached = self.run_until(self.goal, min(GOAL_FRAME_MS, self.goal_left_ms))
+            outcome = self.run_until(self.goal, min(GOAL_FRAME_MS, self.goal_left_ms))
         except UserError as error:  # a real member may fail
             self.pause()
             self.notice = str(error)
             return
         self.highlight_new_sentences(before)
         self.goal_left_ms -= GOAL_FRAME_MS
-        if reached.came_true or self.goal_left_ms <= 0 or not self.session.choices():
+        if outcome.came_true or self.goal_left_ms <= 0 or not self.session.choices():
             self.pause()
-            self.notice = reached.sentence
+            self.notice = outcome.sentence
 
     def poll_updates(self) -> bool:
-        """Whether there are external updates; any error is reported in `notice`."""
+        """Take in external updates, and return whether there were any. Errors go to `notice`."""
         try:
             return self.session.take_news()
         except UserError as error:
@@ -461,7 +455,7 @@ class Controller:
             self.member = target.member
 
     def select_packet(self) -> PacketView:
-        """Return the selected message, or the one under the cursor, or the first in flight."""
+        """Select and return a message: the one selected, or under the cursor, or the first."""
         packet = self._find_packet()
         self.select(Target("message", link=packet.link, index=packet.number))
         return packet
@@ -478,3 +472,15 @@ class Controller:
             if is_delivery_of(decision, packet):
                 return packet
         return packets[0]
+
+
+def _describe_rejection(error: UserError | OSError, typed_text: str) -> str:
+    """Say in one line why an action failed."""
+    if not isinstance(error, UserError):
+        path = error.filename or typed_text
+        return f"Cannot open {path}: {error.strerror}."
+    first, *others = str(error).splitlines()
+    if not others:
+        return first
+    omitted = count(len(others), "more line")
+    return f"{first} ({omitted} not shown.)"

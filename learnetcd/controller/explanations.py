@@ -37,32 +37,38 @@ def explain_target(session: ReadableSession, target: Target) -> Explanation:
     explanation = explain(subject)
     if target.kind == "message" and (packet := find_selected_packet(view, target)):
         fields = "   ".join(f"{name}: {value}" for name, value in packet.fields)
-        return replace(explanation, lines=((" ", fields, ""), *explanation.lines))
+        return replace(explanation, lines=(_remark(fields), *explanation.lines))
     return replace(explanation, lines=(*explanation.lines, *_outlook_lines(world, target)))
 
 
 def explain_logs(world: World) -> Explanation:
     """Explain who can win an election, and which entries can still be lost."""
     sentences = answers.describe_outlook(outlook_of(world))
-    lines = tuple((" ", sentence, "") for sentence in sentences)
+    lines = tuple(_remark(sentence) for sentence in sentences)
     return Explanation("With these logs, if all members are up and connected:", lines)
 
 
 def _outlook_lines(world: World, target: Target) -> list[Line]:
-    """Whether an uncommitted entry can be lost, or, if the logs differ, a member can win."""
+    """Return a line on whether the target entry can be lost, or the target member can win."""
     if target.kind not in ("entry", "member"):
         return []
     try:
         outlook = outlook_of(world)
         if target.kind == "entry" and target.index > outlook.committed:
             entries = outlook.range_of(target.member, target.index)
-            return [(" ", answers.describe_entry(entries), "Raft §5.4")]
+            return [_remark(answers.describe_entry(entries), "Raft §5.4")]
     except UserError:  # the logs do not decide it in this run, or the member lacks the entry
         return []
     is_voter = target.kind == "member" and target.member in outlook.logs
-    if is_voter and len(set(outlook.logs.values())) > 1:
-        return [(" ", answers.describe_candidate(outlook, target.member), "Raft §5.4.1")]
+    logs_differ = len(set(outlook.logs.values())) > 1
+    if is_voter and logs_differ:
+        return [_remark(answers.describe_candidate(outlook, target.member), "Raft §5.4.1")]
     return []
+
+
+def _remark(sentence: str, citation: str = "") -> Line:
+    """Build a line without a sign, which is neither a reason for ("+") nor against ("-")."""
+    return " ", sentence, citation
 
 
 def explain_proxy(proxy: ProxyView | None) -> Explanation:
@@ -80,7 +86,7 @@ def explain_proxy(proxy: ProxyView | None) -> Explanation:
         ("-", f"{name} failed ({reason}), so the proxy skips it for a few seconds.", DIRECTOR)
         for name, reason in proxy.avoided
     ]
-    lines += [(" ", f"{request} is waiting for {name}.", "") for request, name in proxy.under_way]
+    lines += [_remark(f"{request} is waiting for {name}.") for request, name in proxy.under_way]
     return Explanation(title, tuple(lines))
 
 

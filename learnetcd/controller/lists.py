@@ -24,6 +24,8 @@ from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, describe_fault
 from learnetcd.simulator.language import library
 from learnetcd.text import count
 
+NO_STATUS = ""
+
 
 @fast_dataclass(frozen=True, slots=True)
 class Row:
@@ -60,18 +62,19 @@ class SelectionList:
 def scene_rows(controller: Controller) -> list[Row]:
     """The scenes and their claims, by topic."""
     return [
-        Row(scene.name, "", scene.claim, scene.topic, scene.keywords) for scene in library.scenes()
+        Row(scene.name, NO_STATUS, scene.claim, scene.topic, scene.keywords)
+        for scene in library.scenes()
     ]
 
 
 def start_rows(controller: Controller) -> list[Row]:
     """The introductory scenes."""
-    return [Row(name, "", sentence) for name, sentence in START_HERE.items()]
+    return [Row(name, NO_STATUS, sentence) for name, sentence in START_HERE.items()]
 
 
 def glossary_rows(controller: Controller) -> list[Row]:
     """The glossary terms."""
-    return [Row(entry.name, "", entry.meaning, "", entry.keywords) for entry in ENTRIES]
+    return [Row(entry.name, NO_STATUS, entry.meaning, keywords=entry.keywords) for entry in ENTRIES]
 
 
 def profile_rows(controller: Controller) -> list[Row]:
@@ -86,17 +89,18 @@ def profile_rows(controller: Controller) -> list[Row]:
     for name, text in profiles.items():
         rows.append(Row(name, current_marker(name == current), text, "profiles"))
     for name, difference in DIFFERENCES.items():
-        rows.append(Row(name, "", difference.sentence, "differences"))
+        rows.append(Row(name, NO_STATUS, difference.sentence, "differences"))
     return rows
 
 
 def size_rows(controller: Controller) -> list[Row]:
     """The sizes of a new cluster. Only their names have digits, so typing one selects it."""
     tolerated = ("no failure", "one failure", "two failures", "three failures")
-    return [
-        Row(count(size, "member"), "", f"tolerates {tolerated[size - majority(size)]}")
-        for size in range(1, 8)
-    ]
+    rows = []
+    for size in range(1, 8):
+        failures = tolerated[size - majority(size)]
+        rows.append(Row(count(size, "member"), NO_STATUS, f"tolerates {failures}"))
+    return rows
 
 
 def rule_rows(controller: Controller) -> list[Row]:
@@ -114,11 +118,12 @@ def condition_rows(controller: Controller) -> list[Row]:
     from learnetcd.cluster.breakpoints import BREAKPOINTS  # lazy: they would delay every start
 
     expression = controller.expression
-    rows = [Row(expression, "", "the watched expression is true")] if expression else []
-    rows += [Row(example, "", meaning) for example, meaning in Session.conditions()]
+    rows = [Row(expression, NO_STATUS, "the watched expression is true")] if expression else []
+    rows += [Row(example, NO_STATUS, meaning) for example, meaning in Session.conditions()]
     for name, event_type in BREAKPOINTS.items():
-        summary = (event_type.__doc__ or "").partition(".")[0]
-        rows.append(Row(name, "", summary[:1].lower() + summary[1:]))
+        docstring = event_type.__doc__ or ""
+        summary, _, _ = docstring.partition(".")
+        rows.append(Row(name, NO_STATUS, summary[:1].lower() + summary[1:]))
     return rows
 
 
@@ -136,7 +141,7 @@ def branch_rows(controller: Controller) -> list[Row]:
 def export_rows(controller: Controller) -> list[Row]:
     """The available exports, each with a short description."""
     return [
-        Row(name, "", file_export.DESCRIPTIONS[name])
+        Row(name, NO_STATUS, file_export.DESCRIPTIONS[name])
         for name in file_export.available_exports(controller)
     ]
 
@@ -144,7 +149,7 @@ def export_rows(controller: Controller) -> list[Row]:
 def extra_action_rows(controller: Controller) -> list[Row]:
     """Examples of the actions that have no dedicated key."""
     return [
-        Row(example, "", meaning, group)
+        Row(example, NO_STATUS, meaning, group)
         for example, meaning, group in arguments.EXTRA_ACTION_EXAMPLES
     ]
 
@@ -153,22 +158,29 @@ def member_rows(controller: Controller) -> list[Row]:
     """The membership changes, preceded by a demonstration of the unsafe one."""
     unsafe = "see how two simultaneous changes break safety, next to the safe way"
     changes = (row for row in extra_action_rows(controller) if row.group == arguments.MEMBERS)
-    return [Row(membership.TWO_AT_ONCE, "", unsafe), *(replace(row, group="") for row in changes)]
+    return [
+        Row(membership.TWO_AT_ONCE, NO_STATUS, unsafe),
+        *(replace(row, group="") for row in changes),
+    ]
 
 
 def disk_rows(controller: Controller) -> list[Row]:
     """The disk faults and their effects."""
-    return [Row(fault, "", describe_fault(controller.member, fault)) for fault in DISK_FAULTS]
+    return [
+        Row(fault, NO_STATUS, describe_fault(controller.member, fault)) for fault in DISK_FAULTS
+    ]
 
 
 def message_loss_rows(controller: Controller) -> list[Row]:
     """Examples of messages to drop."""
-    return [Row(example, "", meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES]
+    return [
+        Row(example, NO_STATUS, meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES
+    ]
 
 
 def current_marker(is_current: bool) -> str:
     """Return the marker for the current item."""
-    return "here" if is_current else ""
+    return "here" if is_current else NO_STATUS
 
 
 LISTS = {

@@ -3,6 +3,9 @@
 They start with the symptoms. The hints come one at a time, followed by a repair that works. If
 their own attempt has met a new obstacle, the next hint names that instead. The incident's
 cause appears when they ask what is really happening, or once they have solved the incident.
+
+So does the *debrief*, whose *findings* say which of their commands helped, harmed or were needless,
+and whose *prices* say what the repair has cost. The *film* shows the same moments on the stage.
 """
 
 from __future__ import annotations
@@ -41,7 +44,7 @@ SPANS_MS = (10_000, 20_000, 30_000, 60_000)
 
 SYMBOLS = {"helped": "✓", "harmed": "✗", "needless": "~"}
 UNINFORMATIVE = re.compile(r"sudo|time|systemctl|etcd[cu]tl|[^a-zA-Z].*|.*[=:].*")
-"""The words of a command that its label leaves out."""
+"""The words of a command that its label leaves out: common programs, flags, paths and URLs."""
 
 
 class Note(NamedTuple):
@@ -92,27 +95,26 @@ class OnCall:
     def do(self, action: str) -> None:
         """Perform one of `ACTIONS`."""
         incident = self._incident()
-        if action == "hint" and self._is_obstacle_next(incident):
-            self._named_obstacle = incident.obstacle
-            self._hints_before_obstacle = self._hint_count
-        elif action == "hint":
-            self._hint_count += 1
+        if action == "hint":
+            self._give_hint(incident)
         elif action == "reveal":
             self.is_revealed = not self.is_revealed
         elif self.history.timeline.step <= incident.opening_step:
             raise UserError("There is nothing to undo.")
         elif action == "undo" and incident.review:
-            self.session.seek(incident.review[-1].step - 1)
-        else:
+            last_command = incident.review[-1]
+            self.session.seek(last_command.step - 1)
+        else:  # start over
             self.session.seek(incident.opening_step)
 
     def view(self) -> OnCallView:
         """The incident at the session's current step."""
         incident = self._incident()
         world = self.history.timeline.world
-        minutes, seconds = divmod((world.now - self._alert_ms(incident)) // 1000, 60)
+        elapsed_ms = world.now - self._alert_ms(incident)
+        minutes, seconds = divmod(elapsed_ms // 1000, 60)
         span_ms = next((span for span in SPANS_MS if span >= world.now), SPANS_MS[-1])
-        debrief = self._known_debrief(incident)
+        debrief = self._visible_debrief(incident)
         marks = [Mark(finding.command.at_ms, _label(finding)) for finding in debrief.findings]
         text = "" if incident.is_solved else incident.alert_text
         welcome = NODE_WELCOME if world.node else WELCOME
@@ -136,7 +138,15 @@ class OnCall:
 
     def film(self) -> list[Beat]:
         """The cluster at the alert, after each command that has a finding, and now."""
-        incident = self._incident()
+        shots = self._shots(self._incident())
+        cache_key = (self.history.timeline.branch, *shots)
+        if cache_key != self._film_key:
+            self._film = build_film(self.history, shots)
+            self._film_key = cache_key
+        return self._film
+
+    def _shots(self, incident: IncidentView) -> list[Shot]:
+        """Choose the steps that the film shows, each with its caption."""
         timeline = self.history.timeline
         shots = [Shot(incident.opening_step, incident.cause, "alert")]
         findings, prices, afterward = self._debrief(incident)
@@ -151,11 +161,7 @@ class OnCall:
         elif shots[-1].step < timeline.step:
             missing = next(goal.text for goal in incident.goals if not goal.is_reached)
             shots.append(Shot(timeline.step, f"The cluster now. Open goal: {missing}.", "now"))
-        key = (timeline.branch, *shots)
-        if key != self._film_key:
-            self._film = build_film(self.history, shots)
-            self._film_key = key
-        return self._film
+        return shots
 
     def _incident(self) -> IncidentView:
         incident = incident_view(self.session)
@@ -165,7 +171,15 @@ class OnCall:
     def _alert_ms(self, incident: IncidentView) -> int:
         return min(self.history.time_of(incident.opening_step), self.history.timeline.world.now)
 
+    def _give_hint(self, incident: IncidentView) -> None:
+        if self._is_obstacle_next(incident):
+            self._named_obstacle = incident.obstacle
+            self._hints_before_obstacle = self._hint_count
+        else:
+            self._hint_count += 1
+
     def _is_obstacle_next(self, incident: IncidentView) -> bool:
+        """Whether the next hint names what blocks the reader's own attempt."""
         if incident.obstacle in ("", self._named_obstacle):
             return False
         return incident.is_obstacle_new or self._hint_count >= len(incident.hints)
@@ -180,7 +194,7 @@ class OnCall:
         return "Next hint" if self._hint_count else "Hint"
 
     def _hints(self, incident: IncidentView) -> list[Note]:
-        """In the order in which they were asked for. An obstacle disappears once it is removed."""
+        """Return the hints given so far, in order. An obstacle disappears once it is removed."""
         hints = incident.hints[: self._hint_count]
         notes = [Note("", f"Hint {number}.", hint) for number, hint in enumerate(hints, 1)]
         if self._hint_count > len(incident.hints):
@@ -191,14 +205,15 @@ class OnCall:
         return notes
 
     def _debrief(self, incident: IncidentView) -> Debrief:
+        """Judge the reader's commands. The result is cached until another notable one runs."""
         notable = [command for command in incident.review if command.is_change or command.findings]
         key = (self.history.timeline.branch, incident.is_solved, *notable)
         if key not in self._debriefs:
             self._debriefs[key] = self._judge.debrief(incident.review, is_solved=incident.is_solved)
         return self._debriefs[key]
 
-    def _known_debrief(self, incident: IncidentView) -> Debrief:
-        """Knowing which commands helped or harmed would give the cause away."""
+    def _visible_debrief(self, incident: IncidentView) -> Debrief:
+        """Return the debrief, or an empty one as long as it would give the cause away."""
         if incident.is_solved or self.is_revealed:
             return self._debrief(incident)
         return Debrief()
@@ -208,7 +223,7 @@ class OnCall:
             yield from self._hints(incident)
         if incident.is_solved or self.is_revealed:
             yield Note("cause", "The cause.", incident.cause)
-        findings, prices, afterward = self._known_debrief(incident)
+        findings, prices, afterward = self._visible_debrief(incident)
         yield from (Note("price", "The price.", text) for text in prices)
         if afterward:
             yield Note("afterward", "Left to do.", " ".join(afterward))
@@ -241,9 +256,13 @@ def _title(incident: IncidentView, debrief: Debrief) -> str:
 
 def _label(finding: Finding) -> str:
     """`etcdctl --endpoints=... alarm disarm` becomes `✓ alarm disarm`."""
-    line = finding.command.line.rpartition("; do ")[2].partition("$(")[0]
+    _, _, line = finding.command.line.rpartition("; do ")  # of a loop, keep the body
+    line, _, _ = line.partition("$(")
+    # `etcd ... --name S2` becomes `start S2`, and `etcd@S2.service` becomes `S2`.
     line = re.sub(r"(?<![\w.])etcd .*--name[= ]", "start ", line)
     words = re.sub(r"etcd@|\.service", "", line).split()
     informative = [word for word in words if not UNINFORMATIVE.fullmatch(word)]
-    words = informative or [word.partition("=")[0] for word in words]
-    return f"{SYMBOLS[finding.kind]} {' '.join(words[:2])}"
+    if not informative:
+        informative = [word.partition("=")[0] for word in words]
+    summary = " ".join(informative[:2])
+    return f"{SYMBOLS[finding.kind]} {summary}"

@@ -13,11 +13,13 @@ class Target:
     """The object that a region of the display represents."""
 
     kind: str
-    """member, entry, vote, timer, message, client, event, term, record, revision, lease, proxy,
-    logs; choice, step, tab, key, row."""
+    """A part of the run (member, entry, vote, timer, message, client, event, term, record,
+    revision, lease, proxy, logs) or a control (choice, step, tab, key, row)."""
     member: int = 0
     index: int = 0
     """A log index, list position, step, term, client number or record number."""
     link: tuple[int, int] = (0, 0)
+    """A message's sender and receiver."""
     name: str = ""
     event: tuple[int, int, int] = (0, 0, 0)
+    """The `event_id` of a sentence in the narration."""

@@ -1,4 +1,7 @@
-"""The controller's actions, each a plain function of the form `act(controller, words)`.
+"""The controller's actions, each a plain function of the form `act(controller, text)`.
+
+`text` is what the user typed after the key. `session.full()` returns the session with all of its
+methods, and raises `UserError` if it is read-only.
 
 Modules, in reading order: `stepping`, `faults`, `membership`, `requests`, `prediction`,
 `session_setup`, `file_export`, `what_if`.

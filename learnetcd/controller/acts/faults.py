@@ -81,6 +81,7 @@ def spread_timers(controller: Controller, text: str) -> None:
     controller.notice = controller.session.full().spread_timers()
 
 
+TRUE_RATE = 1000
 CLOCK_RATES = range(500, 1501, 100)
 """The slider's positions, in thousandths of the true clock rate."""
 
@@ -101,14 +102,19 @@ def adjust_clock_rate(controller: Controller, by: int) -> None:
     member = next(
         candidate for candidate in session.view().members if candidate.id == controller.member
     )
-    now = min(CLOCK_RATES, key=lambda rate: abs(rate - member.clock_rate))
-    position = max(0, min(len(CLOCK_RATES) - 1, CLOCK_RATES.index(now) + by))
-    rate = CLOCK_RATES[position]
-    session.skew(member.id, rate)
+    nearest_rate = min(CLOCK_RATES, key=lambda rate: abs(rate - member.clock_rate))
+    position = CLOCK_RATES.index(nearest_rate) + by
+    position = max(0, min(position, len(CLOCK_RATES) - 1))
+    session.skew(member.id, CLOCK_RATES[position])
+    controller.notice = f"{member.name}'s clock: {_draw_slider(position)}"
+
+
+def _draw_slider(position: int) -> str:
     symbols = ["─"] * len(CLOCK_RATES)
-    symbols[CLOCK_RATES.index(1000)] = "┼"
+    symbols[CLOCK_RATES.index(TRUE_RATE)] = "┼"
     symbols[position] = "●"
-    controller.notice = f"{member.name}'s clock: slow {''.join(symbols)} fast, ×{rate / 1000:g}"
+    factor = CLOCK_RATES[position] / TRUE_RATE
+    return f"slow {''.join(symbols)} fast, ×{factor:g}"
 
 
 def more(controller: Controller, text: str) -> None:
@@ -138,7 +144,8 @@ def more(controller: Controller, text: str) -> None:
         case "delete":
             session.full().delete(member, rest, api=session.full().user_api)
         case "ctl":
-            controller.notice = session.full().other_store_note(session.full().ctl(member, rest))
+            request_id = session.full().ctl(member, rest)
+            controller.notice = session.full().other_store_note(request_id)
         case "add":
             session.full().add_member(parse_number(rest, "The member to add"))
         case "learner":

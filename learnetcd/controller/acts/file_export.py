@@ -71,8 +71,6 @@ def available_exports(controller: Controller) -> list[str]:
 
 def render_export(controller: Controller, name: str, step: int) -> str:
     """Return the contents of the exported file."""
-    from learnetcd.figures import exports  # lazy: not needed to start
-
     session = controller.session
     if name == SHARE_CODE:
         return session.full().share_code() + "\n"
@@ -81,17 +79,27 @@ def render_export(controller: Controller, name: str, step: int) -> str:
     if name == SCREENCAST:
         assert controller.render_screencast is not None, "only offered in the TUI"
         return controller.render_screencast(session.full(), step)
-    subject, _, suffix = name.partition(".")
+    return _render_figure(controller, name, step)
+
+
+def _render_figure(controller: Controller, name: str, step: int) -> str:
+    """Render the whole run, the causes of the selected event, or else the recent steps."""
+    from learnetcd.figures import exports  # lazy: not needed to start
+
+    picture, _, suffix = name.partition(".")
     form = "text" if suffix == "txt" else suffix
-    picture = "" if subject == "run" else subject
-    first = max(1, step - RECENT_STEPS + 1) if picture else 1
-    of = ""
     selected = controller.selected
-    if picture == "causes" and selected is not None and selected.kind == "event":
-        first = selected.index
-        step = selected.index
-        of = str(selected.index)
-    return exports.export(session, exports.ExportRequest(form, picture, first, step, of))
+    if picture == "run":
+        request = exports.ExportRequest(form, first=1, last=step)
+    elif picture == "causes" and selected is not None and selected.kind == "event":
+        event_step = selected.index
+        request = exports.ExportRequest(
+            form, picture, first=event_step, last=event_step, subject=str(event_step)
+        )
+    else:
+        first = max(1, step - RECENT_STEPS + 1)
+        request = exports.ExportRequest(form, picture, first=first, last=step)
+    return exports.export(controller.session, request)
 
 
 def unused_path(controller: Controller, path: str) -> str:

@@ -36,14 +36,14 @@ def build_unsafe_and_safe_branches() -> Session:
     session = Session.open(SCENE, api=SCENE_API)
     beginning = session.view()
     script = session.script()
-    index = script.index(RULE_OFF)
-    for line in script[:index]:
+    rule_off_at = script.index(RULE_OFF)
+    for line in script[:rule_off_at]:
         session.act(line)
     fork_step = session.view().step
-    for line in script[index:]:
+    for line in script[rule_off_at:]:
         session.act(line)
-    session.seek(fork_step)
-    for line in script[index + 1 :]:
+    session.seek(fork_step)  # acting differently from here starts the second branch
+    for line in script[rule_off_at + 1 :]:
         session.act(line)
     session.rename_branch(session.view().branch, "one at a time")
     session.rename_branch(beginning.branch, SCENE)

@@ -11,7 +11,6 @@ disables questions.
 
 from __future__ import annotations
 
-from string import ascii_uppercase
 from typing import TYPE_CHECKING
 
 from learnetcd.controller.view_state import PredictionCard
@@ -45,15 +44,19 @@ def submit_answer(controller: Controller, letter: str) -> None:
     question = controller.question
     if card is None or question is None or card.verdict:
         raise UserError("There is no open question. Press A to turn questions on.")
-    index = ascii_uppercase.find(letter) if len(letter) == 1 else -1
-    if not 0 <= index < len(card.options):
-        raise UserError(f"Answer with a letter, A to {ascii_uppercase[len(card.options) - 1]}.")
+    if letter not in card.answer_keys:
+        raise UserError(f"Answer with a letter, A to {card.answer_keys[-1]}.")
+    index = card.answer_keys.index(letter)
     controller.pause()
     result = controller.session.full().predict(question, index)
     controller.score.record(result.is_right)
     controller.question = None
     controller.card = PredictionCard(
-        card.question, card.options, index, result.sentence, f"{controller.score}"
+        card.question,
+        card.options,
+        answer=index,
+        verdict=result.sentence,
+        score=str(controller.score),
     )
     controller.explanation = result.explanation
     controller.explained_target = None

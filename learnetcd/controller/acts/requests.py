@@ -34,7 +34,8 @@ def choose_member(controller: Controller, text: str) -> None:
     """
     members = controller.session.view().members
     ids = [member.id for member in members if text in (str(member.id), member.name)]
-    if not ids and members[0].name != member_name(members[0].id):
+    has_configured_names = members[0].name != member_name(members[0].id)
+    if not ids and has_configured_names:
         ids = [member.id for position, member in enumerate(members, 1) if str(position) == text]
     if not ids:
         names = ", ".join(member.name for member in members)
@@ -50,19 +51,20 @@ def put(controller: Controller, text: str) -> None:
     member = member_name(controller.member)
     if not options:
         request_id = session.put(controller.member, key, value, api=session.user_api)
+        _select_request(controller, request_id)
+        return
+    # The options are v2's. A v3 transaction can express its conditions, but not a TTL, for example.
+    is_v3 = session.api_for(key, session.user_api) == V3
+    if is_v3 and (transaction := as_transaction(key, value, options)):
+        session.act(f"v3 txn {member} {transaction}")
     else:
-        is_v3 = session.api_for(key, session.user_api) == V3
-        if is_v3 and (transaction := as_transaction(key, value, options)):
-            session.act(f"v3 txn {member} {transaction}")
-        else:
-            session.act(f"v2 put {member} {text}")
-            if session.user_api == V3:
-                controller.notice = (
-                    f"{options[0]} is a v2 option, so {key} goes to the v2 store, which etcdctl "
-                    "does not read."
-                )
-        request_id = session.view().clients[-1].id
-    controller.select(Target("client", index=request_id))  # so that `?` explains its outcome
+        session.act(f"v2 put {member} {text}")
+        if session.user_api == V3:
+            controller.notice = (
+                f"{options[0]} is a v2 option, so {key} goes to the v2 store, which etcdctl "
+                "does not read."
+            )
+    _select_request(controller, session.view().clients[-1].id)
 
 
 def ask_v3(controller: Controller, text: str) -> None:
@@ -74,7 +76,7 @@ def ask_v3(controller: Controller, text: str) -> None:
     if not re.match(r"[Ss]\d+ ", rest):  # otherwise it is already a scene line
         rest = f"{member_name(controller.member)} {rest}"
     session.act(f"v3 {verb} {rest}")
-    controller.select(Target("client", index=session.view().clients[-1].id))
+    _select_request(controller, session.view().clients[-1].id)
 
 
 def etcdctl(controller: Controller, text: str) -> None:
@@ -86,21 +88,34 @@ def etcdctl(controller: Controller, text: str) -> None:
 def get(controller: Controller, text: str) -> None:
     """Get or watch a key on the selected member."""
     session = controller.session.full()
-    member = controller.member
-    key, read = parse_key_and_read_mode(text, controller.last_key)
+    key, mode = parse_key_and_read_mode(text, controller.last_key)
     controller.last_key = key
-    api = session.api_for(key, session.user_api) if read in V2_READS else session.user_api
-    if read in ("watch", "stream"):
-        request_id = session.watch(member, key, stream=read == "stream", api=api)
+    api = session.api_for(key, session.user_api) if mode in V2_READS else session.user_api
+    if not mode:
+        mode = "linearizable" if api == V3 else "local"  # as in etcd
+    if mode in ("watch", "stream"):
+        request_id = session.watch(controller.member, key, stream=mode == "stream", api=api)
     else:
-        if not read:
-            read = "linearizable" if api == V3 else "local"
-        is_linearizable = api == V3 and READ_MODES[read] is not ReadKind.LOCAL
-        can_read = any(other.id == member and other.alive for other in session.view().members)
-        if is_linearizable and can_read and session.append_first_entry():
-            controller.notice = FIRST_ENTRY
-        request_id = session.get(member, key, read, api=api)
+        if api == V3 and READ_MODES[mode] is not ReadKind.LOCAL:
+            _prepare_linearizable_read(controller)
+        request_id = session.get(controller.member, key, mode, api=api)
     controller.notice = session.other_store_note(request_id) or controller.notice
+    _select_request(controller, request_id)
+
+
+def _prepare_linearizable_read(controller: Controller) -> None:
+    """Have the leader append a no-op if the read would otherwise wait for its first entry."""
+    session = controller.session.full()
+    alive = [member.id for member in session.view().members if member.alive]
+    if controller.member not in alive:
+        return
+    has_appended = session.append_first_entry()
+    if has_appended:
+        controller.notice = FIRST_ENTRY
+
+
+def _select_request(controller: Controller, request_id: int) -> None:
+    """Select a request, so that `?` explains its outcome."""
     controller.select(Target("client", index=request_id))
 
 
@@ -122,7 +137,7 @@ def why(controller: Controller, text: str) -> None:
 def watch(controller: Controller, text: str) -> None:
     """Start showing an expression's value, or stop if `text` is empty."""
     if text.strip():
-        controller.session.full().evaluate(text)
+        controller.session.full().evaluate(text)  # raises if the expression is invalid
     controller.expression = text.strip()
 
 

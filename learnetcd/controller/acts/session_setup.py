@@ -32,7 +32,7 @@ def play(controller: Controller, text: str) -> None:
     script = session.script()
     if not script:
         raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")
-    session = Session.open(session.view().scene, api=SCENE_API)
+    session = Session.open(session.view().scene, api=SCENE_API)  # without the user's own steps
     beginning = session.view().step
     for line in script:
         session.act(line)
@@ -70,8 +70,9 @@ def save(controller: Controller, text: str) -> None:
     """Save this branch as a recording; overwrite another file only if the name ends with `!`."""
     text = text.strip() or "run.recording"
     path = text.removesuffix("!")
+    may_overwrite = text.endswith("!") or path in controller.overwritable_files
     try:
-        if path == text and path not in controller.overwritable_files and user_path(path).is_file():
+        if not may_overwrite and user_path(path).is_file():
             raise UserError(
                 f"{path} already exists. Type another name, or {path}! to overwrite it."
             )
@@ -91,7 +92,8 @@ def load(controller: Controller, text: str) -> None:
         controller.switch_run(Session.load(path, replay_all=not controller.is_interactive))
     except OSError as error:
         raise UserError(f"Cannot read {path}: {error.strerror}.") from error
-    if not (controller.is_loading or controller.session.missing):  # the file may hold more
+    # Saving over a file that was read only in part would lose the rest of it.
+    if not (controller.is_loading or controller.session.missing):
         controller.overwritable_files.add(path)
 
 

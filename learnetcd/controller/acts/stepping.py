@@ -39,9 +39,9 @@ def turn(controller: Controller, text: str) -> None:
 def next_change(controller: Controller, text: str) -> None:
     """Run to the next change of role, term, vote, disk or commit index, or explain its absence."""
     controller.pause()
-    reached = controller.session.next_change()
-    if not reached.came_true:
-        controller.notice = reached.sentence
+    outcome = controller.session.next_change()
+    if not outcome.came_true:
+        controller.notice = outcome.sentence
 
 
 def next_event(controller: Controller, text: str) -> None:
@@ -94,9 +94,10 @@ def until(controller: Controller, text: str) -> None:
     if not (controller.is_interactive and session.is_live):
         controller.notice = controller.run_until(text, MAX_WAIT_MS).sentence
         return
-    reached = controller.run_until(text, 0)  # it may be invalid, or hold already
-    if reached.came_true:
-        controller.notice = reached.sentence
+    # Real members run toward the goal frame by frame, so that the interface stays responsive.
+    outcome = controller.run_until(text, limit_ms=0)  # it may be invalid, or hold already
+    if outcome.came_true:
+        controller.notice = outcome.sentence
         return
     controller.running = True
     controller.goal = text

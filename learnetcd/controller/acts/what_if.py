@@ -23,7 +23,7 @@ def logs(controller: Controller, text: str) -> None:
 
 def new_cluster(controller: Controller, text: str) -> None:
     """Start a cluster of this many members, keeping the current run as a branch."""
-    size = text.partition("member")[0].strip()
+    size = text.partition("member")[0].strip()  # the list of sizes passes `3 members`
     if size not in tuple("1234567"):
         raise UserError(f"Expected 1 to 7 members, found {text!r}.")
     controller.switch_run(Session(opening.new_cluster(default_setup(int(size)))))
@@ -62,7 +62,7 @@ def offers_loss(controller: Controller, explained: Target | None = None) -> bool
             ranges = list(outlook_of(timeline.world).ranges)
         else:
             return False
-    except UserError:
+    except UserError:  # the logs do not decide it in this run, or the member lacks the entry
         return False
     return any(entries.fate == "can be lost" for entries in ranges)
 
@@ -77,9 +77,10 @@ def _entry_to_lose(session: Session, selected: Target | None) -> tuple[int, int]
     at_risk = [entries for entries in ranges if entries.fate == "can be lost"]
     if not at_risk:
         raise UserError("No run was found that loses one.")
-    for entries in at_risk:
-        if selected and selected.kind == "member" and selected.member in entries.holders:
-            return selected.member, entries.first
+    if selected and selected.kind == "member":
+        for entries in at_risk:
+            if selected.member in entries.holders:
+                return selected.member, entries.first
     most_copied = max(at_risk, key=lambda entries: len(entries.holders))
     return most_copied.holders[0], most_copied.first
 
