@@ -1,6 +1,6 @@
 """The textbook: one member of a cluster, as pure functions.
 
-No page reads a clock, a file, a socket or a random source. Each input carries the time, and a
+No module reads a clock, a file, a socket or a random source. Each input carries the time, and a
 random number is a function of seed, member and counter. So the same inputs always give the same
 member. That is why a run can be recorded, replayed, rewound and searched for mistakes.
 

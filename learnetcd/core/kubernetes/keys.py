@@ -51,7 +51,8 @@ class ObjectName(NamedTuple):
 
     def __str__(self) -> str:
         """`ConfigMap default/hello`, `Node n1`."""
-        return f"{self.kind} {'/'.join(filter(None, (self.namespace, self.name)))}".rstrip()
+        path = "/".join(part for part in (self.namespace, self.name) if part)
+        return f"{self.kind} {path}".rstrip()
 
 
 def parse_key(key: bytes) -> ObjectName | None:
@@ -61,11 +62,13 @@ def parse_key(key: bytes) -> ObjectName | None:
     parts = key.removeprefix(PREFIX).decode("utf-8", "backslashreplace").split("/")
     if "." in parts[0]:  # an API group
         del parts[0]
-    elif parts[0] == "services":
+    elif parts[0] == "services":  # these resources have two parts, as in `services/specs`
         parts[:2] = ["/".join(parts[:2])]
     if len(parts) not in (2, 3) or not all(parts):
         return None
-    return ObjectName(KINDS.get(parts[0], parts[0]), "".join(parts[1:-1]), parts[-1])
+    resource = parts[0]
+    namespace = parts[1] if len(parts) == 3 else ""
+    return ObjectName(KINDS.get(resource, resource), namespace, name=parts[-1])
 
 
 def key_of(kind: str, namespace: str = "", name: str = "") -> bytes:
@@ -74,4 +77,5 @@ def key_of(kind: str, namespace: str = "", name: str = "") -> bytes:
     >>> key_of("Pod", "default", "web"), key_of("Pod")
     (b'/registry/pods/default/web', b'/registry/pods/')
     """
-    return PREFIX + "/".join([RESOURCES[kind], *filter(None, [namespace]), name]).encode()
+    path = f"{namespace}/{name}" if namespace else name
+    return PREFIX + f"{RESOURCES[kind]}/{path}".encode()

@@ -29,22 +29,22 @@ MAX_DEPTH = 8
 def format_object_name(key: bytes, value: bytes) -> str:
     """Name the object that is stored under a key. Empty unless the value is from Kubernetes."""
     obj = decode(value)
-    name = parse_key(key)
+    if obj is None:
+        return ""
+    name = parse_key(key)  # all that is known about an encrypted object
     if isinstance(obj, dict):
         metadata = obj["metadata"]
         name_in_key = name.name if name else ""
         object_name = metadata.get("name") or name_in_key
         name = ObjectName(obj["kind"], str(metadata.get("namespace", "")), str(object_name))
-    if not obj or not name:
-        return ""
-    return shorten(str(name), MAX_NAME_LENGTH)
+    return shorten(str(name), MAX_NAME_LENGTH) if name else ""
 
 
 def describe_contents(value: bytes) -> str:
     """List the main fields of an object, without its metadata."""
     obj = decode(value)
     if not isinstance(obj, dict):
-        return str(obj or "")
+        return str(obj) if isinstance(obj, Encrypted) else ""
     fields = [
         f"{path}={text}"
         for path, text in flatten_main_fields(obj).items()

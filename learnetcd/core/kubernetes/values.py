@@ -24,6 +24,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from learnetcd.core.kubernetes.schema import SCHEMAS, ListOf, MapOf, Scalar, Schema, Type, schema_of
 from learnetcd.core.store import timestamp
+from learnetcd.core.store.node import SECOND_NS
 from learnetcd.core.wire import varint
 from learnetcd.core.wire.protobuf import LENGTH_DELIMITED, VARINT
 
@@ -33,10 +34,17 @@ Object: TypeAlias = dict[str, Json]
 
 MAGIC = b"k8s\0"
 ENCRYPTED = re.compile(rb"k8s:enc:(\w{1,32}):v\d:([ -9;-~]{1,253}):")
+"""Captures the provider and the key's name, which is printable ASCII without a colon."""
 TYPE_META: Schema = {1: ("apiVersion", Scalar.STRING), 2: ("kind", Scalar.STRING)}
 NUMBERS = (Scalar.BOOL, Scalar.INT, Scalar.OPTIONAL_INT)
 MAX_TIMESTAMP_S = 253_402_300_799
 """The end of the year 9999."""
+
+# The field numbers of the messages that wrap other values.
+ENVELOPE_TYPE, ENVELOPE_OBJECT = 1, 2
+MAP_KEY, MAP_VALUE = 1, 2
+RAW_JSON = 1
+TIMESTAMP: Schema = {1: ("seconds", Scalar.OPTIONAL_INT), 2: ("nanos", Scalar.INT)}
 
 
 class Encrypted(NamedTuple):
@@ -74,10 +82,10 @@ def decode(value: bytes) -> Object | Encrypted | None:
 def read_envelope(data: bytes) -> Object:
     """Decode the type, and then the object with that type's schema."""
     envelope = dict(iter_fields(data))
-    obj: Object = read_value(TYPE_META, envelope.get(1, b""))
+    obj: Object = read_value(TYPE_META, envelope.get(ENVELOPE_TYPE, b""))
     schema = schema_of(obj.get("apiVersion", ""), obj.get("kind", ""))
     obj["metadata"] = {}
-    obj.update(read_value(schema, envelope.get(2, b"")))
+    obj.update(read_value(schema, envelope.get(ENVELOPE_OBJECT, b"")))
     return obj
 
 
@@ -85,17 +93,19 @@ def iter_fields(data: int | bytes) -> Iterator[tuple[int, int | bytes]]:
     """Yield the number and the content of each field of a protobuf message."""
     if isinstance(data, int):
         raise ValueError("expected a message, found a number")
-    at = 0
-    while at < len(data):
-        tag, at = varint.read(data, at, len(data))
-        number, at = varint.read(data, at, len(data))
-        if tag & 7 == VARINT:
-            yield tag >> 3, number
-        elif tag & 7 == LENGTH_DELIMITED and at + number <= len(data):
-            yield tag >> 3, data[at : at + number]
-            at += number
+    offset = 0
+    while offset < len(data):
+        tag, offset = varint.read(data, offset, len(data))
+        number, wire_type = divmod(tag, 8)  # the lowest three bits are the wire type
+        value_or_length, offset = varint.read(data, offset, len(data))
+        end = offset + value_or_length
+        if wire_type == VARINT:
+            yield number, value_or_length
+        elif wire_type == LENGTH_DELIMITED and end <= len(data):
+            yield number, data[offset:end]
+            offset = end
         else:
-            raise ValueError(f"field {tag >> 3} is truncated or has an unexpected wire type")
+            raise ValueError(f"field {number} is truncated or has an unexpected wire type")
 
 
 def read_value(kind: Type, data: int | bytes) -> Json:
@@ -112,8 +122,8 @@ def read_value(kind: Type, data: int | bytes) -> Json:
             obj.setdefault(name, []).append(read_value(field.item, content))
         elif isinstance(field, MapOf):
             pair = dict(iter_fields(content))
-            key = read_value(Scalar.STRING, pair.get(1, b""))
-            obj.setdefault(name, {})[key] = read_value(field.item, pair.get(2, b""))
+            key = read_value(Scalar.STRING, pair.get(MAP_KEY, b""))
+            obj.setdefault(name, {})[key] = read_value(field.item, pair.get(MAP_VALUE, b""))
         elif (value := read_value(field, content)) or field is Scalar.OPTIONAL_INT:
             obj[name] = value
     return obj
@@ -129,15 +139,26 @@ def read_scalar(kind: Scalar, data: int | bytes) -> object:
         case Scalar.BOOL, int(number):
             return bool(number)
         case Scalar.INT | Scalar.OPTIONAL_INT, int(number):
-            return number - (number >> 63 << 64)
+            sign_bit = number >> 63  # negative numbers are in 64-bit two's complement
+            return number - (sign_bit << 64)
         case Scalar.JSON, bytes():
-            return json.loads(read_value(Scalar.STRING, dict(iter_fields(data)).get(1, b"null")))
-        case Scalar.TIME, bytes():
-            time = read_value({1: ("s", Scalar.OPTIONAL_INT), 2: ("ns", Scalar.INT)}, data)
-            if 0 <= time.get("s", -1) <= MAX_TIMESTAMP_S and 0 <= time.get("ns", 0) < 10**9:
-                return timestamp.format_ns(time["s"] * 10**9 + time.get("ns", 0))
-            return None
+            wrapper = dict(iter_fields(data))
+            return json.loads(read_value(Scalar.STRING, wrapper.get(RAW_JSON, b"null")))
+        case Scalar.TIME, bytes(content):
+            return _read_time(content)
     raise ValueError(f"a field of type {kind.name} has the wrong wire type")
+
+
+def _read_time(data: bytes) -> str | None:
+    """Format a timestamp, or return None if it is unset or out of range."""
+    time = read_value(TIMESTAMP, data)
+    if "seconds" not in time:
+        return None
+    seconds = time["seconds"]
+    nanoseconds = time.get("nanos", 0)
+    if 0 <= seconds <= MAX_TIMESTAMP_S and 0 <= nanoseconds < SECOND_NS:
+        return timestamp.format_ns(seconds * SECOND_NS + nanoseconds)
+    return None
 
 
 # --- encoding -------------------------------------------------------------------------------------
@@ -152,8 +173,8 @@ def encode(obj: Object) -> bytes:
     if (api_version, kind) not in SCHEMAS:
         return json.dumps(obj, sort_keys=True, separators=(",", ":")).encode() + b"\n"
     body = {name: value for name, value in obj.items() if name not in ("apiVersion", "kind")}
-    type_meta = write_field(1, TYPE_META, {"apiVersion": api_version, "kind": kind})
-    return MAGIC + type_meta + write_field(2, schema_of(api_version, kind), body)
+    type_meta = write_field(ENVELOPE_TYPE, TYPE_META, {"apiVersion": api_version, "kind": kind})
+    return MAGIC + type_meta + write_field(ENVELOPE_OBJECT, schema_of(api_version, kind), body)
 
 
 def write_field(number: int, kind: Type, value: Json) -> bytes:
@@ -161,11 +182,12 @@ def write_field(number: int, kind: Type, value: Json) -> bytes:
     if isinstance(kind, ListOf):
         return b"".join(write_field(number, kind.item, item) for item in value)
     if isinstance(kind, MapOf):
-        pair: Schema = {1: ("key", Scalar.STRING), 2: ("value", kind.item)}
+        pair: Schema = {MAP_KEY: ("key", Scalar.STRING), MAP_VALUE: ("value", kind.item)}
         entries = [{"key": key, "value": value[key]} for key in sorted(value)]
         return b"".join(write_field(number, pair, entry) for entry in entries)
     if kind in NUMBERS:
-        return varint.write(number << 3 | VARINT) + varint.write(value % (1 << 64))
+        unsigned = value % (1 << 64)
+        return varint.write(number << 3 | VARINT) + varint.write(unsigned)
     content = write_content(kind, value)
     return varint.write(number << 3 | LENGTH_DELIMITED) + varint.write(len(content)) + content
 
@@ -182,8 +204,8 @@ def write_content(kind: Scalar | Schema, value: Json) -> bytes:
             if value.get(name) is not None
         )
     if kind is Scalar.TIME:
-        seconds, nanoseconds = divmod(timestamp.parse_ns(value), 10**9)
-        return write_field(1, Scalar.INT, seconds) + write_field(2, Scalar.INT, nanoseconds)
+        seconds, nanoseconds = divmod(timestamp.parse_ns(value), SECOND_NS)
+        return write_content(TIMESTAMP, {"seconds": seconds, "nanos": nanoseconds})
     if kind is Scalar.JSON:
-        return write_field(1, Scalar.STRING, json.dumps(value, separators=(",", ":")))
+        return write_field(RAW_JSON, Scalar.STRING, json.dumps(value, separators=(",", ":")))
     return b64decode(value) if kind is Scalar.BYTES else str(value).encode()

@@ -74,8 +74,9 @@ def parse_write(request: TxnRequest) -> Write | None:
         name = objects.format_object_name(put.key, put.value)
         verb = "update" if revision else "create"
         return Write(verb, name, revision, put.value) if name else None
-    if delete is not None and delete.key == compare.key and not delete.range_end and revision:
-        name = object_name_from_key(delete.key)
+    deletes_only_key = delete is not None and delete.key == compare.key and not delete.range_end
+    if deletes_only_key and revision:
+        name = object_name_from_key(compare.key)
         return Write("delete", name, revision, b"") if name else None
     return None
 
@@ -99,4 +100,5 @@ def describe_watch_event(event: Event) -> str:
 
 def object_name_from_key(key: bytes) -> str:
     """Name an object whose value is not at hand. Empty for a key outside `/registry`."""
-    return objects.shorten(str(parse_key(key) or ""), objects.MAX_NAME_LENGTH)
+    name = parse_key(key)
+    return objects.shorten(str(name), objects.MAX_NAME_LENGTH) if name else ""

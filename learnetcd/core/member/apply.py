@@ -50,14 +50,17 @@ def enqueue(member: Member, entries: tuple[Entry, ...], effects: list[Effect]) -
 def apply_through(
     member: Member, through: int, effects: list[Effect], prepared: Execution | None = None
 ) -> None:
-    """Apply the queued entries up to and including `through`."""
+    """Apply the queued entries up to and including `through`.
+
+    `prepared` is one of them that the driver has executed in advance, if any.
+    """
     queue = member.apply_queue
     end = min(through + 1, queue.end)
     if end <= queue.start:
         return  # a snapshot has superseded them
     for entry in queue.slice(queue.start, end):
         apply_entry(member, entry, effects, prepared)
-    leases.start_clock_if_leader(member, entry)
+    leases.start_clock_if_leader(member, entry)  # the last entry has the highest term
     queue.drop_before(end)
     member.raft.applied(member.applied_index)
     clients.serve_linearizable_reads(member, effects)
@@ -78,7 +81,7 @@ def apply_entry(
         apply_payload(member, entry, payload, effects)
     else:
         member.trace(EntryApplied(entry.index, entry.term, None, None))
-    expiry.expire_by_local_clock(member, effects)
+    expiry.expire_by_local_clock(member, effects)  # does nothing unless a safety rule is off
 
 
 def apply_payload(member: Member, entry: Entry, payload: bytes, effects: list[Effect]) -> None:
@@ -103,7 +106,7 @@ def apply_command(member: Member, entry: Entry, command: Command, effects: list[
     before = store.root
     result: Event | EtcdError | None
     if isinstance(request, KeyRequest):
-        if exercise := member.config.parts.apply:
+        if exercise := member.config.parts.apply:  # a student's version of `result_of`
             result = exercise(store, request, expires_ns=command.expires_ns, now_ns=now_ns)
         else:
             result = result_of(store, request, expires_ns=command.expires_ns, now_ns=now_ns)

@@ -249,7 +249,7 @@ def deadline(member: Member) -> int | None:
 
 def next_read_retry(member: Member) -> int | None:
     """Return when to retry the oldest outstanding read index request, if there is one."""
-    for requested_ms in member.asked_reads.values():
+    for requested_ms in member.asked_reads.values():  # the first is the oldest
         return requested_ms + member.config.ask_again_ms
     return None
 
@@ -306,7 +306,8 @@ def expire(member: Member, effects: list[Effect]) -> None:
     """Report an unknown outcome for each request that has timed out."""
     timeout_ms = member.config.request_timeout_ms
     while (due := earliest_timeout(member)) is not None and due <= member.now_ms:
-        waiting = member.waiting.pop(next(iter(member.waiting)))
+        oldest_id = next(iter(member.waiting))
+        waiting = member.waiting.pop(oldest_id)
         member.held.pop(waiting.request_id, None)
         member.asked_reads.pop(waiting.request_id, None)
         member.fresh_reads.pop(waiting.request_id, None)

@@ -85,6 +85,7 @@ class Command:
             quorum=is_get,
             refresh=request.refresh or None,
         ).encode()
+        # This member will soon apply the entry, and need not decode what it has just encoded.
         if self.expires_ns is None and survives_round_trip(request, key):
             cache_command(payload, self)
         return payload
@@ -125,7 +126,8 @@ def expiration_time_ns(wall_ns: int, ttl: int) -> int:
     request.
     """
     deadline_ns = (wall_ns + ttl * SECOND_NS) % (1 << 64)
-    return deadline_ns - (1 << 64) if deadline_ns >> 63 else deadline_ns
+    is_negative = deadline_ns >= 1 << 63
+    return deadline_ns - (1 << 64) if is_negative else deadline_ns
 
 
 # -- reading ----------------------------------------------------------------------------------

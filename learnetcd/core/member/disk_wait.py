@@ -44,5 +44,6 @@ def resume_ticks(member: Member) -> None:
     tick_ms = member.config.tick_ms
     missed = (member.now_ms - member.started_at) // tick_ms - member.raft.now
     if missed > 0:
+        # Ticks are counted from `started_at`, so moving it forward drops them.
         member.started_at += (missed - 1) * tick_ms
         member.raft.tick()

@@ -60,7 +60,7 @@ def propose_if_due(member: Member) -> None:
 
 
 def expire_by_local_clock(member: Member, effects: list[Effect]) -> None:
-    """Ask the rule whether the local clock may expire keys. When enabled, it always says no."""
+    """Expire keys by this member's own clock, which happens only if `let_expire` is disabled."""
     if member.store.deadlines:
         apply(member, Expiry(member.wall_ns), effects, by_entry=False)
 

@@ -40,7 +40,9 @@ def first_request_id(member_id: int, unix_ms: int) -> int:
     IDs must be unique across members and across restarts. An ID therefore combines the member ID
     and the time, leaving room for 256 requests per millisecond.
     """
-    return (member_id & 0xFFFF) << 48 | (unix_ms & (1 << 40) - 1) << 8
+    member_bits = member_id % (1 << 16)
+    time_bits = unix_ms % (1 << 40)
+    return (member_bits << 48) | (time_bits << 8)
 
 
 def hash_to_uint64(text: bytes) -> int:

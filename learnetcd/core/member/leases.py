@@ -139,19 +139,22 @@ def can_renew_before_apply(member: Member, request: object, read_index: int) -> 
         return False
     if message.ID not in member.v3.store.leases:
         return False
-    revocation = LeaseRevokeRequest(message.ID)
+    return not _has_unapplied_revocation(member, message.ID, read_index)
+
+
+def _has_unapplied_revocation(member: Member, lease_id: int, last_index: int) -> bool:
+    """Whether an entry up to `last_index` that has not been applied yet revokes this lease."""
+    revocation = LeaseRevokeRequest(lease_id)
     encoded = revocation.encode()
-    for index in range(member.applied_index + 1, read_index + 1):
+    for index in range(member.applied_index + 1, last_index + 1):
         payload = member.raft.log.entry(index).payload
-        if (
-            isinstance(payload, bytes)
-            and len(payload) <= MAX_REVOCATION_BYTES
-            and encoded in payload
-        ):
+        if not isinstance(payload, bytes) or len(payload) > MAX_REVOCATION_BYTES:
+            continue
+        if encoded in payload:  # a cheap test, which spares most entries the decoding
             command = decode_command(payload)
             if isinstance(command, V3Command) and command.request.message == revocation:
-                return False
-    return True
+                return True
+    return False
 
 
 def handle_request(member: Member, message: Message) -> Message:

@@ -198,7 +198,7 @@ class Member:
             case RequestSubmitted():
                 handling = clients.submit(self, input.request_id, input.request, effects)
                 if handling is not Handling.RAFT_CALLED:
-                    return effects
+                    return effects  # the Raft core has no new work
             case MessageReceived(message=ForwardProposal() as message):
                 proposals.handle_forwarded(self, message)
             case MessageReceived():
@@ -282,12 +282,13 @@ class Member:
         first = clients.deadline(self)
         if not disk_wait.is_waiting(self) and (tick := self.raft.deadline()) is not None:
             timer = self.started_at + tick * self.config.tick_ms
-            first = timer if first is None or timer < first else first
+            if first is None or timer < first:
+                first = timer
         if self.expiry_at is not None and (first is None or self.expiry_at < first):
             first = self.expiry_at
         return first
 
-    # -- looking ------------------------------------------------------------------------------
+    # -- inspection ---------------------------------------------------------------------------
 
     def node_at(self, path: str) -> Node | None:
         """Look up a client path in the local store, without affecting the statistics."""
@@ -304,7 +305,7 @@ class Member:
         """The current wall-clock time, in nanoseconds since 1970."""
         return (self.now_ms + self.wall_minus_now_ms) * 1_000_000
 
-    # -- watching -----------------------------------------------------------------------------
+    # -- tracing and forking ------------------------------------------------------------------
 
     def trace(self, event: TraceEvent) -> None:
         """Pass a trace event to the tracer."""

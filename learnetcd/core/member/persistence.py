@@ -45,7 +45,7 @@ def save(member: Member, batch: Save, effects: list[Effect]) -> None:
     if batch.must_sync:
         effects.append(SyncWal(batch.batch))
         member.unsaved.append(batch)
-    elif member.unsaved:
+    elif member.unsaved:  # it needs no sync, but must not overtake a batch that does
         member.unsaved.append(batch)
     else:
         member.raft.saved(batch.batch)

@@ -111,6 +111,7 @@ def single_member_changes(
 
 def replay_log(stored: StoredState, wall_ms: int = 0) -> Member:
     """Return a member that has applied all committed entries, as it would on startup."""
+    # This member only applies entries, so its ID and seed are arbitrary.
     member = Member(1, PROFILES["etcd-3.3"], stored, seed=0)
     # The log records when each key expires; the clock determines only the remaining TTL.
     effects = member.step(WallClockRead(0, wall_ms))

@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from math import ceil
 
 from learnetcd.core.mvcc.lease_clock import LeaseClock
 from learnetcd.core.mvcc.mvcc import Mvcc
@@ -42,6 +43,7 @@ class V3State:
         "store",
         "watchers",
     )
+    # The attributes that `simulator.digest` ignores when it compares two states.
     NOT_STATE = ("database_bytes_in_use", "last_branch", "on_applied", "shares_store")
 
     def __init__(self, store: Mvcc, cluster_id: int) -> None:
@@ -120,4 +122,5 @@ def min_lease_ttl(config: Config) -> int:
     """The minimum lease TTL: one and a half election timeouts, rounded up to whole seconds."""
     # etcd 3.4 etcdserver/server.go, NewServer (minTTL). It is used when applying entries, so it
     # must be the same on all members.
-    return -(-3 * config.election_ticks * config.tick_ms // 2000)
+    election_ms = config.election_ticks * config.tick_ms
+    return ceil(1.5 * election_ms / 1000)
