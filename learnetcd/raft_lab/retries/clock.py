@@ -15,6 +15,7 @@ class Clock:
     def __init__(self) -> None:
         self.offset_s = 0
         self.was_read_ahead = False
+        """Whether the student's code has read a clock since a test advanced it."""
         self._modules = {"time": self._time_module(), "datetime": self._datetime_module()}
 
     def install(self, module: ModuleType) -> None:
@@ -31,6 +32,7 @@ class Clock:
         *arguments: object,
         **options: object,
     ) -> object:
+        """Read a real clock, and add the offset. `second` is one second in that clock's unit."""
         self.was_read_ahead = self.offset_s > 0
         return real(*arguments, **options) + self.offset_s * second
 
@@ -48,6 +50,7 @@ class Clock:
             for name in ("now", "utcnow", "today")
         }
         module = _copy_module(datetime)
+        # The built-in class cannot be changed, so a subclass takes its name.
         vars(module)["datetime"] = type("datetime", (datetime.datetime,), methods)
         return module
 

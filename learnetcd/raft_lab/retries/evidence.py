@@ -8,7 +8,8 @@ from copy import deepcopy
 from typing import Any
 
 from learnetcd.raft_lab import rules
-from learnetcd.raft_lab.retries.service import Append, Call, Service
+from learnetcd.raft_lab.retries.model import Append, Call
+from learnetcd.raft_lab.retries.service import Service
 from learnetcd.raft_lab.rules import PropertyError
 
 RELOAD = Call("reload", None)
@@ -35,6 +36,8 @@ def _check_sharing(service: Service) -> Advice | None:
 
 
 def _check_client(service: Service) -> Advice | None:
+    """Find a retry that looks like a new append, or a new append that looks like a retry."""
+
     def identity(request: object) -> dict[str, Any]:
         fields = getattr(request, "__dict__", {"request": request})
         return {name: value for name, value in fields.items() if name not in ("key", "value")}
@@ -54,7 +57,7 @@ def _check_client(service: Service) -> Advice | None:
 
 
 def _check_expiry(service: Service) -> Advice | None:
-    """Earlier tests have passed the same kind of run without the wait or the traffic."""
+    """Blame the wait or the traffic, since earlier tests have passed such a run without them."""
     if service.clock.was_read_ahead:
         return service.program.find_clock() or "The code reads a clock.", rules.NO_CLOCK
     if service.had_traffic:
@@ -159,7 +162,7 @@ def _behaves(server_class: Any, past: list[Call], last: Call, is_awaited: bool) 
     server = server_class()
     append = last.append
     assert append
-    result = None
+    result = None  # of the append's first execution, if the past has one
     for call in past:
         if call is RELOAD:
             data = server.snapshot()
@@ -176,6 +179,6 @@ def _behaves(server_class: Any, past: list[Call], last: Call, is_awaited: bool) 
     after = server.get(append.key)
     if last.method == "receive":
         return bool(after == before and (response in (None, result) or not is_awaited))
-    if result is None:
+    if result is None:  # the request is new, so it must be executed
         return bool(response == after == before + append.value)
     return bool(after == before and (response == result or not is_awaited))

@@ -7,12 +7,15 @@ from dataclasses import replace
 from learnetcd import code_view, stage
 from learnetcd.raft_lab.film import Film, verdict, without_decisive_line
 from learnetcd.raft_lab.guard import Program
+from learnetcd.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.raft_lab.retries.runner import RetryFailure
-from learnetcd.raft_lab.retries.service import MEMBERS, Append, Service, Step
+from learnetcd.raft_lab.retries.service import NOBODY, Service
 from learnetcd.raft_lab.rules import PropertyError
 from learnetcd.stage.model import CLIENT
 from learnetcd.tiny.raft import Log
 from learnetcd.verification.tiny.drawing import Animation
+
+HALFWAY = 0.5
 
 
 def record(program: Program, failure: RetryFailure) -> Film:
@@ -21,7 +24,7 @@ def record(program: Program, failure: RetryFailure) -> Film:
     opening = f"The test “{failure.test.name}” runs your code on our Raft."
     with program.watchdog(), suppress(PropertyError):
         camera.service.start()
-        camera.add(Step("start", "", opening, why="Only the events that it needs are left."))
+        camera.add(Step("start", NOBODY, opening, why="Only the events that it needs are left."))
         program.around_call = camera.trace
         for event in failure.events:
             camera.service.run(event)
@@ -30,10 +33,11 @@ def record(program: Program, failure: RetryFailure) -> Film:
     caption, _, details = verdict(failure).partition("\n")
     beats = camera.animation.beats
     camera.code = beats[-1].code if beats else None
-    camera.add(Step("violation", "", caption, why=f"{details}\n{advice}".strip()))
+    camera.add(Step("violation", NOBODY, caption, why=f"{details}\n{advice}".strip()))
     last_frame = replace(beats[-1].after, violation=failure.error.headline)
     beats[-1] = replace(beats[-1], label="fails", after=last_frame)
-    return Film(failure.test.name, beats, len(beats) - 2, advice, failure.rule)
+    fault_beats = len(beats) - 2  # all but the opening and the verdict
+    return Film(failure.test.name, beats, fault_beats, advice, failure.rule)
 
 
 def _advice(failure: RetryFailure) -> str:
@@ -52,6 +56,7 @@ class Camera:
         self.service = service
         self.animation = Animation(MEMBERS)
         self.code: code_view.CodeView | None = None
+        """The code that the next beat will show."""
         self.clients: tuple[stage.Client, ...] = ()
         service.on_step = self.add
 
@@ -94,24 +99,25 @@ class Camera:
             beats[-1] = replace(beats[-1], after=replace(self._frame(), step=len(beats) - 1))
 
     def _flights(self, step: Step) -> Iterator[stage.Flight]:
+        """Yield a step's requests in the first half of its beat, and its replies in the second."""
         member = self.animation.ids.get(step.member, 0)
         key = str(len(self.animation.beats))
         drawn = [self.animation.message(message, key) for message in step.messages]
         distinct = {message.id: message for message in drawn if message.kind != "heartbeat"}
         for message in distinct.values():
-            start = 0 if message.sender == member else 0.5
+            departs = 0 if message.sender == member else HALFWAY
             label = "" if message.kind == "entry" else message.label
-            yield stage.Flight(replace(message, label=label), start, start + 0.5, 0, 1, "arrives")
+            yield _flight(replace(message, label=label), departs, arrives=departs + HALFWAY)
         if step.kind == "request" and member:
             text = tile_text(step.append)
             request = stage.Message(f"request-{key}", "request", CLIENT, member, text, text)
-            yield stage.Flight(request, 0, 0.5, 0, 1, "arrives")
+            yield _flight(request, departs=0, arrives=HALFWAY)
         if step.response:
             text = step.response
             response = stage.Message(f"response-{key}", "response", member, CLIENT, text, text)
-            flight = stage.Flight(response, 0.5, 1, 0, 1, "arrives")
+            flight = _flight(response, departs=HALFWAY, arrives=1)
             if step.is_lost:
-                flight = replace(flight, end=0.5, fate="lost")
+                flight = replace(flight, end=HALFWAY, fate="lost")
             yield flight
 
     def _frame(self) -> stage.Frame:
@@ -132,12 +138,18 @@ class Camera:
     def _draw_client(self, step: Step, append: Append) -> stage.Client:
         number = self.service.appends.index(append)
         member = self.animation.ids.get(step.member, 1)
-        client = stage.Client(number, member, tile_text(append), "waiting", "", append.client)
+        client = stage.Client(
+            number, member, tile_text(append), "waiting", response="", name=append.client
+        )
         if append.is_done:
             return replace(client, state="ok", response=step.response or repr(append.result))
         return client
 
 
+def _flight(message: stage.Message, departs: float, arrives: float) -> stage.Flight:
+    return stage.Flight(message, departs, arrives, start=0, end=1, fate="arrives")
+
+
 def tile_text(append: Append | None) -> str:
-    """`x+a`, or nothing for a no-op."""
+    """Return the label of an append, such as `x+a`, or nothing for a no-op."""
     return f"{append.key}+{append.value}" if append else ""

@@ -7,7 +7,8 @@ from typing import NamedTuple
 from learnetcd.raft_lab import rules
 from learnetcd.raft_lab.guard import ENDLESS_LOOP, Program
 from learnetcd.raft_lab.retries.evidence import find_cause
-from learnetcd.raft_lab.retries.service import KEYS, MEMBERS, Event, Service
+from learnetcd.raft_lab.retries.model import KEYS, MEMBERS
+from learnetcd.raft_lab.retries.service import Event, Service
 from learnetcd.raft_lab.rules import PropertyError
 
 CLASSES = ("Client", "Server")
@@ -16,7 +17,7 @@ NOT_REPEATABLE = "The same events give another result the second time. Is the co
 
 
 class RetryTest(NamedTuple):
-    """A script of events (`service`), or else a random one for each seed."""
+    """A script in the language of `service`. Without one, each seed generates a random script."""
 
     name: str
     script: str = ""
@@ -33,7 +34,7 @@ class RetryFailure:
     finding: str
     rule: str
     goal: None = None
-    """Unlike a Raft, a server can't stall: it always returns something."""
+    """Always None, because a server can't stall. `report` expects this field of any failure."""
 
 
 LOST = "append c1 x a; commit lost"
@@ -154,11 +155,11 @@ def _shrink(program: Program, failure: RetryFailure) -> RetryFailure:
         for event in reversed(events):
             others = [other for other in failure.events if other is not event]
             shorter = _replay(program, failure.test, others)
-            if (
-                shorter
-                and shorter.error.title == failure.error.title
-                and shorter.rule == failure.rule
-            ):
+            if shorter and _has_same_cause(shorter, failure):
                 failure = shorter
         if len(failure.events) == len(events):
             return failure
+
+
+def _has_same_cause(first: RetryFailure, second: RetryFailure) -> bool:
+    return first.error.title == second.error.title and first.rule == second.rule
