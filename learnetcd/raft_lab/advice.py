@@ -20,8 +20,15 @@ def find_cause(history: History, failure: Failure, healed_at: int) -> Finding | 
             finding = explain_stall(history, healed_at)
     except (AttributeError, TypeError, ValueError):  # a field holds something unforeseen
         return None
-    is_timing = finding.rule in TIMER_RULES if finding else bool(failure.goal)
-    is_timing |= failure.error.title == rules.NOT_REPEATABLE
-    if is_timing and (line := history.cluster.program.find_clock()):
+    if _suggests_timing(failure, finding) and (line := history.cluster.program.find_clock()):
         return Finding(None, f"{line}\n{CLOCK}")
     return finding
+
+
+def _suggests_timing(failure: Failure, finding: Finding | None) -> bool:
+    """Whether a timer that reads the real clock could explain the failure."""
+    if failure.error.title == rules.NOT_REPEATABLE:
+        return True
+    if finding:
+        return finding.rule in TIMER_RULES
+    return failure.goal is not None  # an unexplained stall

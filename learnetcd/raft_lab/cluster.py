@@ -98,8 +98,10 @@ class Cluster:
         self.steps: list[Step] = []
         self.next_id = 0
         self.on_step: Callable[[Step], None] | None = None
+        # Seeded without the prefix, so that a run stays the same if m1 is renamed to S1.
         self._randoms = {name: Random(f"{setup.seed} m{name[1:]}") for name in self.names}
         self._promised = {name: state_of(member) for name, member in self.members.items()}
+        """Each member's state when it last sent a message, which a restart must bring back."""
 
     def start(self) -> None:
         """Start all members with empty disks."""
@@ -147,13 +149,17 @@ class Cluster:
         elif event.kind == "propose":
             self._handle(member, step, "propose", event.command)
         elif event.kind != "crash":
-            max_ticks = MAX_TIMEOUT_TICKS if event.kind == "timeout" else 1
-            for _ in range(max_ticks):
-                self._handle(member, step, "tick")
-                is_unchanged = member.role == step.before.role and member.term == step.before.term
-                step.is_idle = is_unchanged and not step.sent
-                if not step.is_idle:
-                    break
+            self._tick(member, step)
+
+    def _tick(self, member: Member, step: Step) -> None:
+        """Tick a member once or, for a timeout, until it does something."""
+        max_ticks = MAX_TIMEOUT_TICKS if step.event.kind == "timeout" else 1
+        for _ in range(max_ticks):
+            self._handle(member, step, "tick")
+            is_unchanged = member.role == step.before.role and member.term == step.before.term
+            step.is_idle = is_unchanged and not step.sent
+            if not step.is_idle:
+                return
 
     def _handle(self, member: Member, step: Step, method: str, *arguments: object) -> None:
         """Step, save, send and apply, in the order of the server's loop."""
@@ -201,5 +207,6 @@ class Cluster:
     def _restart(self, member: Member) -> None:
         member.start(self._randoms[member.name])
         self.properties.check_restart(member, self._promised[member.name])
+        # A member that restarts as a leader is checked as if it had just been elected.
         self.properties.check_step(member, state_of(member)._replace(role="follower"))
         self.properties.check_applied(member, member.apply())

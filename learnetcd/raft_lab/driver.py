@@ -1,7 +1,7 @@
 """The vocabulary of the tests: elect this member, let those two talk, inject random faults.
 
-Each method only tries. If a design elects differently, the test explores another run, and still
-fails only if a property is violated.
+No method insists on its outcome. If a student's design elects differently, the test explores
+another run, and still fails only if a property is violated.
 """
 
 from collections.abc import Callable
@@ -128,17 +128,18 @@ class Driver:
                 self._deliver_later_term(member)
             elif member.role != "leader" and not was_leader:
                 for voter in voters:
-                    if member.term == term or member.term > self.members[voter].term:
+                    was_ignored = member.term == term or member.term > self.members[voter].term
+                    if was_ignored:
                         self._outwait_leader(self.members[voter])
 
     def _outwait_leader(self, voter: Member) -> None:
-        """Some designs ignore candidates for as long as they believe in a leader."""
+        """Let a voter time out until it knows no leader. Some ignore candidates until then."""
         for _ in range(2 * ELECTION_TICKS):
             if voter.leader:
                 self.time_out(voter.name)
 
     def _deliver_later_term(self, member: Member) -> None:
-        """Some designs ignore an old leader's requests, so it needs another message."""
+        """Tell an old leader of a later term, since some designs never answer its requests."""
         for packet, message in self.cluster.messages.items():
             if packet.receiver == member.name and message.term > member.term:
                 self.deliver(packet)
@@ -182,11 +183,13 @@ class Driver:
             self.propose(leader, self.random.choice([0, 1, 4]))
 
     def _random_delivery(self) -> None:
+        """Deliver a few of the newest messages, in any order."""
         for _ in range(3):
             if self.cluster.in_flight:
                 self.deliver(self.random.choice(self.cluster.in_flight[-8:]))
 
     def _random_late_delivery(self) -> None:
+        """Deliver an older message, which may have arrived before."""
         if packets := self.random.choice([self.cluster.in_flight, list(self.cluster.messages)]):
             window = self.random.choice([10, 40, 400])
             self.deliver(self.random.choice(packets[-window:]))
@@ -204,6 +207,7 @@ class Driver:
             self.exchange(leader, *followers, since=since, limit=self.random.choice([2, 4, 8, 20]))
 
     def _random_restart(self) -> None:
+        """Restart a member, favoring those that have just acted and so have most to forget."""
         latest = [step.event.member for step in self.cluster.steps[-2:]]
         self.restart(self.random.choice(latest + self.names))
 
@@ -223,6 +227,7 @@ class Driver:
         return self.random.choice(leaders) if leaders else ""
 
     def _run(self, event: Event) -> None:
+        """Run an event. If it removes or commits an entry unsafely, try to expose the damage."""
         member = self.members[event.member]
         entries = member.entries
         self.cluster.run(event)

@@ -2,6 +2,9 @@
 
 These checks never decide whether a test passes. They explain a run that has failed, so each one
 prefers silence to blaming a legal variation, such as pre-vote or a follower that truncates early.
+
+Each check yields its findings lazily, and only the first finding of all is reported. `history`
+defines what they read: a `Moment` is one event at one member, with a `View` before and after it.
 """
 
 from collections.abc import Callable, Iterator
@@ -26,7 +29,7 @@ def first_forbidden_event(history: History) -> Finding | None:
 
 
 def false_acknowledgment(reply: Sent) -> Finding | None:
-    """Whether a follower acknowledges more than it shares with the leader's log."""
+    """Return a finding if a follower acknowledges more than it shares with the leader's log."""
     moment = reply.origin
     index = reply.acknowledged
     if index is None or not (request := moment.received) or not request.is_from_leader:
@@ -50,7 +53,7 @@ def _check(history: History, moment: Moment, committed: dict[int, Entry]) -> Fin
     yield from _check_senders_role(history, moment)
     if moment.vote:
         yield from _check_single_vote(history, moment, moment.vote)
-    if moment.after.role == "leader" and moment.before[:2] != moment.after[:2]:
+    if moment.after.role == "leader" and not moment.before.has_role("leader", moment.after.term):
         yield from _check_victory(history, moment)
     if history.cluster.setup.has_log:
         yield from _check_voters_log(history, moment)
@@ -73,28 +76,44 @@ def _check_terms(moment: Moment) -> Findings:
     if not message:
         return
     if message.term < before.term:
-        text = f"is in term {before.term}, but accepts a request of term {message.term}"
-        adopts_sender = after.leader == message.sender and before.leader != message.sender
-        follows = adopts_sender or after.role != before.role
-        obeys = after.entries != before.entries or after.snapshot.index != before.snapshot.index
-        if message.is_from_leader and after.role == "follower" and (follows or obeys):
-            yield Finding(moment, text, rules.OLDER_TERM)
-        if moment.vote == message.sender:
-            yield Finding(moment, text, rules.OLDER_TERM)
-    # A pre-vote may carry a term that nobody is in, and §6 lets a member with a leader ignore a
-    # candidate.
-    elif before.term < message.term == message.origin.after.term:
-        is_binding = (
-            message.is_from_leader
-            or (message.asks_for_vote and (moment.vote or before.role == "candidate"))
-            or message.kind == "AppendEntriesReply"
-            or (message.kind, message.fields) == ("RequestVoteReply", {"granted": False})
-        )
-        if is_binding and after.term < message.term:
-            text = f"sees term {message.term}, but stays in term {after.term}"
-            yield Finding(moment, text, rules.NEWER_TERM)
-        elif (is_binding or before.role == "leader") and moment.campaigns:
-            yield _explain_role(moment, message.term)
+        yield from _check_older_term(moment, message)
+    elif message.term > before.term:
+        yield from _check_newer_term(moment, message)
+
+
+def _check_older_term(moment: Moment, message: Sent) -> Findings:
+    """A request from an earlier term must have no effect."""
+    before = moment.before
+    after = moment.after
+    text = f"is in term {before.term}, but accepts a request of term {message.term}"
+    adopts_sender = after.leader == message.sender and before.leader != message.sender
+    follows = adopts_sender or after.role != before.role
+    changes_log = after.entries != before.entries or after.snapshot.index != before.snapshot.index
+    if message.is_from_leader and after.role == "follower" and (follows or changes_log):
+        yield Finding(moment, text, rules.OLDER_TERM)
+    if moment.vote == message.sender:
+        yield Finding(moment, text, rules.OLDER_TERM)
+
+
+def _check_newer_term(moment: Moment, message: Sent) -> Findings:
+    """A message from a later term must make its receiver a follower in that term."""
+    if message.term != message.origin.after.term:
+        return  # a pre-vote may carry a term that nobody is in
+    must_adopt = _must_adopt_term(moment, message)
+    if must_adopt and moment.after.term < message.term:
+        text = f"sees term {message.term}, but stays in term {moment.after.term}"
+        yield Finding(moment, text, rules.NEWER_TERM)
+    elif (must_adopt or moment.before.role == "leader") and moment.campaigns:
+        yield _explain_role(moment, message.term)
+
+
+def _must_adopt_term(moment: Moment, message: Sent) -> bool:
+    if message.is_from_leader or message.kind == "AppendEntriesReply":
+        return True
+    # §6 lets a member that has a leader ignore a candidate.
+    if message.asks_for_vote and (moment.vote or moment.before.role == "candidate"):
+        return True
+    return message.kind == "RequestVoteReply" and message.fields == {"granted": False}
 
 
 def _explain_role(moment: Moment, term: int) -> Finding:
@@ -128,6 +147,7 @@ def _check_senders_role(history: History, moment: Moment) -> Findings:
 
 
 def _check_single_vote(history: History, moment: Moment, candidate: str) -> Findings:
+    """Find an earlier vote for another candidate in this term, and how it was forgotten."""
     term = moment.after.term
     past = history.until(moment)
     first = next((m for m in past if m.after.term == term and m.vote not in ("", candidate)), None)
@@ -218,7 +238,7 @@ def _check_log(moment: Moment) -> Findings:
     elif after.role == "leader":
         if dropped:
             yield Finding(moment, f"drops {describe(dropped[0])} as the leader", rules.APPEND_ONLY)
-        for previous, entry in zip(after.items, after.entries, strict=False):
+        for previous, entry in after.entries_with_previous():
             is_next = (entry.index, entry.term) == (previous.index + 1, after.term)
             if entry not in before.entries and not is_next:
                 text = f"appends {_position(entry.term, entry.index)} after index {previous.index}"
@@ -253,20 +273,29 @@ def _check_append(moment: Moment, request: Sent, dropped: list[Entry]) -> Findin
         yield Finding(moment, text, rules.TRUNCATE)
     # A follower may answer a request from before its commit index without looking at the entries.
     must_store = is_match and (index or 0) >= max(before.commit_index, before.snapshot.index)
-    old = {entry.index: entry for entry in before.entries}
-    conflict = next((e for e in request.entries if old.get(e.index, e).term != e.term), None)
-    if conflict and (must_store or added):
-        for entry in after.entries:
-            if entry.index >= conflict.index and entry in before.entries:
-                text = f"keeps {describe(entry)}, although the leader's {describe(conflict)} "
-                yield Finding(moment, f"{text}conflicts with its log", rules.REPLACE_CONFLICT)
-    for previous, entry in zip(after.items, after.entries, strict=False):
+    if must_store or added:
+        yield from _check_conflict(moment, request)
+    for previous, entry in after.entries_with_previous():
         if entry.index != previous.index + 1:
             text = f"puts entry {entry.index} after index {previous.index} in its log"
             yield Finding(moment, text, rules.APPEND_NEW)
-    if must_store and (missing := [e for e in request.entries if not after.holds(e)]):
+    missing = [entry for entry in request.entries if not after.holds(entry)]
+    if must_store and missing:
         text = f"has the previous entry, but does not store {describe(missing[0])}"
         yield Finding(moment, text, rules.APPEND_NEW)
+
+
+def _check_conflict(moment: Moment, request: Sent) -> Findings:
+    """A follower must drop its entries from the first one that conflicts with the request."""
+    old_terms = {entry.index: entry.term for entry in moment.before.entries}
+    overlap = [entry for entry in request.entries if entry.index in old_terms]
+    conflict = next((entry for entry in overlap if entry.term != old_terms[entry.index]), None)
+    if conflict is None:
+        return
+    for entry in moment.after.entries:
+        if entry.index >= conflict.index and entry in moment.before.entries:
+            text = f"keeps {describe(entry)}, although the leader's {describe(conflict)}"
+            yield Finding(moment, f"{text} conflicts with its log", rules.REPLACE_CONFLICT)
 
 
 def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]) -> Findings:
@@ -292,13 +321,19 @@ def _check_installation(moment: Moment, snapshot: Snapshot, dropped: list[Entry]
 
 def _newly_committed(moment: Moment) -> list[Entry]:
     start = 0 if moment.step.event.is_crash else moment.before.commit_index
-    return [e for e in moment.after.entries if start < e.index <= moment.after.commit_index]
+    end = moment.after.commit_index
+    return [entry for entry in moment.after.entries if start < entry.index <= end]
+
+
+def _first_commits(moment: Moment, committed: dict[int, Entry]) -> list[Entry]:
+    """Return the entries that this member is the first to commit."""
+    return [entry for entry in _newly_committed(moment) if committed.get(entry.index) != entry]
 
 
 def _check_commit(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
     after = moment.after
     request = moment.received
-    entries = [e for e in _newly_committed(moment) if committed.get(e.index) != e]
+    entries = _first_commits(moment, committed)
     is_from_leader = request and request.is_from_leader and not request.snapshot
     rule = rules.FOLLOWER_COMMIT if is_from_leader else ""
     _, last_index = after.end
@@ -345,47 +380,72 @@ def _check_majority(history: History, moment: Moment, entry: Entry) -> Findings:
 def _check_restart(history: History, moment: Moment, committed: dict[int, Entry]) -> Findings:
     before = moment.before
     after = moment.after
-    past = history.until(moment)[:-1]
     disk = saved_log(after.disk)
-    sending = [m for m in past if m.sent]
-    if sending and after.term < (term := sending[-1].after.term):
-        first = next(m for m in sending if m.after.term == term)
-        yield _explain_loss(
-            history, first, moment, f"term {term}", lambda view: saved_state(view.disk)[0] >= term
-        )
-    if sending and after.end[1] < (index := sending[-1].after.snapshot.index):
-        first = next(m for m in sending if m.after.snapshot.index == index)
-        what = f"its log up to index {index}"
-        yield _explain_loss(
-            history, first, moment, what, lambda v: saved_log(v.disk).end[1] >= index
-        )
-    request = moment.received
-    # An interrupted write may have replaced the entries that the leader lacks.
-    leader = request.origin.after if request and request.is_from_leader else before
-    promised = sending[-1].after.entries if sending else ()
-    if lost := [e for e in promised if before.holds(e) and leader.holds(e) and not after.holds(e)]:
-        entry = lost[0]
-        first = next(m for m in sending if entry in m.after.entries)
-        what = describe(entry)
-        if entry.index > leader.snapshot.index or leader is before:
-            yield _explain_loss(
-                history, first, moment, what, lambda v: saved_log(v.disk).holds(entry)
-            )
-    if not request and before.entries == disk.entries != after.entries:
+    # A message promises that its sender's state will survive a crash.
+    promises = [earlier for earlier in history.until(moment)[:-1] if earlier.sent]
+    if promises:
+        yield from _check_term_survives(history, moment, promises)
+        yield from _check_snapshot_survives(history, moment, promises)
+        yield from _check_entries_survive(history, moment, promises)
+    if not moment.received and before.entries == disk.entries != after.entries:
         text = "has saved its log, but restarts with a different one"
         yield Finding(moment, text, rules.RECOVER)
     if after.role != "follower" and history.quorum > 1:
         yield Finding(moment, f"restarts as a {after.role}", rules.VOLATILE)
-    unfounded = [e for e in _newly_committed(moment) if committed.get(e.index) != e]
+    unfounded = _first_commits(moment, committed)
     if unfounded and history.quorum > 1:
         text = f"restarts with {describe(unfounded[0])} as committed, which it is not"
         yield Finding(moment, text, rules.VOLATILE)
 
 
+def _check_term_survives(history: History, restart: Moment, promises: list[Moment]) -> Findings:
+    term = promises[-1].after.term
+
+    def is_saved(view: View) -> bool:
+        saved_term, _ = saved_state(view.disk)
+        return saved_term >= term
+
+    if restart.after.term < term:
+        first = next(promise for promise in promises if promise.after.term == term)
+        yield _explain_loss(history, first, restart, f"term {term}", is_saved)
+
+
+def _check_snapshot_survives(history: History, restart: Moment, promises: list[Moment]) -> Findings:
+    index = promises[-1].after.snapshot.index
+
+    def is_saved(view: View) -> bool:
+        return saved_log(view.disk).last_index >= index
+
+    if restart.after.last_index < index:
+        first = next(promise for promise in promises if promise.after.snapshot.index == index)
+        yield _explain_loss(history, first, restart, f"its log up to index {index}", is_saved)
+
+
+def _check_entries_survive(history: History, restart: Moment, promises: list[Moment]) -> Findings:
+    held = filter(restart.before.holds, promises[-1].after.entries)
+    lost = [entry for entry in held if not restart.after.holds(entry)]
+    request = restart.received
+    if request and request.is_from_leader:
+        # An interrupted write may have replaced the entries that the leader lacks or has compacted.
+        leader = request.origin.after
+        lost = [entry for entry in lost if leader.holds(entry)]
+        if lost and lost[0].index <= leader.snapshot.index:
+            return
+    if not lost:
+        return
+    entry = lost[0]
+
+    def is_saved(view: View) -> bool:
+        return saved_log(view.disk).holds(entry)
+
+    first = next(promise for promise in promises if entry in promise.after.entries)
+    yield _explain_loss(history, first, restart, describe(entry), is_saved)
+
+
 def _explain_loss(
     history: History, promise: Moment, restart: Moment, what: str, is_saved: Callable[[View], bool]
 ) -> Finding:
-    """Whether something that a restart has lost was never saved, overwritten or not read back."""
+    """Say whether what a restart has lost was never saved, overwritten or not read back."""
     if is_saved(restart.after):
         return Finding(restart, f"restarts without {what}, which is on its disk", rules.RECOVER)
     for moment in reversed(history.until(restart)):

@@ -1,7 +1,12 @@
-"""A failure as a film: each event of the shrunk run becomes one beat on the stage."""
+"""A failure as a film: each event of the shrunk run becomes one beat on the stage.
+
+A beat is one captioned step of an animation (`learnetcd.stage`). Whether a message is drawn as lost
+depends on later events, so the `Camera` first takes a `Shot` of every event, and then connects
+them.
+"""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from itertools import product, takewhile
@@ -11,7 +16,7 @@ from learnetcd import code_view, stage
 from learnetcd.raft_lab.advice import find_cause
 from learnetcd.raft_lab.cluster import Cluster, Packet, Step
 from learnetcd.raft_lab.guard import ENDLESS_LOOP, Program
-from learnetcd.raft_lab.history import Finding, History
+from learnetcd.raft_lab.history import Finding, History, Moment
 from learnetcd.raft_lab.member import INTERFACE, Member
 from learnetcd.raft_lab.retries.runner import RetryFailure
 from learnetcd.raft_lab.runner import Failure, replay
@@ -22,9 +27,11 @@ from learnetcd.verification.tiny.drawing import NOUNS, Animation, arrival, depar
 HEALTHY_BEATS = 16
 """How much of a healthy network's long failure to make progress is shown."""
 MAX_RECORDS = 3
+MAX_MESSAGES = 2
 REPLIES = {"ballot": "grants it", "crossed-ballot": "denies it", "reject": "rejects it"}
 INPUTS = ("__init__", "tick", "step", "propose", "compact")
 SETS_FOLLOWER = re.compile(r"\s*[\w., ]+=[^=#]*follower", re.IGNORECASE)
+"""Matches an assignment such as `self.role = "follower"`."""
 
 
 @dataclass(frozen=True)
@@ -115,7 +122,10 @@ class Camera:
         self.animation = Animation(cluster.names)
         self.absent: list[str] = []
         self.history = History(cluster)
-        self.healed_at = self.fault_moments = 0
+        self.healed_at = 0
+        """The number of the shot at which the faults end, or 0 until they do."""
+        self.fault_moments = 0
+        """The number of moments in `history` before that."""
         self.arrived: set[Packet] = set()
         self.forgotten_votes: dict[tuple[str, int], int] = {}
         """By voter and term: how many of its votes a restart has lost."""
@@ -124,6 +134,7 @@ class Camera:
         why = "Only the events that the failure needs are left. All other messages are lost."
         self.shots = [Shot("start", opening, self._frame(), why)]
         self.calls: list[code_view.Call] = []
+        """The student's functions that the latest step has run, as recorded by `trace`."""
         cluster.on_step = self.on_step
 
     @property
@@ -166,7 +177,7 @@ class Camera:
             self.absent.append(member.name)
         has_won = member.role == "leader" and step.before.role != "leader"
         label = f"{member.name} leads" if has_won else ""
-        actions = [self._cause(step), *self._effects(member, step)]
+        actions = [self._describe_input(step), *self._effects(member, step)]
         caption = f"{member.name} {join_with_and(actions)}."
         if step.event.is_crash and (vote := self._vote(member)) and vote != member.saved_vote:
             voter = member.name, member.term
@@ -181,23 +192,32 @@ class Camera:
             self.arrived.add(step.event.packet)
 
     def advise(self, cause: Finding) -> str:
-        """Word a finding, and mark its shot."""
+        """Return the advice for a finding, and label its shot as the mistake."""
         text = cause.text
         if moment := cause.moment:
             text = f"{moment.name} {text}."
             place = "on the healthy network"
-            if moment.number < self.fault_moments or not self.failure.goal:
-                for number, shot in enumerate(self.shots):
-                    if shot.step is moment.step:
-                        place = f"in step {number}"
-                        self.shots[number] = replace(
-                            shot, label="mistake", why=f"{text} {shot.why}"
-                        )
+            if number := self._shot_during_faults(moment):
+                place = f"in step {number}"
+                shot = self.shots[number]
+                self.shots[number] = replace(shot, label="mistake", why=f"{text} {shot.why}")
             text = f"The first mistake happens {place}: {text}"
         return f"{text}\nReread {cause.rule}" if cause.rule else text
 
+    def _shot_during_faults(self, moment: Moment) -> int | None:
+        """Return the number of a moment's shot, if it has one before the healthy network."""
+        if self.failure.goal and moment.number >= self.fault_moments:
+            return None
+        for number, shot in enumerate(self.shots):
+            if shot.step is moment.step:
+                return number
+        return None
+
     def blame(self, suspects: Sequence[str]) -> code_view.CodeView | None:
-        """The code of the mistake, or else of the last step, preferably at a suspected line."""
+        """Return the code of the mistake, or else of the last step, and update its shot.
+
+        For a violation, it points at a line only if that is one of the `suspects`.
+        """
         mistakes = [number for number, shot in enumerate(self.shots) if shot.label == "mistake"]
         numbers = mistakes or range(len(self.shots))[::-1]
         if not self.failure.error.is_violation:
@@ -228,19 +248,13 @@ class Camera:
         }
         resting: list[Packet] = []
         for number, shot in enumerate(self.shots):
-            received = shot.step.event.packet if shot.step else None
             sent = shot.step.sent if shot.step else []
-            resting = [packet for packet in resting if last_delivery[packet] > number]
-            # An arrival and the departures that it causes take half of the beat each.
-            arrival_ends = 0.5 if sent else 1
-            departure_starts = 0.5 if received else 0
-            is_healed = 0 < self.healed_at < number
             flights = []
-            if received:
-                flights.append(arrival(self._draw(received), arrival_ends))
-            for packet in sent:
-                is_lost = packet not in last_delivery and not is_healed
-                flights.append(departure(self._draw(packet), is_lost, departure_starts))
+            if shot.step:
+                is_healed = 0 < self.healed_at < number
+                arriving = sent if is_healed else last_delivery
+                flights = self._flights(shot.step, arriving)
+            resting = [packet for packet in resting if last_delivery[packet] > number]
             resting += [packet for packet in sent if packet in last_delivery]
             frame = replace(shot.frame, messages=tuple(map(self._draw, resting)))
             name = shot.step.event.member if shot.step else ""
@@ -250,7 +264,23 @@ class Camera:
         beats = zip(self.animation.beats, self.shots, strict=True)
         return [replace(beat, code=shot.code) for beat, shot in beats]
 
-    def _cause(self, step: Step) -> str:
+    def _flights(self, step: Step, arriving: Container[object]) -> list[stage.Flight]:
+        """Draw the messages of a step. Those that it sends are lost unless they are `arriving`."""
+        received = step.event.packet
+        # An arrival and the departures that it causes take half of the beat each.
+        arrival_ends = 0.5 if step.sent else 1
+        departure_starts = 0.5 if received else 0
+        flights = []
+        if received:
+            flights.append(arrival(self._draw(received), arrival_ends))
+        for packet in step.sent:
+            is_lost = packet not in arriving
+            flights.append(departure(self._draw(packet), is_lost, departure_starts))
+        return flights
+
+    # -- captions ------------------------------------------------------------------------------
+
+    def _describe_input(self, step: Step) -> str:
         event = step.event
         if event.packet:
             drawn = self._draw(event.packet)
@@ -319,7 +349,7 @@ class Camera:
         self, member: Member, step: Step, calls: list[code_view.Call]
     ) -> code_view.CodeView | None:
         """The function that failed, or else the one that had the step's main effect."""
-        clue = ""
+        clue = ""  # text to look for in the student's lines
         if step.has_failed:
             calls = [call for call in self.calls if call.raised_at][-1:] or calls
             if self.failure.error.title == ENDLESS_LOOP:
@@ -349,10 +379,14 @@ class Camera:
             call = f"step(term {messages[event.packet].term}, {messages[event.packet].body})"
         if step.has_failed:
             return f"{call} failed. The next step shows the error."
-        sent = [f"{messages[packet].body} to {packet.receiver}" for packet in step.sent[:2]]
-        more = f", and {len(step.sent) - 2} more" if len(step.sent) > 2 else ""
+        listed = step.sent[:MAX_MESSAGES]
+        unlisted = len(step.sent) - len(listed)
+        sent = [f"{messages[packet].body} to {packet.receiver}" for packet in listed]
+        more = f", and {unlisted} more" if unlisted else ""
         saved = f" saved {list_records(step.saved)} and" if self.has_restarts else ""
         return f"{call}{saved} sent {' and '.join(sent) or 'nothing'}{more}."
+
+    # -- pictures ------------------------------------------------------------------------------
 
     def _vote(self, member: Member) -> str:
         """A member's latest vote in its term, unless a restart has lost it."""

@@ -63,6 +63,13 @@ class _Wait(NamedTuple):
     line: int
 
 
+class _Location(NamedTuple):
+    """A place in the student's file."""
+
+    line: int
+    function: str
+
+
 class Program:
     """A student's module. Every call into it goes through `call`."""
 
@@ -71,7 +78,9 @@ class Program:
         self.path = Path(str(module.__file__))
         self.source = read_text(self.path, "Python file")
         self.counts_lines = False
+        """Whether to detect an endless loop by counting lines, as replays do."""
         self.around_call: Callable[[], AbstractContextManager[object]] = nullcontext
+        """Entered around each call. A film uses it to record which lines run."""
         self._calls = 0
         self._calls_at_alarm = 0
         self._lines = 0
@@ -80,6 +89,7 @@ class Program:
         self._waits: list[_Wait] = []
         """One item for each consecutive alarm that found the same wait."""
         self._blocking_lines: set[int] = set()
+        """The lines that have already been reported as blocked."""
         self._cpu_s = 0.0
         self._code: CodeType | None = None
 
@@ -149,7 +159,7 @@ class Program:
         if sys.platform == "emscripten" or not is_main:  # no signals
             yield
             return
-        handler = signal.signal(signal.SIGVTALRM, self._on_alarm)
+        handler = signal.signal(signal.SIGVTALRM, self._on_cpu_alarm)
         signal.setitimer(signal.ITIMER_VIRTUAL, TIMER_S, TIMER_S)
         try:
             with self._wall_clock_alarms():
@@ -166,6 +176,8 @@ class Program:
             if lines := list(_clock_lines(function)):
                 return self._quote(lines[0], function.name, "this reads the real clock.")
         return ""
+
+    # -- detecting a call that waits -----------------------------------------------------------
 
     @contextmanager
     def _wall_clock_alarms(self) -> Iterator[None]:
@@ -229,7 +241,10 @@ class Program:
             return WAITING_ALARMS * TIMER_S / REPLAY_TIMER_S
         return WAITING_ALARMS
 
-    def _on_alarm(self, *_: object) -> None:
+    # -- detecting an endless loop -------------------------------------------------------------
+
+    def _on_cpu_alarm(self, *_: object) -> None:
+        """Interrupt a call that was already running at the previous alarm."""
         if self._is_running and self._calls == self._calls_at_alarm:
             raise Interrupt
         self._calls_at_alarm = self._calls
@@ -256,10 +271,12 @@ class Program:
         if self._iterations > MAX_ITERATIONS:
             raise Interrupt
 
-    def _own_frames(self, error: BaseException) -> list[tuple[int, str]]:
+    # -- describing a failure ------------------------------------------------------------------
+
+    def _own_frames(self, error: BaseException) -> list[_Location]:
         """The line and the function of each of the student's frames, outermost first."""
         return [
-            (line, frame.f_code.co_name)
+            _Location(line, frame.f_code.co_name)
             for frame, line in traceback.walk_tb(error.__traceback__)
             if line and frame.f_code.co_filename == str(self.path)
         ]

@@ -13,6 +13,7 @@ from learnetcd.raft_lab.member import NO_SNAPSHOT
 from learnetcd.tiny.raft import Entry, Snapshot
 
 SUCCESS_FIELDS = ("success", "ok", "accepted", "matches")
+"""The names that a student may give to the field in which a follower accepts a request."""
 
 
 class View(NamedTuple):
@@ -36,6 +37,16 @@ class View(NamedTuple):
     def items(self) -> list[Entry | Snapshot]:
         """The snapshot, and the entries after it."""
         return [self.snapshot, *self.entries]
+
+    @property
+    def last_index(self) -> int:
+        """The index at which the log ends."""
+        _, index = self.end
+        return index
+
+    def entries_with_previous(self) -> list[tuple[Entry | Snapshot, Entry]]:
+        """Return a pair for each entry: what precedes it in the log, and the entry."""
+        return list(zip(self.items[:-1], self.entries, strict=True))
 
     def has_role(self, role: str, term: int) -> bool:
         """Whether the member has this role in this term."""
@@ -247,7 +258,7 @@ class History:
 def _fields_of(body: object) -> dict[str, Any]:
     if not is_dataclass(body):
         return {}
-    return {field.name: getattr(body, field.name) for field in dataclasses.fields(body)}
+    return {declared.name: getattr(body, declared.name) for declared in dataclasses.fields(body)}
 
 
 def is_a(record: object, kind: type) -> bool:

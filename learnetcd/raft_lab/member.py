@@ -63,7 +63,9 @@ class Member:
     def holds(self, entry: Entry) -> bool:
         """Whether an entry is in the log, or covered by the snapshot."""
         position = entry.index - self.snapshot.index - 1
-        return position < 0 or self.entries[position : position + 1] == [entry]
+        if position < 0:
+            return True
+        return entry in self.entries[position : position + 1]  # empty beyond the end of the log
 
     def start(self, random: Random) -> None:
         """Start from the disk."""
@@ -169,13 +171,15 @@ class Member:
         return entries
 
     def observe(self) -> None:
-        """Copy what the interface shows."""
+        """Check the public attributes of the student's Raft, and copy them into this object."""
         raft = self.raft
         if raft.role not in ROLES:
             raise self._misuse(f"`role` is {raft.role!r}; expected one of {', '.join(ROLES)}.")
         if not (isinstance(raft.term, int) and isinstance(raft.commit_index, int)):
             raise self._misuse("`term` and `commit_index` must be integers.")
-        self.role, self.term, self.leader = raft.role, raft.term, raft.leader or ""
+        self.role = raft.role
+        self.term = raft.term
+        self.leader = raft.leader or ""
         if not self.has_log:
             return
         snapshot = raft.log.snapshot

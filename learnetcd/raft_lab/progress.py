@@ -61,13 +61,13 @@ class HealthyNetwork:
             leader = self._agreed_leader()
             assert leader
             term = leader.term
-            if self._serves(leader):
+            if self._try_to_serve(leader):
                 return
             if self.ticks > SETTLING_TICKS:
                 detail = f"{leader.name} lost its leadership of term {term} on a healthy network."
                 raise PropertyError(PROGRESS, detail)
 
-    def _serves(self, leader: Member) -> bool:
+    def _try_to_serve(self, leader: Member) -> bool:
         """Commit a command and stay idle. Return False if the leader is deposed meanwhile."""
         term = leader.term
 
@@ -91,6 +91,7 @@ class HealthyNetwork:
         return not self._wait_until(is_deposed, self.goal.quiet_ticks)
 
     def _agreed_leader(self) -> Member | None:
+        """Return the leader, if all other members follow it in its term."""
         leader = next((member for member in self.members if member.role == "leader"), None)
         if leader is None:
             return None
@@ -114,6 +115,7 @@ class HealthyNetwork:
         return PropertyError(PROGRESS, detail)
 
     def _wait_until(self, condition: Callable[[], object], ticks: int = PATIENCE_TICKS) -> bool:
+        """Run the cluster until a condition holds. Return False if the ticks run out first."""
         for _ in range(ticks):
             if condition():
                 return True

@@ -79,6 +79,7 @@ class Properties:
             self._check_removals(member, before)
         if member.role == "leader" and (before.role, before.term) != ("leader", term):
             self._check_election(member)
+        # A newly named leader must be the one that has won this term.
         if member.leader not in ("", before.leader, self.leaders.get(term)):
             detail = (
                 f"{name} follows {member.leader} in term {term}, which that member has not won."
@@ -195,7 +196,7 @@ class Properties:
             )
             raise PropertyError("Durability", detail)
         if member.entries[: len(before.entries)] == before.entries:
-            return
+            return  # the log has only grown
         for entry in before.entries:
             if member.holds(entry):
                 continue
@@ -210,5 +211,5 @@ class Properties:
 
 
 def describe(entry: Entry) -> str:
-    """`entry 2 (x=1, term 1)`."""
+    """Describe an entry, as in `entry 2 (x=1, term 1)`."""
     return f"entry {entry.index} ({entry.command or 'no-op'}, term {entry.term})"

@@ -12,6 +12,7 @@ from learnetcd.raft_lab.stages import STAGES
 from learnetcd.tiny import raft
 
 HEALTHY_LINES = 4
+"""How many captions are shown after the faults end, in a run that makes no progress."""
 MAX_LINES = 40
 WIDTH = 76
 
@@ -35,7 +36,7 @@ def list_tests(stage: str, failure: Failure | RetryFailure | None) -> str:
 
 def describe_failure(failure: Failure | RetryFailure, film: Film) -> str:
     """The captions of the film, and its verdict."""
-    captions = [beat.caption for beat in film.beats[1:-1]]
+    captions = [beat.caption for beat in film.beats[1:-1]]  # without the opening and verdict
     lines = [f"{number}. {caption}" for number, caption in enumerate(captions, start=1)]
     shown = lines[: film.fault_beats + HEALTHY_LINES] if failure.goal else lines
     if len(shown) > MAX_LINES:
@@ -53,6 +54,7 @@ def run_lab_test(subclass: type[raft.Raft], name: str) -> str:
     tests = {test.name: test for stage in STAGES.values() for test in stage}
     if name not in tests:
         raise unknown_name_error("test", name, tuple(tests))
+    # A test sets the module's `MAX_ENTRIES`. Patching it with its own value restores it afterward.
     with patch.multiple(raft, Raft=subclass, MAX_ENTRIES=raft.MAX_ENTRIES):
         program = Program(raft)
         if (failure := first_failure(program, [tests[name]])) is None:

@@ -96,7 +96,7 @@ class Shrinker:
             detail = f"{self.failure.error.detail}\n{NOT_REPEATABLE}"
             error = PropertyError(rules.NOT_REPEATABLE, detail)
             return replace(self.failure, events=[], goal=None, error=error)
-        self._try([])
+        self._try([])  # the failure may need no faults at all
         self._merge_ticks()
         size = len(self.failure.events)
         while size > 1:
@@ -152,6 +152,7 @@ class Shrinker:
         if error is None or error.title != failure.error.title:
             return False
 
+        # Keep the events that took place, but not those that the healthy network has added.
         last_id = max((event.id for event in events), default=-1)
         happened = [step.event for step in cluster.steps if step.event.id <= last_id]
         self.failure = replace(failure, events=happened, error=error)

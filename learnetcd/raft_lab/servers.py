@@ -55,12 +55,15 @@ class Servers:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.step = ""
+        """The title of the step that is running, or that has failed."""
         self.report: list[str] = []
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.written: list[str] = []
         ports = free_ports(2 * len(NAMES))
-        self.ports = dict(zip(NAMES, ports, strict=False))
-        peers = zip(NAMES, ports[len(NAMES) :], strict=True)
+        client_ports = ports[: len(NAMES)]
+        peer_ports = ports[len(NAMES) :]
+        self.ports = dict(zip(NAMES, client_ports, strict=True))
+        peers = zip(NAMES, peer_ports, strict=True)
         self.cluster = ",".join(f"{name}=http://{HOST}:{port}" for name, port in peers)
 
     def run_steps(self) -> None:
@@ -68,21 +71,28 @@ class Servers:
         url = f"http://{HOST}:{self.ports['m2']}"
         curl = ["curl", "-qsf", "--noproxy", "*", f"{url}/v2/keys/curl", "-XPUT", "-dvalue=1"]
         etcdctl = ["etcdctl", "--endpoints", url, "--no-sync", "set", "/etcdctl", "1"]
-        steps: dict[str, Callable[[], None]] = {
-            "every member accepts a write": self._start_and_write,
-            "curl writes a key": lambda: self._write_with(curl, "curl"),
-            "etcdctl (v2 API) writes a key": lambda: self._write_with(etcdctl, "etcdctl"),
-            "the leader survives kill -9, and catches up from a snapshot": self._kill_leader,
-            "all three survive kill -9": self._kill_all,
-        }
-        has_etcdctl = shutil.which("etcdctl") and b"version: 2" in run(["etcdctl", "--version"])
-        missing = {"curl": not shutil.which("curl"), "etcdctl": not has_etcdctl}
-        for self.step, action in steps.items():
-            if missing.get(self.step.split()[0]):
-                self.report.append(f"    not run {self.step}: not installed, or without the v2 API")
-                continue
-            action()
-            self.report.append(f"    ok      {self.step}")
+        # etcdctl prints "API version: 2" only if it still has the v2 commands.
+        has_etcdctl = b"version: 2" in run(["etcdctl", "--version"])
+        has_curl = shutil.which("curl") is not None
+        self._run_step("every member accepts a write", self._start_and_write)
+        self._run_step("curl writes a key", lambda: self._write_with(curl, "curl"), has_curl)
+        self._run_step(
+            "etcdctl (v2 API) writes a key",
+            lambda: self._write_with(etcdctl, "etcdctl"),
+            has_etcdctl,
+        )
+        self._run_step(
+            "the leader survives kill -9, and catches up from a snapshot", self._kill_leader
+        )
+        self._run_step("all three survive kill -9", self._kill_all)
+
+    def _run_step(self, title: str, action: Callable[[], None], has_client: bool = True) -> None:
+        self.step = title
+        if not has_client:
+            self.report.append(f"    not run {title}: not installed, or without the v2 API")
+            return
+        action()
+        self.report.append(f"    ok      {title}")
 
     def close(self) -> None:
         """End all processes."""
@@ -105,8 +115,9 @@ class Servers:
 
         leader = max(NAMES, key=last_win)
         self._kill(leader)
-        for number in range(SNAPSHOT_COUNT + 5):
-            self._write(next(iter(self.processes)), f"key-{number}")
+        survivor = next(iter(self.processes))
+        for number in range(SNAPSHOT_COUNT + 5):  # enough to make the survivors take a snapshot
+            self._write(survivor, f"key-{number}")
         self._start(leader)
         self._read_back(leader)
 
@@ -183,6 +194,7 @@ class Servers:
 
 def run(command: list[str]) -> bytes:
     """Run a client, and return its output if it succeeds."""
+    # The user's own settings, such as a proxy or ETCDCTL_ENDPOINTS, must not reach the client.
     environment = {"PATH": os.environ.get("PATH", os.defpath), "ETCDCTL_API": "2"}
     try:
         return subprocess.check_output(
@@ -199,5 +211,6 @@ def run(command: list[str]) -> bytes:
 def last_error(output: str) -> str:
     """The exception that ended a server, with its last line in `raft.py`."""
     lines = [f"raft.py, line {n}: " for n in re.findall(r'raft\.py", line (\d+)', output)]
+    # In an exception group, the lines of a traceback start with `|`.
     errors = re.findall(r"^[ |]*((?:\w+Error|error)\b.*)$", output, re.M)
     return "".join([*lines[-1:], *errors[-1:]]) or "It printed no error."

@@ -16,6 +16,7 @@ from learnetcd.tiny.raft import ELECTION_TICKS, Entry
 RECENT = 300
 """How many moments at the end of a run show the state in which it is stuck."""
 SPLIT_VOTES = 10
+"""How many of each member's latest election timeouts are compared."""
 OVERDUE_TICKS = 4 * ELECTION_TICKS
 """By this time, any reasonable election timer has fired."""
 EITHER_SIDE = "Either the rejection must suggest an earlier index, or the leader must pick one."
@@ -41,7 +42,7 @@ def _findings(history: History, moments: list[Moment]) -> Findings:
     recent = moments[-RECENT:]
     final_deliveries = list(takewhile(lambda moment: moment.received, reversed(moments)))
     is_stable = len(recent) == RECENT and len({moment.before.term for moment in recent}) == 1
-    if len(final_deliveries) > RECENT:
+    if len(final_deliveries) > RECENT:  # messages cause more messages, with no tick between them
         yield _explain_storm(history, recent, leader)
     elif leader and is_stable and all(_accepts_leader(history, name, leader) for name in names):
         yield from _check_replication(history, moments, leader)
@@ -295,8 +296,7 @@ def _check_replication(history: History, moments: list[Moment], leader: str) -> 
     yield from _check_last_proposal(history, moments, leader)
     replies = _received_in(_moments_of(leader, moments))
     for reply in replies:
-        _, last_index = reply.origin.after.end
-        if (reply.acknowledged or 0) > last_index:
+        if (reply.acknowledged or 0) > reply.origin.after.last_index:
             continue  # the number may be a next index
         if finding := false_acknowledgment(reply):
             yield finding

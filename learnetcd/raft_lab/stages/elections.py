@@ -2,7 +2,7 @@
 
 from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.progress import Goal
-from learnetcd.raft_lab.stages.lab_test import CATCH_UP_MESSAGES, Stage
+from learnetcd.raft_lab.stages.lab_test import CATCH_UP_MESSAGES, Stage, variant_of
 
 QUIET_TICKS = 45
 OLD_HEARTBEATS = Goal(absent="m1 m2", deposed="m1")
@@ -129,7 +129,7 @@ def rival_asks_again(run: Driver, compacts: bool = False, restarts: bool = False
         if run.members["m1"].role == "leader":
             if restarts:
                 run.restart("m3")
-            elif run.cluster.setup.seed // 2 % 2:  # some designs ignore candidates until then
+            elif variant_of(run, 2) == 1:  # some designs ignore candidates until they time out
                 run.time_out("m3")
             for packet in requests:
                 run.deliver(packet)

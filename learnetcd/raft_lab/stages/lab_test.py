@@ -11,16 +11,26 @@ from learnetcd.tiny.raft import MAX_ENTRIES
 
 Script = Callable[[Driver], None]
 BATCH_SIZES = (MAX_ENTRIES, 1)
+"""The limits on the entries in one AppendEntries, which the seeds take in turn."""
 EVERY_MAJORITY = 8
 """The seeds that three members need to try each majority with each batch size."""
 CATCH_UP_MESSAGES = 12
 """How many messages of a follower's catching up are examined one by one."""
 FAULTS = {"election": 2, "proposal": 4, "replication": 5, "delivery": 1, "late_delivery": 3}
+"""The usual weights for `Driver.inject_faults`."""
+
+
+def variant_of(run: Driver, count: int) -> int:
+    """Choose one of a script's `count` variants by seed, so that each gets every batch size."""
+    return run.cluster.setup.seed // len(BATCH_SIZES) % count
 
 
 @dataclass(frozen=True)
 class LabTest:
-    """One named test, which is run once for each seed."""
+    """One named test, which is run once for each seed.
+
+    Successive seeds vary the cluster size first, then the batch size, then the absent members.
+    """
 
     name: str
     script: Script

@@ -1,11 +1,13 @@
-"""Each reply arrives after each change of the leader's state, and then its sender is needed.
+"""Tests that delay a follower's reply until the leader's state has changed.
 
 A leader that reads a reply with its present state, instead of the request's, credits the follower
-with what it never got. The leader is m1, and the follower is m3. Afterward, m2 stays down.
+with what it never got. The leader is m1, and the follower is m3. Afterward, m2 stays down, so
+nothing is committed unless m3 catches up.
 """
 
 from collections.abc import Sequence
 from itertools import product
+from typing import NamedTuple
 
 from learnetcd.raft_lab.driver import Driver
 from learnetcd.raft_lab.progress import Goal
@@ -17,15 +19,23 @@ FOLLOWERS = ("lags", "lags behind a new leader", "conflicts")
 CHANGES = ("append", "commit", "election", "later replies")
 
 
-def add_test(stage: Stage, name: str, cases: Sequence[tuple[bool, str]]) -> None:
-    """Each case says whether the leader begins with a snapshot, and what then changes."""
+class Case(NamedTuple):
+    """How the leader begins, and what happens to it while the reply is delayed."""
+
+    has_snapshot: bool
+    change: str
+    """One of `CHANGES`, or "snapshot"."""
+
+
+def add_test(stage: Stage, name: str, cases: Sequence[Case]) -> None:
+    """Add a test with a seed for each combination of a case, a follower and a delayed reply."""
     runs = list(product(cases, FOLLOWERS, range(ROUND_TRIPS)))
 
     @stage.test(name, Goal(absent="m2"), seeds=len(runs))
     def script(run: Driver) -> None:
-        (compacts, change), follower, round_trips = runs[run.cluster.setup.seed % len(runs)]
+        (has_snapshot, change), follower, round_trips = runs[run.cluster.setup.seed % len(runs)]
         _leave_behind(run, follower)
-        if compacts:
+        if has_snapshot:
             run.compact("m1")
         since = run.cluster.next_id
         run.converse("m1", "m3", 2 * round_trips, since)
@@ -58,7 +68,7 @@ def _change(run: Driver, change: str) -> None:
         run.elect("m1", "m2")
     elif change == "later replies":
         run.replicate("m1", "m3", commands=1)
-    else:
+    else:  # "commit", with which "snapshot" also begins
         run.replicate("m1", "m2", commands=2)
     if change == "snapshot":
         run.compact("m1")

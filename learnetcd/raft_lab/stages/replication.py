@@ -9,7 +9,13 @@ from learnetcd.raft_lab.stages.elections import (
     no_faults,
     second_leader,
 )
-from learnetcd.raft_lab.stages.lab_test import CATCH_UP_MESSAGES, EVERY_MAJORITY, FAULTS, Stage
+from learnetcd.raft_lab.stages.lab_test import (
+    CATCH_UP_MESSAGES,
+    EVERY_MAJORITY,
+    FAULTS,
+    Stage,
+    variant_of,
+)
 
 STAGE = Stage(has_log=True)
 
@@ -116,7 +122,7 @@ def _late_rejection(run: Driver) -> None:
     run.time_out("m1")
     run.deliver_link("m1", "m2")
     run.deliver_link("m1", "m3")
-    old_requests = [packet for packet in run.cluster.messages if packet[1:3] == ("m1", "m3")]
+    old_requests = [packet for packet in run.cluster.messages if packet.link == ("m1", "m3")]
     run.elect("m3", "m2")
     run.propose("m3")
     run.elect("m1", "m2")
@@ -169,8 +175,8 @@ def lost_replies(run: Driver) -> None:
 
 
 def lose_one_message(run: Driver, leader: str, follower: str) -> None:
-    """Stop a follower's catching up at the seed's message. Healing loses what is in flight."""
-    count = 1 + run.cluster.setup.seed // 2 % CATCH_UP_MESSAGES
+    """Let a follower catch up partway. What is in flight when the script ends is lost."""
+    count = 1 + variant_of(run, CATCH_UP_MESSAGES)
     run.converse(leader, follower, count, since=run.cluster.next_id)
 
 
@@ -234,7 +240,7 @@ def _overshoot(run: Driver) -> None:
 late_replies.add_test(
     STAGE,
     "a reply arrives after the leader has moved on",
-    [(False, change) for change in late_replies.CHANGES],
+    [late_replies.Case(change=change, has_snapshot=False) for change in late_replies.CHANGES],
 )
 
 

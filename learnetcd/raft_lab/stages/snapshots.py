@@ -15,6 +15,15 @@ from learnetcd.raft_lab.stages.replication import (
 STAGE = Stage(has_log=True)
 
 
+def _kinds_sent(run: Driver) -> set[str]:
+    """Return the kinds of message sent so far.
+
+    Students may name their own messages, so a snapshot is recognized as a kind that first appears
+    after a compaction.
+    """
+    return {packet.kind for packet in run.cluster.messages}
+
+
 @STAGE.test("replication continues after a snapshot")
 def _all_compact(run: Driver) -> None:
     first_leader(run)
@@ -42,7 +51,7 @@ def _loss_during_snapshot(run: Driver) -> None:
 @STAGE.test("snapshots are lost, but the other requests arrive")
 def _lost_snapshots(run: Driver) -> None:
     lagging_follower(run)
-    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    usual_kinds = _kinds_sent(run)
     run.compact("m1")
     for _ in range(3):
         since = run.cluster.next_id
@@ -119,7 +128,7 @@ def _late_snapshot(run: Driver) -> None:
     for packet in requests[-1:] + requests:  # a leader that sends ahead needs a rejection
         run.deliver(packet)
     run.deliver_link("m2", "m1")
-    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    usual_kinds = _kinds_sent(run)
     since = run.cluster.next_id
     run.compact("m1")
     for packet in run.in_flight("m3", "m1"):
@@ -164,7 +173,7 @@ def _entries_after_install(run: Driver) -> None:
     run.elect("m1", "m2")
     run.replicate("m1", "m2", commands=3)
     run.compact("m1")
-    old_requests = [packet for packet in run.cluster.messages if packet[1:3] == ("m1", "m3")]
+    old_requests = [packet for packet in run.cluster.messages if packet.link == ("m1", "m3")]
     run.replicate("m1", "m3", until=lambda: run.members["m3"].snapshot.index > 0)
     for packet in old_requests:
         run.deliver(packet)
@@ -174,7 +183,7 @@ def _entries_after_install(run: Driver) -> None:
 def _reordered_snapshots(run: Driver) -> None:
     run.elect("m1", "m2")
     run.replicate("m1", "m2", commands=1)
-    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    usual_kinds = _kinds_sent(run)
     run.deliver_latest("m1", "m3")
     for _ in range(2):
         run.replicate("m1", "m2", commands=1)
@@ -202,7 +211,7 @@ def _old_commit_index_and_snapshot(run: Driver) -> None:
     run.time_out("m1")
     old_requests = run.in_flight("m1", "m3")
     run.exchange("m1", "m2", until=lambda: run.members["m1"].applied_index > 0)
-    usual_kinds = {packet.kind for packet in run.cluster.messages}
+    usual_kinds = _kinds_sent(run)
     run.compact("m1")
     for _ in range(3):
         run.replicate("m1", "m3")
@@ -251,7 +260,11 @@ def _snapshot_before_conflict(run: Driver) -> None:
 late_replies.add_test(
     STAGE,
     "a reply arrives after the leader has moved past its snapshot",
-    [(False, "snapshot"), *((True, change) for change in ("snapshot", *late_replies.CHANGES))],
+    [
+        late_replies.Case(has_snapshot=False, change="snapshot"),
+        late_replies.Case(has_snapshot=True, change="snapshot"),
+        *(late_replies.Case(has_snapshot=True, change=change) for change in late_replies.CHANGES),
+    ],
 )
 
 
