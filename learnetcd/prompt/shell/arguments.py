@@ -73,7 +73,7 @@ def parse_options(name: str, arguments: list[str], advice: str = "") -> tuple[Op
         pairs, rest = getopt.gnu_getopt(arguments, table.short_options, table.long_options)
     except getopt.GetoptError as error:
         if "requires argument" in error.msg:
-            exit_code = 2 if name == "grep" else 1
+            exit_code = 2 if name == "grep" else 1  # to grep, 1 means that nothing matched
             raise UsageError(error.msg, exit_code) from None
         known = " ".join(map(_with_dashes, dict.fromkeys(table.names.values())))
         advice = advice or f"Its options here: {known or 'none'}."
@@ -111,14 +111,14 @@ def _with_dashes(option: str) -> str:
 
 
 def parse_number(name: str, text: str, pattern: str = "-?[0-9]{1,18}") -> int:
-    """A number among the arguments of a command."""
+    """Parse an argument of the command `name` as an integer, which must match `pattern`."""
     if not re.fullmatch(pattern, text):
         raise UnsupportedError(f"{text!r} as a number for `{name}`")
     return int(text)
 
 
 def open_input(context: Context, name: str, files: Sequence[str]) -> Reader:
-    """The named file, or else stdin."""
+    """Open the input of the command `name`: its one file, or else stdin."""
     if len(files) > 1 or "-" in files:
         raise UnsupportedError(f"`{name}` with the files {' '.join(files)}", "Name one file.")
     if not files:
@@ -128,7 +128,8 @@ def open_input(context: Context, name: str, files: Sequence[str]) -> Reader:
     try:
         return Reader(Pipe(context.tree().read(files[0]), is_closed=True))
     except FileError as error:
+        # The hint is about files that only a kubeadm node has.
         if not context.scheduler.node:
             context.hint(hints.missing_file_hint(files[0]))
-        exit_code = 2 if name in ("grep", "sort") else 1
+        exit_code = 2 if name in ("grep", "sort") else 1  # as the real programs do
         raise UsageError(f"{files[0]}: {error}", exit_code) from None

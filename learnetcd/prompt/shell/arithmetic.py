@@ -60,6 +60,7 @@ def _apply(operator: ast.operator, left: int, right: int) -> int:
             return left - right
         case ast.Mult():
             return left * right
+    # Only `/` and `%` are left.
     if not right:
         raise ShellError("division by 0")
     quotient = abs(left) // abs(right)  # bash rounds toward zero, and Python downward
@@ -71,4 +72,5 @@ def _apply(operator: ast.operator, left: int, right: int) -> int:
 
 
 def _wrap(number: int) -> int:
+    """Overflow as a signed 64-bit integer does."""
     return (number + 2**63) % 2**64 - 2**63

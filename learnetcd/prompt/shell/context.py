@@ -31,7 +31,7 @@ class Context:
     files: FileSystem
     variables: dict[str, str] = field(default_factory=lambda: {"?": "0", "HOME": HOME, "PWD": HOME})
     exported: set[str] = field(default_factory=lambda: {"HOME", "PWD"})
-    """The names of variables, and those of functions with `()`."""
+    """What `sh -c` and other programs inherit: `NAME` for a variable, `NAME()` for a function."""
     functions: dict[str, Script] = field(default_factory=dict)
     arguments: Sequence[str] = ()
     depth: int = 0
@@ -64,7 +64,7 @@ class Context:
         return Tree(self.files, self.variables.get("PWD", HOME), self.hint)
 
     def world_path(self, name: str) -> str:
-        """The world's name for a typed path."""
+        """Return the name under which the simulator stores the file at a typed path."""
         return world_path(absolute(name, self.variables.get("PWD", HOME)))
 
     def hint(self, text: str) -> None:

@@ -38,7 +38,7 @@ class _Field:
     def extend(self, text: str, *, is_quoted: bool) -> None:
         self.text = check_size(self.text + text)
         if is_quoted:
-            text = re.sub(r"[*?[]", r"[\g<0>]", text)
+            text = re.sub(r"[*?[]", r"[\g<0>]", text)  # `*` becomes `[*]`
         self.pattern += text
 
 
@@ -71,7 +71,7 @@ class Expander:
         return names[0]
 
     def text(self, word: Word) -> Steps[str]:
-        """Only substitute, as in the value of an assignment."""
+        """Expand a word without splitting or wildcards, as in the value of an assignment."""
         text = ""
         for part in word:
             text += yield from self._substitute(part)
@@ -86,6 +86,7 @@ class Expander:
         return arguments
 
     def _split(self, word: Word) -> Steps[list[_Field]]:
+        """Substitute the parts of a word, and split the unquoted results at whitespace."""
         fields: list[_Field] = []
         is_in_field = False
         for part in word:
@@ -103,6 +104,7 @@ class Expander:
         return fields
 
     def _glob(self, pattern: str) -> list[str]:
+        """Return the matching file names, or none if the pattern has no unquoted wildcard."""
         without_escapes = re.sub(r"\[[*?[]\]", "", pattern)
         if not re.search(r"[*?]|\[.*\]", without_escapes):
             return []
@@ -110,7 +112,7 @@ class Expander:
             raise UnsupportedError(
                 f"the character class in {pattern}", "Use a range such as [0-9]."
             )
-        return self.context.tree().glob(pattern.replace("[^", "[!"))
+        return self.context.tree().glob(pattern.replace("[^", "[!"))  # fnmatch negates with `!`
 
     def _substitute(self, part: Part) -> Steps[str]:
         context = self.context

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from posixpath import basename, join
+from typing import NamedTuple
 
 from learnetcd.prompt.shell import hints, permissions
 from learnetcd.prompt.shell.arguments import Options, UsageError, parse_options
@@ -39,6 +40,15 @@ class Edit:
     """What all names share: the target of `cp` and `mv`, a mode or an owner."""
     report: list[str] = field(default_factory=list)
     """The lines that `-v` prints."""
+
+
+class _Transfer(NamedTuple):
+    """The absolute paths of a copy or a move."""
+
+    source: str
+    destination: str
+    target: str
+    """The destination as messages spell it."""
 
 
 def _run(
@@ -75,12 +85,12 @@ def _parse(command: str, context: Context, arguments: list[str]) -> tuple[Edit, 
     elif names and sets_permissions:
         operand = names.pop(0)
     if not names and not (command == "rm" and "f" in options):
-        raise UsageError("missing operand", 1)
+        raise UsageError("missing operand", exit_code=1)
     tree = context.tree()
     if any(name.startswith("/dev/") for name in (*names, operand)):
         raise UnsupportedError(f"`{command}` on a device")
     if has_target and len(names) > 1 and not tree.is_folder(operand):
-        raise UsageError(f"target '{operand}': {_why_no_folder(tree, operand)}", 1)
+        raise UsageError(f"target '{operand}': {_why_no_folder(tree, operand)}", exit_code=1)
     return Edit(tree, options, operand), names
 
 
@@ -90,6 +100,7 @@ def _why_no_folder(tree: Tree, name: str) -> str:
 
 @contextmanager
 def _attempt(action: str) -> Iterator[None]:
+    """Prefix the message of a `FileError` with the action that failed."""
     try:
         yield
     except FileError as error:
@@ -98,6 +109,7 @@ def _attempt(action: str) -> Iterator[None]:
 
 def _mkdir(edit: Edit, name: str) -> None:
     if "p" in edit.options:
+        # Each slash between two names ends a parent: `/a/b/c` needs `/a` and `/a/b`.
         for slash in re.finditer("(?<=[^/])/+(?=[^/])", name):
             _create_folder(edit, name[: slash.start()], is_parent=True)
     _create_folder(edit, name, is_parent=False)
@@ -159,11 +171,12 @@ def _is_dots(name: str) -> bool:
 
 
 def _extend(name: str, rest: str) -> str:
+    """Append a subpath such as `/snap/db` to a name as it was typed."""
     return name.rstrip("/") + rest if rest else name
 
 
-def _resolve_paths(tree: Tree, name: str, target: str) -> tuple[str, str, str]:
-    """The paths from and to which `cp` or `mv` works, and the name of the latter."""
+def _resolve_paths(tree: Tree, name: str, target: str) -> _Transfer:
+    """Work out where `cp` or `mv` puts a file. If the target is a folder, it goes inside."""
     with _attempt(f"stat '{name}'"):
         source = tree.require(name)
     if tree.is_folder(target):
@@ -175,7 +188,7 @@ def _resolve_paths(tree: Tree, name: str, target: str) -> tuple[str, str, str]:
             raise FileError(NOT_A_FOLDER)
     if path == source:
         raise FileError(f"'{name}' and '{target}' are the same file")
-    return source, path, target
+    return _Transfer(source, path, target)
 
 
 def _check_overwrite(tree: Tree, source: str, path: str, target: str) -> None:
@@ -253,16 +266,16 @@ def _chown(edit: Edit, name: str) -> None:
 def _cd(context: Context, arguments: list[str]) -> int:
     _, names = parse_options("cd", arguments)
     if len(names) > 1:
-        raise UsageError("too many arguments", 1)
+        raise UsageError("too many arguments", exit_code=1)
     typed = names[0] if names else context.value_of("HOME")
     name = typed or "."
     if typed == "-":
         name = context.value_of("OLDPWD")
         if not name:
-            raise UsageError("OLDPWD not set", 1)
+            raise UsageError("OLDPWD not set", exit_code=1)
     tree = context.tree()
     if not tree.is_folder(name):
-        raise UsageError(f"{name}: {_why_no_folder(tree, name)}", 1)
+        raise UsageError(f"{name}: {_why_no_folder(tree, name)}", exit_code=1)
     context.variables.update(OLDPWD=tree.working_folder, PWD=tree.locate(name))
     if typed == "-":
         return _pwd(context, [])
@@ -270,7 +283,7 @@ def _cd(context: Context, arguments: list[str]) -> int:
 
 
 def _pwd(context: Context, arguments: list[str]) -> int:
-    parse_options("pwd", arguments)
+    parse_options("pwd", arguments)  # refuses any option
     context.stdout.write(f"{context.value_of('PWD')}\n")
     return 0
 

@@ -5,6 +5,7 @@
     /root/S1.etcd/member/snap/db    the world's `S1.etcd`, together with member/wal
     /root/member.old/snap/db        the world's `member.old/`: a `member` folder with another name
 
+The *world* is the simulated cluster, which holds the backups and the members' data directories.
 A command edits its own copy of the tree, and then commits it. That turns the changes into the
 world's decisions, or refuses all of them if the world cannot represent the result.
 
@@ -30,7 +31,7 @@ HOME = "/root"
 FOLDERS = ("/", HOME, "/etc", "/home", "/mnt", "/opt", "/tmp", "/var", "/var/lib")
 MAX_INODES = 2_000
 DB = "/snap/db"
-WAL = f"/wal/{0:016x}-{0:016x}.wal"
+WAL = "/wal/0000000000000000-0000000000000000.wal"
 """The parts of a data directory, within its folder `member`."""
 MISSING = "No such file or directory"
 NOT_A_FOLDER = "Not a directory"
@@ -50,6 +51,7 @@ class Stored(NamedTuple):
 
     path: str
     part: str = ""
+    """`DB` or `WAL`, or empty for a backup."""
 
     @property
     def database(self) -> str:
@@ -93,6 +95,7 @@ class FileSystem:
         self.scheduler = scheduler
         self.inodes = dict.fromkeys(FOLDERS, Inode())
         self.changes = 0
+        """The count in `Inode.modified`."""
         self.mounted = ""
         """The folder that etcd's container has mounted. The mount follows it if it is renamed."""
 
@@ -260,7 +263,7 @@ class Tree:
         yield from self._update_world()
         for folder in sorted({dirname(path) for path in added | removed}):
             if folder in self._before and folder in self.inodes:
-                self.put(folder, self.inodes[folder])
+                self.put(folder, self.inodes[folder])  # updates its modification time
         # Other jobs may have changed the shared inodes meanwhile, so copy only the differences.
         for path, inode in self.inodes.items():
             if inode is not self._before.get(path):
@@ -293,6 +296,7 @@ class Tree:
         wanted: dict[str, Stored] = {}
         for path, inode in self.inodes.items():
             is_wal = isinstance(inode.content, Stored) and inode.content.part == WAL
+            # A WAL must keep its name, and no other file may take that name.
             if is_wal != path.endswith(WAL):
                 raise ShellError(SPLIT)
             if isinstance(inode.content, Stored):
@@ -317,6 +321,7 @@ class Tree:
             member = files.user_of(world, stored.path)
             old_path = absolute(stored.path)
             if world.alive(member) and is_in(old_path, mounted):
+                # The path below the mount is unchanged, so what precedes it is the new mount.
                 self._system.mounted = absolute(path).removesuffix(old_path.removeprefix(mounted))
                 return MoveData(member, path)
         return None

@@ -16,6 +16,7 @@ from learnetcd.prompt.shell.syntax import UnsupportedError
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 AWK_PROGRAM = re.compile(r" *\{ *print +\$([0-9]{1,3}|NF)(, *\$([0-9]{1,3}|NF))* *\} *")
+"""The only supported form of program, such as `{print $1, $NF}`."""
 
 
 def _cat(context: Context, arguments: list[str]) -> Steps[int]:
@@ -58,7 +59,7 @@ def _head(context: Context, arguments: list[str]) -> Steps[int]:
 def _tail(context: Context, arguments: list[str]) -> Steps[int]:
     count, reader = _count_and_input(context, "tail", arguments)
     text = yield from reader.read_all()
-    lines = re.findall(r".*\n|.+", text)
+    lines = re.findall(r".*\n|.+", text)  # with their newlines, which the last may lack
     context.stdout.write("".join(last_lines(lines, count)))
     return 0
 
@@ -66,8 +67,8 @@ def _tail(context: Context, arguments: list[str]) -> Steps[int]:
 def _cut(context: Context, arguments: list[str]) -> Steps[int]:
     options, rest = parse_options("cut", arguments)
     if "f" not in options:
-        context.hint(hints.FAULTS)
-        raise UsageError("expected fields, as in `cut -d, -f1`", 1)
+        context.hint(hints.FAULTS)  # the user may have meant the fault that cuts a link
+        raise UsageError("expected fields, as in `cut -d, -f1`", exit_code=1)
     delimiter = options.get("d", ["\t"])[-1]
     if len(text_to_bytes(delimiter)) != 1 or len(options["f"]) > 1:
         raise UnsupportedError("this form of `cut`", "Use one -f, and one character after -d.")
@@ -75,7 +76,7 @@ def _cut(context: Context, arguments: list[str]) -> Steps[int]:
     reader = open_input(context, "cut", rest)
     while line := (yield from reader.read_line()):
         fields = line.removesuffix("\n").split(delimiter)
-        if len(fields) > 1:
+        if len(fields) > 1:  # a line without the delimiter is printed whole
             fields = [text for number, text in enumerate(fields, 1) if number in wanted]
         context.stdout.write(f"{delimiter.join(fields)}\n")
     return 0
@@ -84,16 +85,17 @@ def _cut(context: Context, arguments: list[str]) -> Steps[int]:
 def _awk(context: Context, arguments: list[str]) -> Steps[int]:
     options, rest = parse_options("awk", arguments)
     separator = options.get("F", [" "])[-1]
-    program = "".join(rest[:1])
+    program = rest[0] if rest else ""
     if not AWK_PROGRAM.fullmatch(program) or not re.fullmatch(r"[ -~]|[ ,:;=]+", separator):
         raise UnsupportedError("this form of `awk`", "Use `awk -F, '{print $1, $3}'`, after grep.")
     reader = open_input(context, "awk", rest[1:])
     while line := (yield from reader.read_line()):
         line = line.removesuffix("\n")
         fields = re.findall(r"[^ \t]+", line) if separator == " " else line.split(separator)
-        values = dict(enumerate([line, *fields]))
-        numbers = re.findall(r"\d+", program.replace("NF", str(len(fields))))
-        context.stdout.write(" ".join(values.get(int(number), "") for number in numbers) + "\n")
+        values = dict(enumerate([line, *fields]))  # $0 is the whole line
+        numbered = program.replace("NF", str(len(fields)))  # $NF is the last field
+        printed = [values.get(int(number), "") for number in re.findall(r"\d+", numbered)]
+        context.stdout.write(" ".join(printed) + "\n")
     return 0
 
 
@@ -147,14 +149,15 @@ def _base64(context: Context, arguments: list[str]) -> Steps[int]:
     options, rest = parse_options("base64", arguments)
     text = yield from open_input(context, "base64", rest).read_all()
     data = text_to_bytes(text)
-    if not options:
+    if "d" not in options:
         context.stdout.write(base64.encodebytes(data).decode())
         return 0
-    try:  # each padded value ends an encoding
+    try:
+        # The input may hold several encoded values, so split it after each run of `=` padding.
         values = re.split(rb"(?<==)(?!=)", data.replace(b"\n", b""))
         data = b"".join(base64.b64decode(value, validate=True) for value in values)
     except ValueError:
-        raise UsageError("invalid input", 1) from None
+        raise UsageError("invalid input", exit_code=1) from None
     context.stdout.write(bytes_to_text(data))
     return 0
 

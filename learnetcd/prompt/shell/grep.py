@@ -21,13 +21,14 @@ from learnetcd.prompt.shell.syntax import UnsupportedError
 def run(context: Context, arguments: list[str]) -> Steps[int]:
     """Print the lines that match, and fail if there are none."""
     options, operands = parse_options("grep", arguments)
-    if not (operands or "e" in options) or ("E" in options and "F" in options):
+    has_pattern = bool(operands) or "e" in options
+    if not has_pattern or ("E" in options and "F" in options):
         raise UsageError("expected a pattern, and at most one of -E and -F")
     if "e" not in options:
         options["e"] = [operands.pop(0)]
     search = _Search(options)
     reader = open_input(context, "grep", operands)
-    stdout = Pipe() if "c" in options else context.stdout
+    stdout = Pipe() if "c" in options else context.stdout  # -c discards the lines
     count = yield from search.print_matches(reader, stdout)
     if "c" in options and "q" not in options:
         context.stdout.write(f"{count}\n")
@@ -56,10 +57,10 @@ class _Search:
             self._limit = parse_number("grep", options["m"][-1], "[1-9][0-9]{0,8}")
 
     def print_matches(self, reader: Reader, stdout: Writer) -> Steps[int]:
-        """Return the number of selected lines."""
+        """Print the selected lines with their context, and return how many were selected."""
         count = 0
-        trailing = 0
-        skipped: list[str] = []
+        trailing = 0  # the lines of context still to print after the latest match
+        skipped: list[str] = []  # the lines since the last printed one
         while count != self._limit or trailing:
             line = yield from reader.read_line()
             if not line:
@@ -88,12 +89,14 @@ class _Search:
         return match is not None
 
     def _parts(self, line: str) -> list[str]:
+        """Return what to print for a selected line: all of it or, with `-o`, each match."""
         if "o" in self._options:
             return [match.group() for match in self._pattern.find_all(line) if match.group()]
         return [line]
 
 
 def _compile(options: Options) -> Pattern:
+    # Each line of each pattern is an alternative.
     expressions = "\n".join(options["e"]).split("\n")
     if "F" in options:
         expressions = [re.escape(text) for text in expressions]

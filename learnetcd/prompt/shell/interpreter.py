@@ -85,9 +85,15 @@ def _run_program(context: Context, words: list[str], builtin: Builtin | None) ->
         return (yield from etcdctl.run(context, etcdctl_arguments))
     if v2.is_selected(context) and name in v2.VERBS and not hints.is_shell_builtin(words):
         return (yield from context.run(["etcdctl", *words]))
+    return _report_unknown_command(context, words)
+
+
+def _report_unknown_command(context: Context, words: list[str]) -> int:
+    """Fail as `sh` does, or end the whole line if later commands may depend on this one."""
+    name = words[0]
     advice = hints.unknown_command_hint(name)
     if hints.is_shell_builtin(words) or not isinstance(context.stdout, Terminal):
-        raise UnsupportedError(f"`{name}`", advice)  # or what follows would go wrong
+        raise UnsupportedError(f"`{name}`", advice)
     context.stderr.write(f"{name}: command not found\n")
     context.hint(advice)
     return NOT_FOUND
@@ -96,11 +102,12 @@ def _run_program(context: Context, words: list[str], builtin: Builtin | None) ->
 def can_run(line: str) -> bool:
     """Whether the prompt has all commands of a line. The line may be the first of several.
 
-    Commands for a member's process or files do not count: a text that has them means real ones.
+    A line that manages a member's process or files is taken to be meant for a real machine.
     """
     try:
         script = parse(f"{line}\n")
     except IncompleteInputError:
+        # Judge what precedes the here-document or the line break.
         first = re.split(r"<<|\\$|\n", line)[0]
         return first != line and can_run(first)
     except ShellError:
@@ -170,6 +177,8 @@ def _run_statement(statement: Statement, context: Context) -> Steps[int]:
 def _run_pipeline(commands: Sequence[Command], context: Context) -> Steps[int]:
     if len(commands) == 1:
         return (yield from _run_command(commands[0], context))
+    tasks: list[Task] = []
+    errors: list[ShellError] = []
 
     def run_stage(command: Command, stdin: Reader, output: Pipe) -> Steps[int]:
         stdout = context.stdout if command is commands[-1] else output
@@ -186,12 +195,11 @@ def _run_pipeline(commands: Sequence[Command], context: Context) -> Steps[int]:
             output.is_closed = True
 
     stdin = context.stdin
-    tasks: list[Task] = []
-    errors: list[ShellError] = []
     for command in commands:
         output = Pipe()
         tasks.append(context.scheduler.start_subtask(run_stage(command, stdin, output)))
         stdin = Reader(output)
+    # Wait for the last command, and then for the others, unless they may never end, like a watch.
     yield Wait(lambda: tasks[-1].exit_code is not None, is_idle=True)
     yield Wait(lambda: all(task.exit_code is not None or task.wait.is_idle for task in tasks))
     for task in tasks:
@@ -263,31 +271,37 @@ def _run_with_assignments(command: Command, words: list[str], context: Context) 
 def _redirect(
     context: Context, operator: str, target: str, old_texts: dict[Pipe, str]
 ) -> Steps[Context]:
-    """Return a context with another stream. A file's text goes into `old_texts` beforehand."""
+    """Return a context in which the redirected stream is replaced."""
     if operator.startswith("<"):
         text = context.tree().read(target) if operator == "<" else target
         if operator == "<<<":
             text += "\n"
         return replace(context, stdin=Reader(Pipe(text, is_closed=True)))
-    writer: Writer
-    if operator.endswith("&") or target in ("/dev/stdout", "/dev/stderr"):
-        writer = context.stderr if target in ("2", "/dev/stderr") else context.stdout
-    elif target == "/dev/null":
-        writer = Pipe()
-    elif target.startswith("/dev/") or not target:
-        raise UnsupportedError(f"writing to {target!r}")
-    else:
-        tree = context.tree()
-        old = tree.find(target)
-        if old and isinstance(old.content, Pipe):
-            old_texts.setdefault(old.content, old.content.text)
-        writer = tree.open(target, appends=operator.endswith(">>"))
-        yield from tree.commit()
+    writer = yield from _open_output(context, operator, target, old_texts)
     if operator == "&>":
         return replace(context, stdout=writer, stderr=writer)
     if operator.startswith("2"):
         return replace(context, stderr=writer)
     return replace(context, stdout=writer)
+
+
+def _open_output(
+    context: Context, operator: str, target: str, old_texts: dict[Pipe, str]
+) -> Steps[Writer]:
+    """Open the target of a redirection. Save a file's text in `old_texts`, for `_restore`."""
+    if operator.endswith("&") or target in ("/dev/stdout", "/dev/stderr"):
+        return context.stderr if target in ("2", "/dev/stderr") else context.stdout
+    if target == "/dev/null":
+        return Pipe()
+    if target.startswith("/dev/") or not target:
+        raise UnsupportedError(f"writing to {target!r}")
+    tree = context.tree()
+    old = tree.find(target)
+    if old and isinstance(old.content, Pipe):
+        old_texts.setdefault(old.content, old.content.text)
+    file = tree.open(target, appends=operator.endswith(">>"))
+    yield from tree.commit()
+    return file
 
 
 def _run_compound_command(command: Command, words: list[str], context: Context) -> Steps[int]:
@@ -369,6 +383,7 @@ REPAIRS = {
     **listings.COMMANDS,
     "etcdutl": etcdctl.run_etcdutl,
 }
+"""The commands that manage the members' processes and files."""
 BUILTINS: dict[str, Builtin] = {
     **utilities.COMMANDS,
     **filters.COMMANDS,

@@ -20,12 +20,15 @@ FOREGROUND_MS = 20_000
 MAX_SLEEP_S = 600
 MAX_JOBS = 20
 START_MS = 300
+"""The longest that the shell waits for a job to start, or to end after a signal."""
+LONG_SLEEP_S = 5
+EXIT_KILLED = 128 + 9
 FIRST_PID = 1000
 SIGNALS = {"2": "INT", "9": "KILL", "15": "TERM", "18": "CONT", "19": "STOP"}
 
 
 def new_job(scheduler: Scheduler, text: str, *, replaces_current: bool = False) -> Job:
-    """Create a job. The line that only starts it does not keep a job number for itself."""
+    """Create a job. `replaces_current` is for one that the running line starts with `&`."""
     jobs = scheduler.jobs()
     number = max((job.number for job in jobs), default=0) + 1
     terminal = ""
@@ -34,6 +37,7 @@ def new_job(scheduler: Scheduler, text: str, *, replaces_current: bool = False) 
             raise ShellError(f"the prompt runs at most {MAX_JOBS} jobs; stop one with `kill %1`")
         current = scheduler.current.job
         terminal = current.terminal
+        # The line is a job too. Swap numbers with it, so that the first `&` job is %1.
         if current.number == number - 1:
             number, current.number = current.number, number
     scheduler.job_count += 1
@@ -61,17 +65,17 @@ def interrupt(scheduler: Scheduler, job: Job) -> None:
 
 def sleep(context: Context, arguments: list[str]) -> Steps[int]:
     """Let simulated time pass."""
-    found = re.fullmatch(r"([0-9]+\.?[0-9]*|\.[0-9]+)([sm]?)", " ".join(arguments))
-    if found is None:
+    duration = re.fullmatch(r"([0-9]+\.?[0-9]*|\.[0-9]+)([sm]?)", " ".join(arguments))
+    if duration is None:
         raise UsageError("expected a number of seconds, as in `sleep 10`")
-    seconds = float(found[1])
-    if found[2] == "m":
+    seconds = float(duration[1])
+    if duration[2] == "m":
         seconds *= 60
     if seconds > MAX_SLEEP_S:
         raise UsageError(f"the prompt simulates at most {MAX_SLEEP_S} seconds at a time")
     scheduler = context.scheduler
     job = context.scheduler.current.job
-    if seconds >= 5:
+    if seconds >= LONG_SLEEP_S:
         latest = job.started_at + MAX_SLEEP_S * 1000 + FOREGROUND_MS
         job.foreground_until = min(job.foreground_until + round(seconds * 1000), latest)
     yield from scheduler.sleep(seconds)
@@ -123,7 +127,7 @@ def _send_signal(
         if task.is_child and not includes_children:
             continue
         if signal == "KILL":
-            scheduler.end(task, 137)
+            scheduler.end(task, EXIT_KILLED)
         else:
             task.is_stopped = signal == "STOP"
 
@@ -141,7 +145,7 @@ def wait(context: Context, arguments: list[str]) -> Steps[int]:
             pid = str(job.pid)
             yield _until_ended(scheduler, [job])
         elif pid not in scheduler.background:
-            raise UsageError(f"{name}: no such job", 127)
+            raise UsageError(f"{name}: no such job", exit_code=127)
         exit_code = 0
         if task := scheduler.background.get(pid):
             exit_code = task.exit_code or 0
@@ -157,6 +161,7 @@ def _other_jobs(context: Context) -> list[Job]:
 
 
 def _find_job(context: Context, name: str) -> Job | None:
+    """Look a job up by its number or process ID. `%`, `%%` and `%+` mean the latest one."""
     for job in reversed(_other_jobs(context)):
         if name in (f"%{job.number}", str(job.pid), "%", "%%", "%+"):
             return job

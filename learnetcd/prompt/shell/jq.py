@@ -14,6 +14,8 @@ from learnetcd.prompt.shell.syntax import UnsupportedError
 STEP = r"\.([A-Za-z_]\w*)|\.?\[(\d{0,9})\]"
 """One step of a path: `.name`, `[0]` or `[]`."""
 PATH = re.compile(rf"\.|(?=\.)({STEP})+")
+"""A lone dot, or steps of which the first begins with a dot."""
+EXIT_FILTER_FAILED = 5
 
 
 def run(context: Context, arguments: list[str]) -> Steps[int]:
@@ -59,10 +61,11 @@ def _decode(value: object) -> str:
     try:
         return base64.b64decode(str(value), validate=True).decode(errors="replace")
     except ValueError:
-        raise UsageError(f"error: {value!r} is not valid base64 data", 5) from None
+        raise UsageError(f"error: {value!r} is not valid base64 data", EXIT_FILTER_FAILED) from None
 
 
 def _select(value: object, name: str, index: str) -> list[object]:
+    """Apply one step: `.name`, `[index]`, or `[]` if both are empty."""
     match value:
         case None if name or index:
             return [None]
@@ -79,7 +82,7 @@ def _select(value: object, name: str, index: str) -> list[object]:
     message = f"error: cannot index this value with {name or index or '[]'}."
     if isinstance(value, list):
         message += " Start with .[0] or .[]"
-    raise UsageError(message, 5)
+    raise UsageError(message, EXIT_FILTER_FAILED)
 
 
 def _format(value: object, options: Options) -> str:

@@ -80,7 +80,7 @@ def _ls(context: Context, arguments: list[str]) -> int:
     listing = Listing("ls", context, arguments)
     files = []
     sections: list[str] = []
-    for entry in _sorted_entries(listing, "", listing.names):
+    for entry in _sorted_entries(listing, folder="", names=listing.names):
         if listing.tree.is_folder(entry.path) and "d" not in listing.options:
             sections += _sections(listing, entry.name)
         else:
@@ -139,7 +139,7 @@ def _rows(listing: Listing, entries: list[Entry]) -> list[str]:
 
 
 def _count_links(tree: Tree, path: str) -> int:
-    """A folder has its name, its own `.`, and the `..` of each folder in it."""
+    """Count hard links. A folder has its name, its own `.`, and the `..` of each folder in it."""
     if not tree.is_folder(path):
         return 1
     return 2 + sum(tree.is_folder(join(path, name)) for name in tree.children(path))
@@ -148,7 +148,7 @@ def _count_links(tree: Tree, path: str) -> int:
 def _du(context: Context, arguments: list[str]) -> int:
     listing = Listing("du", context, arguments)
     tree = listing.tree
-    counted: set[str] = set()
+    counted: set[str] = set()  # a file under two of the names counts only for the first
     for name in listing.names:
         root = tree.locate(name)
         paths = [path for path in tree.below(root) if path not in counted]
@@ -173,8 +173,9 @@ def _df(context: Context, arguments: list[str]) -> int:
     title = "Size" if "h" in listing.options else "1K-blocks"
     if listing.names:
         context.stdout.write(f"Filesystem{title:>10}      Used Available Use% Mounted on\n")
-    for _ in listing.names:
-        context.stdout.write(f"/dev/sda1 {sizes} {ceil(100 * used / DISK_BYTES):3}% /\n")
+    percent = ceil(100 * used / DISK_BYTES)
+    for _ in listing.names:  # all files are on the same disk
+        context.stdout.write(f"/dev/sda1 {sizes} {percent:3}% /\n")
     world = listing.world
     full = [f"S{member}" for member in world.member_ids if world.machine(member).disk_fault == FULL]
     if full:

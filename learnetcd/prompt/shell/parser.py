@@ -37,7 +37,16 @@ PASTED_PROMPT = (
 )
 """Another shell's prompt, copied with the command."""
 PLACEHOLDER = r"<[A-Za-z][\w.:/-]*(?: [A-Za-z][\w-]*)*>"
+"""What a guide leaves for its reader to fill in, such as `<member ID>`."""
 AS_TEXT = "If it is text, put it in single quotes."
+OTHER_REDIRECTION = (
+    rf"[0-9]*(?:<&|<>|>\||>&(?! *[12]{WORD_END}))"  # <&  <>  >|  >&3
+    rf"|(?:[0-9]+<|(?![12]>)[0-9]+>|\{{{NAME}\}}[<>])"  # 0<  3>  {fd}>
+)
+PARAMETER_OPERATOR = rf"\$\{{(?!(?:{NAME}|[0-9]{{1,3}}|[!?])\}})[^}}\n]*\}}?"
+"""Braces with more than a name in them, such as `${x:-default}`."""
+
+# Each table maps a pattern to the name of its construct, and advice on what to type instead.
 UNSUPPORTED_COMMANDS = {
     r"\(\(": ("arithmetic commands", "Use `x=$((x + 1))` or `[ $x -lt 3 ]`."),
     r"for\s*\(\(": ("counting loops", "Use `for i in $(seq 3)`."),
@@ -53,18 +62,12 @@ UNSUPPORTED_ASSIGNMENTS = {
 UNSUPPORTED_OPERATORS = {
     r"[<>]\(": ("process substitution", "Use a pipe."),
     r"\|&|&>>": ("this redirection", "Use `2>&1`."),
-    rf"[0-9]*(?:<&|<>|>\||>&(?! *[12]{WORD_END}))|(?:[0-9]+<|(?![12]>)[0-9]+>|\{{{NAME}\}}[<>])": (
-        "this redirection",
-        "",
-    ),
+    OTHER_REDIRECTION: ("this redirection", ""),
     r"![^\s=(;&|]\S*": ("history expansion", f"Press ↑ for earlier lines. {AS_TEXT}"),
 }
 UNSUPPORTED_SUBSTITUTIONS = {
     r"`[^`\n]*`?": ("backticks", "Use `$(...)`."),
-    rf"\$\{{(?!(?:{NAME}|[0-9]{{1,3}}|[!?])\}})[^}}\n]*\}}?": (
-        "parameter operators",
-        "Use `$NAME`.",
-    ),
+    PARAMETER_OPERATOR: ("parameter operators", "Use `$NAME`."),
     r"\$[-@*#$]": ("this special parameter", AS_TEXT),
     r"\$\[": ("this form of arithmetic", "Use `$((...))`."),
 }
@@ -105,30 +108,35 @@ class _Parser:
 
     def __init__(self, text: str, depth: int = 0) -> None:
         self.text = text
-        self.at = 0
+        self.position = 0
         self.depth = depth
         self.here_documents: list[Redirection] = []
         """Those whose text begins on the next line."""
 
     @property
     def rest(self) -> str:
-        return self.text[self.at :]
+        return self.text[self.position :]
 
     def unexpected(self, wanted: str = "a command") -> ShellError:
         if not self.rest.strip():
             return IncompleteInputError(wanted)
         return ShellError(f"syntax error near unexpected token `{self.rest.split()[0]}'")
 
-    def match(self, pattern: str) -> re.Match[str] | None:
-        found = re.compile(pattern, re.DOTALL).match(self.text, self.at)
+    def consume(self, pattern: str) -> re.Match[str] | None:
+        """Consume a pattern if it matches at the current position."""
+        found = re.compile(pattern, re.DOTALL).match(self.text, self.position)
         if found:
-            self.at = found.end()
+            self.position = found.end()
         return found
 
+    def skip_blanks(self) -> None:
+        """Skip spaces, escaped newlines and a comment."""
+        self.consume(r"(?:[^\S\n]|\\\n(?=.))*(?:#[^\n]*)?")
+
     def take(self, pattern: str) -> re.Match[str] | None:
-        """Skip blanks and a comment, and then match."""
-        self.match(r"(?:[^\S\n]|\\\n(?=.))*(?:#[^\n]*)?")
-        return self.match(pattern)
+        """Skip blanks, and then consume a pattern if it comes next."""
+        self.skip_blanks()
+        return self.consume(pattern)
 
     def expect(self, word: str) -> None:
         pattern = re.escape(word)
@@ -138,8 +146,9 @@ class _Parser:
             raise self.unexpected(f"`{word}`")
 
     def refuse(self, constructs: dict[str, tuple[str, str]]) -> None:
+        """Raise `UnsupportedError` if one of these constructs comes next."""
         for pattern, (name, advice) in constructs.items():
-            if found := self.match(pattern):
+            if found := self.consume(pattern):
                 raise UnsupportedError(f"{name}: {found[0]}", advice)
 
     def descend(self) -> None:
@@ -148,21 +157,22 @@ class _Parser:
             raise ShellError("the commands are nested too deeply")
 
     def skip_newlines(self) -> None:
-        self.match(PASTED_PROMPT)
+        self.consume(PASTED_PROMPT)
         while self.take("\n"):
             while self.here_documents:
                 self.read_here_document(self.here_documents.pop(0))
-            self.match(PASTED_PROMPT)
+            self.consume(PASTED_PROMPT)
 
     def read_here_document(self, redirection: Redirection) -> None:
+        """Replace a redirection's target, such as `EOF`, by the lines up to that word."""
         end = literal(redirection.target)
         tabs = r"\t*" if redirection.operator == "<<-" else ""
-        found = self.match(rf"((?:[^\n]*\n)*?){tabs}{re.escape(end)}(?:\n|$)")
+        found = self.consume(rf"((?:[^\n]*\n)*?){tabs}{re.escape(end)}(?:\n|$)")
         if found is None:
             raise IncompleteInputError(f"the line {end}")
         text = re.sub(f"(?m)^{tabs}", "", found[1])
         if any(part.is_quoted for part in redirection.target):
-            redirection.target = (Part("text", text, True),)
+            redirection.target = (Part("text", text, is_quoted=True),)
         else:
             redirection.target = tuple(_Parser(text, self.depth).quoted_parts(end=""))
 
@@ -186,12 +196,12 @@ class _Parser:
         return script
 
     def statement(self) -> Statement:
-        start = self.at
-        pipelines = [self.pipeline("")]
+        start = self.position
+        pipelines = [self.pipeline(operator="")]
         while operator := self.take(r"&&|\|\|"):
             self.skip_newlines()
             pipelines.append(self.pipeline(operator[0]))
-        text = self.text[start : self.at].strip()
+        text = self.text[start : self.position].strip()
         end = self.take(rf"[;&]|(?=\n|{CLOSERS})|\Z")
         if end is None:
             raise self.unexpected()
@@ -208,7 +218,7 @@ class _Parser:
 
     def command(self) -> Command:
         if fault := self.take(LINKS):
-            return Command(words=[(Part("text", text, True),) for text in fault.groups()])
+            return Command(words=[(Part("text", text, is_quoted=True),) for text in fault.groups()])
         self.refuse(UNSUPPORTED_COMMANDS)
         command = self.compound_command()
         while True:
@@ -281,60 +291,64 @@ class _Parser:
     # -- words ----------------------------------------------------------------------------------
 
     def word(self) -> Word:
-        self.take("")
-        start = self.at
+        """Parse the next word, which is empty if there is none. A leading `~` is `$HOME`."""
+        self.skip_blanks()
+        start = self.position
         word = self.adjacent_word()
-        if re.match(rf"~(/|{WORD_END})", self.text[start : self.at]):
+        if re.match(rf"~(/|{WORD_END})", self.text[start : self.position]):
             word = (
-                Part("variable", "HOME", True),
-                Part("text", word[0].text[1:], False),
+                Part("variable", "HOME", is_quoted=True),
+                Part("text", word[0].text[1:], is_quoted=False),
                 *word[1:],
             )
-        _check_expansions(word, self.text[start : self.at])
+        _check_expansions(word, self.text[start : self.position])
         return word
 
     def adjacent_word(self) -> Word:
+        """Parse a word without skipping blanks first, as after the `=` of an assignment."""
         parts: list[Part] = []
         while True:
             self.refuse(UNSUPPORTED_SUBSTITUTIONS | UNSUPPORTED_QUOTES)
-            if found := self.match(r"[^\s;&|()<>'\"\\$`]+"):
-                parts.append(Part("text", found[0], False))
-            elif found := self.match(r"'([^']*)'|\\([^\n])"):
-                parts.append(Part("text", found[1] or found[2] or "", True))
-            elif self.match('"'):
+            if found := self.consume(r"[^\s;&|()<>'\"\\$`]+"):
+                parts.append(Part("text", found[0], is_quoted=False))
+            elif found := self.consume(r"'([^']*)'|\\([^\n])"):
+                parts.append(Part("text", found[1] or found[2] or "", is_quoted=True))
+            elif self.consume('"'):
                 parts += self.quoted_parts(end='"')
-            elif self.match(r"\$"):
+            elif self.consume(r"\$"):
                 parts.append(self.substitution(is_quoted=False))
-            elif self.match("'"):
+            elif self.consume("'"):
                 raise IncompleteInputError("a closing '")
-            elif self.match(r"\\\n?\Z"):
+            elif self.consume(r"\\\n?\Z"):
                 raise IncompleteInputError("the next line")
-            elif not self.match(r"\\\n"):
+            elif not self.consume(r"\\\n"):
                 return tuple(parts)
 
     def quoted_parts(self, end: str) -> list[Part]:
         """Parse up to a closing quote, or to the end of a here-document if `end` is empty."""
-        parts = [Part("text", "", True)]
-        while not self.match(end or r"\Z"):
+        parts = [Part("text", "", is_quoted=True)]
+        while not self.consume(end or r"\Z"):
             self.refuse(UNSUPPORTED_SUBSTITUTIONS)
-            if found := self.match(rf"\\\n|\\([$`\\{end}])|([^$`\\{end}]+|\\)"):
-                parts.append(Part("text", found[1] or found[2] or "", True))
-            elif self.match(r"\$"):
+            # An escaped newline, which is dropped; an escaped character; or plain text.
+            if found := self.consume(rf"\\\n|\\([$`\\{end}])|([^$`\\{end}]+|\\)"):
+                parts.append(Part("text", found[1] or found[2] or "", is_quoted=True))
+            elif self.consume(r"\$"):
                 parts.append(self.substitution(is_quoted=True))
             else:
                 raise IncompleteInputError('a closing "')
         return parts
 
     def substitution(self, *, is_quoted: bool) -> Part:
-        if self.match(r"\(\("):
+        """Parse what follows a `$`."""
+        if self.consume(r"\(\("):
             return Part("arithmetic", "", is_quoted, expression=self.expression())
-        if self.match(r"\(\s*<(?!<)"):
+        if self.consume(r"\(\s*<(?!<)"):
             raise UnsupportedError("this substitution: $(< FILE)", "Use `$(cat FILE)`.")
-        if self.match(r"\("):
+        if self.consume(r"\("):
             script = self.script()
             self.expect(")")
             return Part("command", "", is_quoted, script)
-        if found := self.match(rf"({NAME}|[0-9!?])|\{{({NAME}|[0-9]{{1,3}}|[!?])\}}"):
+        if found := self.consume(rf"({NAME}|[0-9!?])|\{{({NAME}|[0-9]{{1,3}}|[!?])\}}"):
             return Part("variable", found[1] or found[2], is_quoted)
         return Part("text", "$", is_quoted)
 
@@ -343,18 +357,18 @@ class _Parser:
         self.descend()
         parts: list[Part] = []
         open_parentheses = 0
-        while open_parentheses or not self.match(r"\)\)"):
+        while open_parentheses or not self.consume(r"\)\)"):
             self.refuse(UNSUPPORTED_SUBSTITUTIONS)
-            if self.match(r"\$"):
+            if self.consume(r"\$"):
                 parts.append(self.substitution(is_quoted=True))
-            elif self.match(r"\("):
+            elif self.consume(r"\("):
                 open_parentheses += 1
-                parts.append(Part("text", "(", True))
-            elif open_parentheses and self.match(r"\)"):
+                parts.append(Part("text", "(", is_quoted=True))
+            elif open_parentheses and self.consume(r"\)"):
                 open_parentheses -= 1
-                parts.append(Part("text", ")", True))
-            elif found := self.match(r"[^$`()]+"):
-                parts.append(Part("text", found[0], True))
+                parts.append(Part("text", ")", is_quoted=True))
+            elif found := self.consume(r"[^$`()]+"):
+                parts.append(Part("text", found[0], is_quoted=True))
             else:
                 raise self.unexpected("`))`")
         self.depth -= 1

@@ -49,7 +49,7 @@ def _remove_wrapper(command: Unwrapped) -> str:
     match command.words:
         case ["sudo" | "env" as name, *rest]:
             letters = "EHu:" if name == "sudo" else ""
-            command.words = _take_options(command, name, rest, letters, [])
+            command.words = _take_options(command, name, rest, letters, long_options=[])
             while command.words and re.match(f"{NAME}=", command.words[0]):
                 _assign(command, command.words.pop(0))
             return name
@@ -106,8 +106,11 @@ def without_tls(arguments: Sequence[str]) -> list[str]:
     rest = list(arguments)
     while rest and rest[0] != "--":
         word = rest.pop(0)
+        flag, _, _ = word.partition("=")
         if word in TLS_FLAGS and rest:
-            del rest[0]
-        elif word in TLS_FLAGS or word.partition("=")[0] not in (*TLS_FLAGS, *TLS_SWITCHES):
+            del rest[0]  # its value
+        elif word in TLS_FLAGS:
+            kept.append(word)  # so that etcdctl reports the missing value
+        elif flag not in (*TLS_FLAGS, *TLS_SWITCHES):
             kept.append(word)
     return kept + rest

@@ -26,7 +26,9 @@ MAX_STEPS = 2_000_000
 """The limit for all searches with one pattern."""
 
 TOKEN = re.compile(r"\[\^?\]?[^\]]*\]|\\.|.", re.DOTALL)
+"""A bracket expression, an escape, or one character."""
 EXTENDED_TOKEN = re.compile(rf"\{{(?:\d{{1,9}}|\d{{0,9}},\d{{0,9}})\}}|{TOKEN.pattern}", re.DOTALL)
+"""The same, or an interval such as `{2,5}`."""
 UNSUPPORTED_TOKEN = re.compile(r"\\[^\W_wWsSb]|\\[<>`']|\[.*([\[\\]|--|&&|~~|\|\|).*\]")
 """The escapes and brackets to which Python gives another meaning."""
 EXTENDED_OPERATORS = frozenset("(){}|+?")
@@ -68,7 +70,9 @@ class Match(NamedTuple):
         """The text of a group, or of the whole match."""
         if number == 0:
             return self.text[self.start : self.end]
-        return self.text[self.marks.get(2 * number, 0) : self.marks.get(2 * number + 1, 0)]
+        start = self.marks.get(2 * number, 0)
+        end = self.marks.get(2 * number + 1, 0)
+        return self.text[start:end]
 
 
 class Pattern:
@@ -111,6 +115,7 @@ class Pattern:
 
     def _longest_match(self, text: str, start: int, visited: set[tuple[int, int]]) -> Match | None:
         longest: Match | None = None
+        # The paths still to explore: an instruction's index, a position in the text, and the marks.
         pending: list[tuple[int, int, dict[int, int]]] = [(0, start, {})]
         while pending:
             index, position, marks = pending.pop()
@@ -207,7 +212,7 @@ class _Compiler:
         if most < least:
             raise self._refusal(token)
         self._check_length(most * len(item))
-        if bounds[-1]:
+        if bounds[-1]:  # there is an upper bound, so no loop is needed
             optional: Program = [Branch((1, len(item) + 1)), *item]
             return item * least + optional * (most - least)
         loop: Program = [Branch((1, len(item) + 2)), *item, Branch((-len(item) - 1,))]
@@ -246,6 +251,7 @@ def _either(choices: Sequence[Program]) -> Program:
     """Join programs as alternatives."""
     program = choices[-1]
     for choice in reversed(choices[:-1]):
+        # Enter this choice or skip it. At its end, jump over the later choices.
         program = [Branch((1, len(choice) + 2)), *choice, Branch((len(program) + 1,)), *program]
         if len(program) > MAX_INSTRUCTIONS:
             raise UnsupportedError("so large a pattern")

@@ -19,7 +19,7 @@ REPORTING_OPTION = re.compile(r"-R?[cfhv][Rcfhv]*|--(changes|quiet|silent|verbos
 
 
 def normalize_arguments(context: Context, arguments: list[str]) -> list[str]:
-    """Drop the options that only choose what is reported, and tell `-x` from an option."""
+    """Drop the options that only choose what is reported, and protect modes such as `-x`."""
     words = []
     for word in arguments:
         if REPORTING_OPTION.fullmatch(word):
@@ -27,7 +27,8 @@ def normalize_arguments(context: Context, arguments: list[str]) -> list[str]:
             if "R" in word:
                 words.append("-R")
         elif re.fullmatch("-[rwxX]+", word):
-            words.append(f"+,{word}")  # the first clause adds no rights
+            # getopt would take `-x` for an option. `+,-x` is the same mode.
+            words.append(f"+,{word}")
         else:
             words.append(word)
     return words
@@ -43,9 +44,11 @@ def changed_mode(inode: Inode, change: str) -> int:
         if found is None:
             raise UnsupportedError(f"the mode {change}", "Use one such as 700 or go-rwx.")
         users, operator, rights = found.groups()
+        # `X` applies only to folders, and to files that someone can already execute.
         if inode.is_folder or mode & RIGHTS["x"]:
             rights = rights.replace("X", "x")
-        bits = _union(RIGHTS, rights) & (_union(USERS, users) or ~UMASK)
+        affected = _union(USERS, users) if users else ~UMASK
+        bits = _union(RIGHTS, rights) & affected
         if operator == "=":
             mode &= ~_union(USERS, users or "a")
         if operator == "-":
@@ -64,7 +67,8 @@ def _union(masks: dict[str, int], letters: str) -> int:
 
 def with_owner(inode: Inode, owner: str) -> Inode:
     """An inode after a change such as `etcd`, `etcd:etcd`, `etcd:` or `:etcd`."""
-    found = re.fullmatch(r"([\w-]*)([:.]?)([\w-]*)", re.sub(r"\b0\b", "root", owner))
+    named = re.sub(r"\b0\b", "root", owner)  # root's user and group have the ID 0
+    found = re.fullmatch(r"([\w-]*)([:.]?)([\w-]*)", named)
     if found is None:
         raise UnsupportedError(f"the owner {owner}", "Use one such as etcd:etcd.")
     user, separator, group = found.groups()

@@ -26,13 +26,15 @@ MAX_COMMANDS_AT_ONCE = 1_000
 """How many commands may run without any simulated time passing."""
 PROCESS_START_MS = 20
 """About how long a real program takes to start and connect."""
+EXIT_INTERRUPTED = 128 + 2
+"""The exit code after SIGINT."""
 
 Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """What a task waits for. The first of the three to happen resumes it."""
+    """What a task waits for. It resumes at the first of `until`, `deadline` and `decision`."""
 
     until: Callable[[], bool] = lambda: False
     deadline: int | None = None
@@ -165,6 +167,7 @@ class Scheduler:
 
         def is_impossible() -> bool:
             try:
+                # Try it on a copy of the world, which leaves the run unchanged.
                 self.world.fork(tracer=discard).decide(decision)
             except UserError as error:
                 errors.append(error)
@@ -197,7 +200,7 @@ class Scheduler:
         yield Wait(deadline=self.world.now + round(seconds * 1000), is_idle=is_idle)
 
     def count_command(self) -> None:
-        """End a loop that would never let the cluster run."""
+        """Count a command, and raise `ShellError` in a loop that never lets the cluster run."""
         if self._instant != self.world.now:
             self._instant = self.world.now
             self._command_count = 0
@@ -240,7 +243,7 @@ class Scheduler:
         """Resume the tasks that can continue after a decision, until none can."""
         wanted = decision
         if isinstance(decision, Submit):
-            wanted = replace(decision, request_id=0)
+            wanted = replace(decision, request_id=0)  # the task asked before it had an ID
         for task in self.tasks:
             if task.wait.decision == wanted and not task.is_stopped:
                 task.executed = decision
@@ -267,7 +270,7 @@ class Scheduler:
         except StopIteration as stop:
             self.end(task, stop.value)
         except Interrupted:
-            self.end(task, 130)
+            self.end(task, EXIT_INTERRUPTED)
         except ShellError as error:
             task.report(error)
             self.end(task, 1)

@@ -91,7 +91,7 @@ class Shell:
         return next(text for at, text in reversed(self._prompts) if at <= step)
 
     def preview_files(self, world: World, terminal: str = "") -> Tree:
-        """The files as a terminal sees them. This leaves no trace, which a replay would lack."""
+        """Return a terminal's view of a copy of the files, so that looking cannot alter the run."""
         files = FileSystem(Scheduler())
         files.inodes = dict(self.files.inodes)
         files.scheduler.world = world
@@ -163,9 +163,9 @@ class Shell:
             terminal = self._implied_terminal(text)
         elif self._reading_job and self._reading_job.terminal != terminal:
             self._leave_foreground(self._reading_job)
-        is_key_for_terminal = terminal and text in (INTERRUPT, SUSPEND)
+        is_control_key = terminal and text in (INTERRUPT, SUSPEND)
         ps1 = (named or terminal) + PS1
-        if self.is_reading and not is_key_for_terminal:
+        if self.is_reading and not is_control_key:
             ps1 = self.ps1_at(self.step)
         self.transcript.add("command", typed, ps1)
         self._terminal = terminal
@@ -222,27 +222,30 @@ class Shell:
             self.transcript.add("hint", remark)
 
     def _abandon_unsent_command(self) -> None:
-        """End a command that the run has passed by, such as one that an older version rejected."""
+        """End the foreground command if the next line comes before it has sent a request.
+
+        That happens in a recording from an older version, which rejected the command.
+        """
         if self._foreground is None or not self.is_busy:
             return
         world = self.scheduler.world
         tasks = self.scheduler.tasks_of(self._foreground)
-        is_new = not (world.clients.last_id or world_queries.has_leader(world))
-        is_held = is_new or any(task.wait.decision for task in tasks)
+        awaits_first_leader = not (world.clients.last_id or world_queries.has_leader(world))
+        is_held = awaits_first_leader or any(task.wait.decision for task in tasks)
         if tasks and is_held and not any(task.request for task in tasks):
             for task in tasks:
                 self.scheduler.end(task, 1)
             self.transcript.add("hint", "That command sent no request in this run.")
 
     def _implied_terminal(self, line: str) -> str:
-        """The terminal of a line that names none. A key is for the command that it can affect."""
+        """The terminal of a line that names none. ^C, ^Z and `fg` go where they have an effect."""
         if self._unfinished:
             return self._terminal
         if self._reading_job:
             return self._reading_job.terminal
         if line not in (INTERRUPT, SUSPEND, RESUME):
             return ""
-        for terminal in (self._terminal, None):
+        for terminal in (self._terminal, None):  # None stands for any terminal
             if job := terminals.latest_job(self.scheduler, terminal, is_frozen=line == RESUME):
                 return job.terminal
         return ""
@@ -333,23 +336,26 @@ class Shell:
                 self._input = self._interrupted_inputs.pop(job)
 
     def _update_foreground(self, world: World) -> None:
+        """Free the foreground if its job has ended, has run for too long, or only waits."""
         job = self._foreground
         if job is None or self._input.is_waiting:
             return
         if not self.scheduler.tasks_of(job):
             self._foreground = None
             return
-        is_due = world.now >= job.foreground_until
         if not self.scheduler.is_idle(job):
             self._idle_since = None
-        else:
-            if self._idle_since is None:
-                self._idle_since = world.now
-            is_due = is_due or is_settled(world) or world.now >= self._idle_since + IDLE_MS
-        if is_due:
+        elif self._idle_since is None:
+            self._idle_since = world.now
+        if world.now >= job.foreground_until or self._has_idled_enough(world):
             self._foreground = None
             self._input.pipe.is_closed = True
             self.transcript.add("hint", _background_hint(job))
+
+    def _has_idled_enough(self, world: World) -> bool:
+        if self._idle_since is None:
+            return False
+        return is_settled(world) or world.now >= self._idle_since + IDLE_MS
 
 
 def _background_hint(job: Job) -> str:

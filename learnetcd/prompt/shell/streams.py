@@ -34,6 +34,15 @@ class PromptLine(NamedTuple):
         return found[0] if found else ""
 
 
+class _OpenLine(NamedTuple):
+    """A line that lacks its newline. Output continues it only if all these fields still match."""
+
+    step: int
+    line_count: int
+    kind: LineKind
+    terminal: str
+
+
 class Transcript:
     """The lines of the prompt, each with the step at which it appeared."""
 
@@ -41,8 +50,7 @@ class Transcript:
         self.step = 0
         self.lines: list[PromptLine] = []
         self._steps: list[int] = []
-        self._open_line: tuple[int, int, LineKind, str] | None = None
-        """Identifies the latest line if it lacks a newline, so that output can continue it."""
+        self._open_line: _OpenLine | None = None
         self._cleared: list[tuple[int, int]] = [(0, 0)]
         """The step of each `clear`, and the number of lines that it hides."""
         self.unlabeled: str | None = ""
@@ -58,7 +66,7 @@ class Transcript:
         """Add what a terminal prints, with its name unless it directly follows its command."""
         if terminal != self.unlabeled:
             self.unlabeled = None
-        if self._open_line == (self.step, len(self.lines), kind, terminal):
+        if self._open_line == _OpenLine(self.step, len(self.lines), kind, terminal):
             text = check_size(self.lines.pop().text + text)
             self._steps.pop()
         label = ""
@@ -67,7 +75,7 @@ class Transcript:
         self.add(kind, text, label)
         self._open_line = None
         if not text.endswith("\n"):
-            self._open_line = (self.step, len(self.lines), kind, terminal)
+            self._open_line = _OpenLine(self.step, len(self.lines), kind, terminal)
 
     def clear(self) -> None:
         """Hide the lines so far."""

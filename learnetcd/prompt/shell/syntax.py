@@ -102,12 +102,12 @@ def literal(word: Word) -> str:
 
 def commands_in(script: Script) -> list[Command]:
     """All commands of a script, including nested ones."""
-    found = []
+    commands = []
     for statement in script:
         for pipeline in statement.pipelines:
             for command in pipeline.commands:
-                found += [command, *_nested_commands(command)]
-    return found
+                commands += [command, *_nested_commands(command)]
+    return commands
 
 
 def _nested_commands(command: Command) -> list[Command]:

@@ -30,6 +30,7 @@ COMPARISONS = {
     "-gt": operator.gt,
     "-ge": operator.ge,
 }
+CONVERSION_OR_ESCAPE = r"(?s)%[-+ #0-9.*]*.?|\\."
 MAX_SEQUENCE = 1_000
 DAY_MS = 86_400_000
 WEEKDAYS = ("Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed")
@@ -51,8 +52,8 @@ def _echo(context: Context, arguments: list[str]) -> int:
     while arguments and re.fullmatch("-[neE]+", arguments[0]):
         flags += arguments.pop(0)
     text = " ".join(arguments)
-    if flags.rfind("e") > flags.rfind("E"):
-        text = re.sub(r"\\[\\abceEfnrtuUvx0]", lambda found: _unescape("echo", found[0]), text)
+    if flags.rfind("e") > flags.rfind("E"):  # the later of -e and -E decides
+        text = re.sub(r"\\[\\abceEfnrtuUvx0]", lambda escape: _unescape("echo", escape[0]), text)
     if "n" not in flags:
         text += "\n"
     context.stdout.write(text)
@@ -68,17 +69,17 @@ def _printf(context: Context, arguments: list[str]) -> int:
         raise UsageError("expected a format")
     template, *values = arguments
 
-    def fill(found: re.Match[str]) -> str:
-        if found[0] in ("%%", '\\"'):
-            return found[0][1]
-        if found[0].startswith("\\"):
-            return _unescape("printf", found[0])
+    def fill(directive: re.Match[str]) -> str:
+        if directive[0] in ("%%", '\\"'):
+            return directive[0][1]
+        if directive[0].startswith("\\"):
+            return _unescape("printf", directive[0])
         value = values.pop(0) if values else ""
-        return _convert(found[0], value)
+        return _convert(directive[0], value)
 
     while True:  # the format is repeated for as long as it consumes values
         count = len(values)
-        context.stdout.write(re.sub(r"(?s)%[-+ #0-9.*]*.?|\\.", fill, template))
+        context.stdout.write(re.sub(CONVERSION_OR_ESCAPE, fill, template))
         if len(values) in (0, count):
             return 0
 
@@ -95,7 +96,7 @@ def _convert(conversion: str, value: str) -> str:
         raise UnsupportedError(f"{value!r} as a number for `printf`")
     number = int(digits, 0)
     if conversion.endswith("x"):
-        number %= 2**64
+        number %= 2**64  # a negative number prints as its two's complement
     return conversion % number
 
 
@@ -117,7 +118,8 @@ def _date(context: Context, arguments: list[str]) -> int:
         raise UnsupportedError("this form of `date`", "Try `date +%F-%H%M%S` or `date +%s`.")
     world = context.scheduler.world
     context.hint_once(hints.SIMULATED_CLOCK)
-    context.stdout.write(format_time(world.setup.wall_ms + world.now, words[0][1:]) + "\n")
+    template = words[0].removeprefix("+")
+    context.stdout.write(format_time(world.setup.wall_ms + world.now, template) + "\n")
     return 0
 
 
@@ -142,7 +144,7 @@ def format_time(ms: int, template: str) -> str:
         "%s": str(seconds),
         "%%": "%",
     }
-    return re.sub("%.", lambda found: fields[found[0]], template)
+    return re.sub("%.", lambda directive: fields[directive[0]], template)
 
 
 # --- variables, files and conditions ------------------------------------------------------------
@@ -168,7 +170,9 @@ def _export(context: Context, arguments: list[str]) -> int:
 def _read(context: Context, arguments: list[str]) -> Steps[int]:
     options, names = parse_options("read", arguments)
     line = yield from open_input(context, "read", []).read_line()
-    if not names or not all(map(str.isidentifier, names)) or ("\\" in line and not options):
+    has_valid_names = bool(names) and all(map(str.isidentifier, names))
+    needs_unescaping = "\\" in line and "r" not in options
+    if not has_valid_names or needs_unescaping:
         raise UnsupportedError("this form of `read`", "Use `read -r NAME`.")
     words = re.findall(r"[^ \t\n]+[ \t]*", line)
     for number, name in enumerate(names):  # the last name gets the rest of the line
@@ -180,9 +184,9 @@ def _read(context: Context, arguments: list[str]) -> Steps[int]:
 def _unset(context: Context, arguments: list[str]) -> int:
     options, names = parse_options("unset", arguments)
     for name in filter(str.isidentifier, names):
-        if options or name not in context.variables:
+        if "f" in options or name not in context.variables:
             context.functions.pop(name, None)
-        if not options:
+        if "f" not in options:
             context.variables.pop(name, None)
             context.exported.discard(name)
     return 0
@@ -262,7 +266,9 @@ def _history(context: Context, arguments: list[str]) -> int:
     ps1 = f"{context.scheduler.current.job.terminal}$ "
     typed = [line.text for line in context.transcript.lines if line.ps1 == ps1 and line.text]
     rows = [f"{number:5}  {text}\n" for number, text in enumerate(typed, 1)]
-    count = parse_number("history", " ".join(arguments) or str(len(rows)), "[0-9]{1,9}")
+    count = len(rows)
+    if limit := " ".join(arguments):
+        count = parse_number("history", limit, "[0-9]{1,9}")
     context.stdout.write("".join(last_lines(rows, count)))
     return 0
 
