@@ -73,6 +73,7 @@ class Balancer:
         backends = self.backends()
         if not backends:
             return None
+        # Each instance earns its weight. The one with the most credit is chosen, and pays for all.
         credit = {
             backend.address: self._credit.get(backend.address, 0) + backend.weight
             for backend in backends

@@ -129,6 +129,7 @@ class Presence:
 
     async def keep_alive(self) -> None:
         """Refresh the key until it is gone."""
+        # A slow creation may have used up much of the TTL, so the first refresh may come early.
         left_s = self._valid_until - now()
         next_at = trio.current_time() + min(self.ttl_s / REFRESHES_PER_TTL, left_s / 2)
         while True:
@@ -192,7 +193,7 @@ async def in_background(work: Callable[[], Awaitable[None]]) -> AsyncIterator[No
     group, which the caller's `except KeyError` would not catch. If `work` fails, the block is
     cancelled and that exception is raised.
     """
-    raised: BaseException | None = None
+    block_error: BaseException | None = None
     failure: BaseException | None = None
     try:
         async with trio.open_nursery() as nursery:
@@ -200,12 +201,13 @@ async def in_background(work: Callable[[], Awaitable[None]]) -> AsyncIterator[No
             try:
                 yield
             except BaseException as error:
-                raised = error
+                block_error = error
                 raise
             nursery.cancel_scope.cancel()
     except BaseExceptionGroup as group:
-        failure = raised
-        if raised is None or isinstance(raised, trio.Cancelled):  # perhaps because the work failed
+        failure = block_error
+        # A cancelled block is not the cause: a failure of `work` may have cancelled it.
+        if block_error is None or isinstance(block_error, trio.Cancelled):
             _, failures = group.split(trio.Cancelled)
             failure = (failures or group).exceptions[0]
     if failure is not None:

@@ -112,8 +112,8 @@ async def claimed(
 def unclaimed(mirror: Mirror, queue: str) -> list[Node]:
     """List the jobs that are neither done nor claimed, oldest first."""
     taken = {file.name for key, file in mirror.files.items() if key.startswith(claims(queue))}
-    found = [file for key, file in sorted(mirror.files.items()) if key.startswith(jobs(queue))]
-    return [job for job in found if job.name not in taken and not is_done(job)]
+    queued = [file for key, file in sorted(mirror.files.items()) if key.startswith(jobs(queue))]
+    return [job for job in queued if job.name not in taken and not is_done(job)]
 
 
 def is_done(job: Node) -> bool:

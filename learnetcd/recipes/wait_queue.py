@@ -66,7 +66,11 @@ class WaitQueueEntry(Presence):
         result = await self._etcd.txn(
             when=[v3.Key(self.key).version == 0], then=[create], otherwise=[v3.get(self.key)]
         )
-        self.index = result.revision if result else result.results[0].pairs[0].create_revision
+        if result:
+            self.index = result.revision
+        else:  # an earlier attempt has created it
+            existing = result.results[0].pairs[0]
+            self.index = existing.create_revision
 
     async def wait_to_be_first(self) -> bool:
         """Join the queue and wait until this key is the oldest. Return False if it expires."""

@@ -49,12 +49,13 @@ from learnetcd.server.options.flag_values import InvalidValueError, read_url
 from learnetcd.server.shutdown import exit_with_signal
 
 SIZE = 3
+POLL_INTERVAL_S = RESPONSE_TIMEOUT_S / 100
 NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", "a", "b", "c")
 """The programs that print lines, in the order of their colors."""
 
 
 def run(args: Namespace) -> int:
-    """Run a demo, and print its verdict."""
+    """Run a demo, and print its verdict. `args.against` holds the value of `--endpoint`."""
     if args.name not in DEMOS:
         raise unknown_name_error("demo", args.name, DEMOS)
     demo = DEMOS[args.name]
@@ -67,8 +68,8 @@ def run(args: Namespace) -> int:
         )
     if args.against is not None:
         args.against = parse_cluster_url(args.against)
-    elif wrong := [name for name in credentials.FLAGS if getattr(args, name)]:
-        name = wrong[0].replace("_", "-")
+    elif given := [name for name in credentials.FLAGS if getattr(args, name)]:
+        name = given[0].replace("_", "-")
         raise UserError(f"--{name} requires --endpoint URL.")
     verdict = trio.run(run_until_signal, args)
     if isinstance(verdict, signal.Signals):
@@ -197,7 +198,7 @@ async def start_member(member: LocalMember) -> trio.Process:
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
         env=environment(),
-        process_group=0,
+        process_group=0,  # so that Ctrl+C reaches only this command, which then cleans up
     )
 
 
@@ -209,4 +210,4 @@ async def find_leader(client: HttpClient, urls: Sequence[str]) -> str:
                 response = await client.request(url, "GET", "/v2/stats/self")
                 if json.loads(response.body)["state"] == "StateLeader":
                     return url
-        await trio.sleep(RESPONSE_TIMEOUT_S / 100)
+        await trio.sleep(POLL_INTERVAL_S)

@@ -129,6 +129,7 @@ class Program:
         self._runner.nursery.start_soon(self._run, work)
 
     async def _run(self, work: Callable[[Program], Awaitable[None]]) -> None:
+        """Run the work until it ends or is killed, restarting it after each client error."""
         is_done = False
         with self._scope:
             while not is_done:

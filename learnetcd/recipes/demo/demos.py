@@ -34,6 +34,8 @@ EXPIRY_S = TTL_S + 1.5
 """The time by which an unrefreshed key is gone. The leader expires keys every half second."""
 FAULT_DURATION_S = 2 * TTL_S
 """How long a fault lasts, which is longer than any key's TTL."""
+SPARES_PROGRAMS = (None, "leader")
+"""The choices of fault under which every program keeps running and stays connected."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,10 +77,11 @@ async def wait_for_instances(caller: Program, count: int) -> Mirror:
 
 async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     """Are the running services listed, and no others?"""
-    instances = {name: runner.program(name) for name in "ab"}
+    addresses = {"a": "10.0.0.1:80", "b": "10.0.0.2:80"}
+    instances = {name: runner.program(name) for name in addresses}
 
     async def serve(program: Program) -> None:
-        address = f"10.0.0.{ord(program.name) - ord('a') + 1}:80"
+        address = addresses[program.name]
         if naive:
             await discovery.register_naively(program.client, "web", program.name, address)
             await trio.sleep_forever()
@@ -97,7 +100,7 @@ async def demo_discovery(runner: DemoRunner, naive: bool) -> DemoResult:
     files, _ = await retry(partial(caller.client.files, discovery.service("web"), quorum=True))
     listed = {file.name for file in files}
     caller.log(f"finds {', '.join(file.value or '' for file in files)}")
-    expected = {"a", "b"} if runner.fault in (None, "leader") else {"b"}
+    expected = {"a", "b"} if runner.fault in SPARES_PROGRAMS else {"b"}
     return DemoResult(
         listed == expected,
         "exactly the services that are alive and reachable are listed",
@@ -188,14 +191,15 @@ async def demo_balance(runner: DemoRunner, naive: bool) -> DemoResult:
     caller.log(f"called {totals}")
     victim = "10.0.0.2:80"
     await runner.inject_fault(instances[victim])
-    is_alive[victim] = runner.fault in (None, "leader")
+    is_alive[victim] = runner.fault in SPARES_PROGRAMS
     await runner.settle(EXPIRY_S)
     requests_before = requests[victim]
     unanswered_before = unanswered
     await runner.run_for(EXPIRY_S)
     late = unanswered - unanswered_before
+    is_wrongly_excluded = is_alive[victim] and requests[victim] == requests_before
     return DemoResult(
-        late == 0 and (not is_alive[victim] or requests[victim] > requests_before),
+        late == 0 and not is_wrongly_excluded,
         "only live instances receive requests once a dead instance's TTL has expired",
         f"{unanswered} requests got no response, {late} of them after the TTL",
     )
@@ -318,15 +322,13 @@ def check_queue_result(jobs: list[Node], done: list[str], remaining: list[Node])
         "not done yet": [job for job in jobs if job.key in waiting],
         "lost": [job for job in jobs if job.key not in waiting.union(marked_done, done)],
     }
-    return DemoResult(
-        not outcomes["done twice"] and not outcomes["lost"],
-        "each job is done once, and none is lost",
-        "; ".join(
-            f"{outcome}: {', '.join(job.value or '' for job in matching)}"
-            for outcome, matching in outcomes.items()
-            if matching
-        ),
-    )
+    clauses = []
+    for outcome, matching in outcomes.items():
+        if matching:
+            names = ", ".join(job.value or "" for job in matching)
+            clauses.append(f"{outcome}: {names}")
+    held = not outcomes["done twice"] and not outcomes["lost"]
+    return DemoResult(held, "each job is done once, and none is lost", "; ".join(clauses))
 
 
 @dataclass(frozen=True, slots=True)
@@ -373,19 +375,25 @@ async def demo_election(runner: DemoRunner, naive: bool) -> DemoResult:
             )
             return DemoResult(False, guarantee, observed)
     # The victim may be its own successor: a new etcd leader gives its lease more time.
-    succeeded = len(leaders) > elected
-    has_successor = runner.fault in (None, "leader") or succeeded
+    has_new_term = len(leaders) > elected
+    has_successor = runner.fault in SPARES_PROGRAMS or has_new_term
     names = ", ".join(program.name for program in leaders)
     return DemoResult(has_successor, guarantee, f"leaders: {names}")
 
 
 DEMOS = {
-    "discovery": Demo(demo_discovery, ("killed", "paused", "cut")),
-    "pubsub": Demo(demo_pubsub, (None, "paused", "cut", "leader"), ("paused", "cut", "leader")),
-    "balance": Demo(demo_balance, ("killed", "paused", "cut")),
-    "coordinate": Demo(demo_coordinate, (None, "paused", "cut"), ("paused", "cut", "leader")),
-    "lock": Demo(demo_lock, ("paused",)),
-    "queue": Demo(demo_queue, ("killed",)),
-    "election": Demo(demo_election, ("paused", "cut")),
+    "discovery": Demo(demo_discovery, breaks_naive=("killed", "paused", "cut")),
+    "pubsub": Demo(
+        demo_pubsub,
+        breaks_naive=(None, "paused", "cut", "leader"),
+        faults=("paused", "cut", "leader"),
+    ),
+    "balance": Demo(demo_balance, breaks_naive=("killed", "paused", "cut")),
+    "coordinate": Demo(
+        demo_coordinate, breaks_naive=(None, "paused", "cut"), faults=("paused", "cut", "leader")
+    ),
+    "lock": Demo(demo_lock, breaks_naive=("paused",)),
+    "queue": Demo(demo_queue, breaks_naive=("killed",)),
+    "election": Demo(demo_election, breaks_naive=("paused", "cut")),
 }
 """By name, in the order of the recipes."""

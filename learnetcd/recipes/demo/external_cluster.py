@@ -83,7 +83,7 @@ class Monitor:
         """Send a read every half second; cancel the demo when the cluster is gone."""
         responded_at = trio.current_time()
         with closing(self._access.transport()) as transport:
-            etcd = self._access.client([self._url], transport, 0)
+            etcd = self._access.client([self._url], transport, timeout_s=0)
             while not self.is_down:
                 try:
                     await etcd.get("/")

@@ -204,6 +204,7 @@ class SimulatedTransport:
     async def _send(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[Result, int]:
+        """Hand a request to a member. Return its response or pending submission, and its ID."""
         await trio.sleep(self.delay_s)
         member = member_of(url)
         world = self.cluster.world
@@ -261,14 +262,14 @@ class WatchBody:
         self._submission = submission
         self._request_id = request_id
         self._delivered = 0
-        self._rest = first
+        self._first_chunk = first
 
     async def read_chunk(self) -> bytes:
         """Wait for the next event. Return b"" at the end of the stream."""
-        if self._rest:
-            rest = self._rest
-            self._rest = b""
-            return rest
+        if self._first_chunk:
+            chunk = self._first_chunk
+            self._first_chunk = b""
+            return chunk
         record = await self._transport.wait_for_record(
             self._url,
             self._request_id,

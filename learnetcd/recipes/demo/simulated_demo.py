@@ -31,7 +31,7 @@ from learnetcd.simulator.decisions import Crash
 
 DELAY_S = 0.00137
 """The first program's message delay. The cluster works in whole milliseconds, and no small multiple
-of this delay is a whole millisecond."""
+of this delay is a whole millisecond, which avoids ties that trio would break at random."""
 
 COLUMNS = {None: "no fault", "killed": "killed", "paused": "paused", "cut": "cut off"}
 """The faults of a program, with their headings."""
@@ -68,7 +68,7 @@ def simulate_demo(name: str, fault: str | None = None, *, naive: bool = False) -
 
         async def kill_leader() -> None:
             assert cluster.leader is not None, "no demo kills two"
-            cluster.decide(Crash(cluster.leader, 0))
+            cluster.decide(Crash(cluster.leader, kept=0))
 
         runner = DemoRunner(
             cluster.urls,
