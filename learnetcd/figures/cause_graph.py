@@ -57,7 +57,7 @@ def _cause_box(cause: CauseView, is_last: bool) -> Box:
     head = f"step {cause.step}, {cause.at_ms} ms, {where}"
     if is_last:
         color = "leader"
-    elif cause.follows == 0:
+    elif cause.follows == 0:  # an outside action, which no step caused
         color = "candidate"
     else:
         color = "follower"

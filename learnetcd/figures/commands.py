@@ -150,20 +150,21 @@ def draw_table(rows: list[Row]) -> str:
     edges = [MARGIN]
     for _, letters in COLUMNS:
         edges.append(edges[-1] + round(width_of("x" * (letters + 2), SMALL)))
-    parts = [draw_text(x, 24, head, "strong") for x, (head, _) in zip(edges, COLUMNS, strict=False)]
+    *lefts, right = edges
+    parts = [draw_text(x, 24, head, "strong") for x, (head, _) in zip(lefts, COLUMNS, strict=True)]
     y = 46
     for row in rows:
-        parts.append(line((MARGIN, y - 2), (edges[-1], y - 2)))
+        parts.append(line((MARGIN, y - 2), (right, y - 2)))
         cells = [
             wrap_lines(text, width) for text, (_, width) in zip(cells_of(row), COLUMNS, strict=True)
         ]
-        for x, cell in zip(edges, cells, strict=False):
+        for x, cell in zip(lefts, cells, strict=True):
             parts += [
                 draw_text(x, y + LINE * (n + 0.5), text, size=SMALL) for n, text in enumerate(cell)
             ]
         y += LINE * max(map(len, cells)) + 4
     description = " ".join(text_lines(rows))
-    return picture(edges[-1], y + 8, "Commands and their effects", description, *parts)
+    return picture(right, y + 8, "Commands and their effects", description, *parts)
 
 
 def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:

@@ -70,23 +70,27 @@ def _list_records(records: list[RecordView]) -> str:
 
 def _draw_disk_row(member: MemberView) -> list[Markup]:
     """Draw a member's name, its records and fsync line, and what would survive a crash."""
-    _, shape = ROLES[member.role]
-    parts = [draw_text(8, 16, f"{shape} {member.name}", member.role.removeprefix("pre-"))]
+    _, symbol = ROLES[member.role]
+    parts = [draw_text(8, 16, f"{symbol} {member.name}", member.role.removeprefix("pre-"))]
     synced, unsynced = _records(member)
     x: float = LEFT
     room = (WIDTH - LEFT - 30) / max(1, len(synced) + len(unsynced))
     for record in synced:
-        x += _draw_record(parts, record, x, room)
+        shape, width = _draw_record(record, x, room)
+        parts.append(shape)
+        x += width
     parts.append(line((x + 3, -7), (x + 3, 39), "durable", 4))
     x += 12
     for record in unsynced:
-        x += _draw_record(parts, record, x, room)
+        shape, width = _draw_record(record, x, room)
+        parts.append(shape)
+        x += width
     text = truncate_to_width(after_crash_text(member), WIDTH - LEFT - 10, 12)
     return [*parts, draw_text(LEFT, 51, text, "dim", size=12)]
 
 
-def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float) -> float:
-    """Add a record at `x`, and return the width that it occupies."""
+def _draw_record(record: RecordView, x: float, room: float) -> tuple[Markup, float]:
+    """Draw a record at `x`, and also return the width that it occupies."""
     text = _short_label(record.text)
     width = min(width_of(text, 13) + 12, room)
     bounds = {"x": x, "width": width, "height": 32, "rx": 4}
@@ -97,8 +101,7 @@ def _draw_record(parts: list[Markup], record: RecordView, x: float, room: float)
     label = draw_text(
         x + width / 2, 16, truncate_to_width(text, width - 6, 13), at="middle", size=13
     )
-    parts.append(group(frame, label, tip=record.text))
-    return width + 6
+    return group(frame, label, tip=record.text), width + 6
 
 
 def _short_label(text: str) -> str:

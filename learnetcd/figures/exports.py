@@ -57,7 +57,7 @@ class ExportRequest:
     """The subject of the figure.
 
     For `causes`, a step number or part of a sentence; the default is the last landmark. For `path`,
-    a request such as `c2`; the default is the last one. For `draw_operations`, a key; the default
+    a request such as `c2`; the default is the last one. For `operations`, a key; the default
     is one whose history isn't linearizable, if any.
     """
     axis: str = "logical"
@@ -68,7 +68,7 @@ def export(session: ReadableSession, request: ExportRequest) -> str:
     """The contents of the exported file."""
     if request.form not in FORMATS:
         raise unknown_name_error("format", request.form, FORMATS)
-    if not FORMATS[request.form]:
+    if request.form == "shiviz":
         if request.picture:
             raise UserError(
                 f"{request.form} exports a log of all events, so --picture does not apply."
@@ -138,19 +138,21 @@ def export_step_range(session: ReadableSession, request: ExportRequest) -> tuple
 
 def select_history(session: ReadableSession, request: ExportRequest) -> KeyVerdict:
     """Return the requested history, up to the last step of the range."""
-    histories = session.full().histories(export_step_range(session, request)[1])
-    found = [
+    full_session = session.full()
+    _, last = export_step_range(session, request)
+    histories = full_session.histories(last)
+    matches = [
         history
         for history in histories
         if not request.subject or history.key.strip("/") == request.subject.strip("/")
     ]
     if not histories:
         raise UserError("There are no client operations to check.")
-    if not found:
+    if not matches:
         raise unknown_name_error(
             "history for the key", request.subject, [history.key for history in histories]
         )
-    return found[0]
+    return matches[0]
 
 
 def select_request_id(session: ReadableSession, request: ExportRequest, last: int) -> int:
@@ -169,18 +171,17 @@ def select_event(session: ReadableSession, request: ExportRequest) -> Narration:
     if not sentences:
         raise UserError("There is nothing to draw yet. Take a step first.")
     if request.subject.isdigit():
-        found = [sentence for sentence in sentences if sentence.step == int(request.subject)]
+        matches = [sentence for sentence in sentences if sentence.step == int(request.subject)]
     elif request.subject:
         # Programs may ask for an election in the words that earlier versions documented.
         phrase = request.subject.lower().replace("leads term", "becomes the leader of term")
-        found = [sentence for sentence in sentences if phrase in sentence.text.lower()]
+        matches = [sentence for sentence in sentences if phrase in sentence.text.lower()]
     else:
-        found = [
-            sentence for sentence in sentences if sentence.landmark and sentence.member
-        ] or list(sentences)
-    if not found:
+        landmarks = [sentence for sentence in sentences if sentence.landmark and sentence.member]
+        matches = landmarks or list(sentences)
+    if not matches:
         raise UserError(
             f"No event in these steps matches {request.subject!r}. Give a step number, or part of "
             "a sentence that `learnetcd replay --narrate` prints."
         )
-    return found[-1]
+    return matches[-1]

@@ -83,7 +83,10 @@ def packet_color(packet: PacketView) -> str:
 
 
 def draw_packet(view: PacketView, start: Point, end: Point, before: int) -> Markup:
-    """Draw a message on its lane, which is solid behind it and dotted ahead of it."""
+    """Draw a message on its lane, which is solid behind it and dotted ahead of it.
+
+    `before` is the number of messages that are ahead of it at the same spot.
+    """
     part = min(1.0, max(0.0, trip_progress(view) - STACK_OFFSET * before))
     at = interpolate(start, end, part)
     color = packet_color(view)
@@ -120,10 +123,11 @@ def draw_lane_label(sent: list[PacketView], start: Point, end: Point) -> Markup:
     label = _lane_label(sent)
     right_x, right_y = right_normal(start, end)
     min_x, max_x = sorted(x for x, _ in (start, end))
-    is_horizontal = abs(right_y) > 0.7
+    is_horizontal = abs(right_y) > 0.7  # within about 45°
     if is_horizontal and width_of(label, SMALL) > max_x - min_x:  # members would hide the rest
         label = count(len(sent), "message")
     width = width_of(label, SMALL) + 8
+    # The distance at which the label's box is clear of the lane, at any angle.
     clearance = 4 + 9 * abs(right_y) + width / 2 * abs(right_x)
     x, y = interpolate(start, end, LABEL_POSITION)
     x += clearance * right_x

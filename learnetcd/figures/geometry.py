@@ -43,6 +43,7 @@ def member_positions(view: ClusterView) -> dict[int, Point]:
             member.id: (MIDDLE + x, 220) for member, x in zip(view.members, across, strict=True)
         }
     angles = [2 * pi * index / count for index in range(count)]
+    # Stretch the ring so that its lowest members are at BOTTOM, even if their number is odd.
     radius_y = (BOTTOM - TOP) / (1 - min(map(cos, angles)))
     radius_x = radius_y * ASPECT_RATIOS.get(count, MAX_ASPECT_RATIO)
     return {

@@ -113,7 +113,7 @@ def value_of(view: ClusterView, key: str) -> str:
     member = view.members[0]
     values = {item.path.strip("/"): item.value for item in member.keyspace(MAX_EVENTS).keys}
     newest = {item.key: item.versions[0] for item in member.v3_store(MAX_EVENTS).keys}
-    if key in newest and newest[key].version:
+    if key in newest and newest[key].version:  # a deleted key has version 0
         return newest[key].value
     return values.get(key, "")
 
@@ -144,6 +144,7 @@ def _has_new_holder(events: Sequence[LockEvent], index: int) -> bool:
 
 LINES = {"has": "━", "believes": "╌", "": " "}
 LINE_STYLES = {"has": ("commit", 5.0, ""), "believes": ("fault", 3.0, "6 5")}
+"""The color, width and dash pattern for each state."""
 
 
 def outcome_symbol(moment: LockEvent) -> str:
@@ -181,21 +182,32 @@ def draw_run(moments: Sequence[LockEvent], lock: str, title: str, top: float) ->
     for x, event in zip(xs, moments, strict=True):
         yield draw_text(x, top, f"{event.at_ms}", "dim", size=SMALL)
     top += ROW * 0.9
-    yield draw_text(12, top, lock)
-    for index, (x, event) in enumerate(zip(xs, moments, strict=True)):
-        if event.holder:
-            yield line((x, top), (x + COLUMN, top), "commit", 16)
-            if _has_new_holder(moments, index):
-                yield draw_backed_text(x + 8, top, event.holder, "commit", size=SMALL)
+    yield from _draw_lock_row(moments, lock, xs, top)
     for row, program in enumerate(holder_names(moments), 1):
-        y = top + ROW * row
-        yield draw_text(12, y, program)
-        for x, state in zip(xs, holding_states(moments, program), strict=True):
-            if state:
-                yield line((x, y), (x + COLUMN, y), *LINE_STYLES[state])
-        for x, event in zip(xs, moments, strict=True):
-            if event.writer == program:
-                yield from _draw_write(event, x, y)
+        yield from _draw_program_row(moments, program, xs, top + ROW * row)
+
+
+def _draw_lock_row(
+    events: Sequence[LockEvent], lock: str, xs: list[int], y: float
+) -> Iterator[Markup]:
+    yield draw_text(12, y, lock)
+    for index, (x, event) in enumerate(zip(xs, events, strict=True)):
+        if event.holder:
+            yield line((x, y), (x + COLUMN, y), "commit", width=16)
+            if _has_new_holder(events, index):
+                yield draw_backed_text(x + 8, y, event.holder, "commit", size=SMALL)
+
+
+def _draw_program_row(
+    events: Sequence[LockEvent], program: str, xs: list[int], y: float
+) -> Iterator[Markup]:
+    yield draw_text(12, y, program)
+    for x, state in zip(xs, holding_states(events, program), strict=True):
+        if state:
+            yield line((x, y), (x + COLUMN, y), *LINE_STYLES[state])
+    for x, event in zip(xs, events, strict=True):
+        if event.writer == program:
+            yield from _draw_write(event, x, y)
 
 
 def _draw_write(event: LockEvent, x: float, y: float) -> Iterator[Markup]:

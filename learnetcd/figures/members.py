@@ -71,6 +71,7 @@ class MemberShape:
         self.radius = member_radius(self.count)
         _, y = self.at
         self.is_above = y < (TOP + BOTTOM) / 2 and self.count > 2
+        """Whether its labels go above it, away from the middle of the ring."""
 
     def draw(self) -> Markup:
         """Draw the member; later elements cover earlier ones."""
@@ -221,7 +222,7 @@ class MemberShape:
 def draw_tag(
     x: float, y: float, width: float, text: str, color: str, rim: float = 3, dash: str = ""
 ) -> list[Markup]:
-    """Draw text on a small tag."""
+    """Draw text on a small tag, whose corners have the radius `rim`."""
     bounds = {"x": x - width / 2, "y": y - 9, "width": width, "height": 18}
-    box = opaque_box(color, None, dash, rx=rim, **bounds)
+    box = opaque_box(color, dash=dash, rx=rim, **bounds)
     return [box, draw_text(x, y, text, color, at="middle", size=11)]

@@ -22,6 +22,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import wrap
+from typing import NamedTuple
 
 from learnetcd.core.member.request import Method
 from learnetcd.errors import UserError
@@ -73,8 +74,20 @@ def draw_operations(
     return Figure(svg=chart.svg(), text="\n".join(map(printable, chart.text_lines())) + "\n")
 
 
+class _Moment(NamedTuple):
+    """The call or the return of an operation."""
+
+    time: float
+    is_return: bool
+    row: int
+
+
 class Chart:
-    """The visible operations, with the positions of their calls, returns and dots."""
+    """The visible operations, with the positions of their calls, returns and dots.
+
+    A *slot* is the rank of a call or return in time order, and so its horizontal position. Tables
+    are keyed by `id(operation)`, so that operations with equal fields stay distinct.
+    """
 
     def __init__(
         self, key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
@@ -93,12 +106,12 @@ class Chart:
         self.last_slot = len(moments) if is_open else len(moments) - 1
         self.linearization_points = self._place_linearization_points()
 
-    def _calls_and_returns(self) -> Iterator[tuple[float, bool, int]]:
+    def _calls_and_returns(self) -> Iterator[_Moment]:
         """Yield every call and return; at equal times, calls sort first."""
-        for number, operation in enumerate(self.visible):
-            yield operation.called, False, number
+        for row, operation in enumerate(self.visible):
+            yield _Moment(operation.called, is_return=False, row=row)
             if operation.returned is not None:
-                yield operation.returned, True, number
+                yield _Moment(operation.returned, is_return=True, row=row)
 
     def _linearized_values(self) -> Iterator[tuple[int, Value]]:
         """Yield the key's value after each operation in the linearization."""
@@ -129,13 +142,13 @@ class Chart:
 
     def call_slot(self, one: Operation) -> int:
         """Return the slot of an operation's call."""
-        return self.slots[one.called, False, self.row_of(one)]
+        return self.slots[_Moment(one.called, is_return=False, row=self.row_of(one))]
 
     def return_slot(self, one: Operation) -> int:
         """Return the slot of an operation's return, or the last slot if it never returned."""
         if one.returned is None:
             return self.last_slot
-        return self.slots[one.returned, True, self.row_of(one)]
+        return self.slots[_Moment(one.returned, is_return=True, row=self.row_of(one))]
 
     def row_of(self, one: Operation) -> int:
         """Return an operation's row."""

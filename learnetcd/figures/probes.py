@@ -128,7 +128,10 @@ def draw_figure(
     title: str,
     told: str,
 ) -> str:
-    """Draw both logs, with a staircase of guesses for each run below them."""
+    """Draw both logs, with a staircase of guesses for each run below them.
+
+    `told` is the description for screen readers.
+    """
     inside = [draw_text(12, 18, "index", "dim", size=13)]
     inside += [
         draw_text(column_center(index), 18, f"{index}", "dim", at="middle", size=13)

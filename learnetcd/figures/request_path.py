@@ -19,6 +19,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import product
+from typing import NamedTuple
 
 from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.clients import LocalReadAnswered, RequestAnswered, RequestReceived
@@ -80,52 +81,67 @@ class RequestStage:
     """The index of the entry being processed, or 0 if only the request is known."""
 
 
+class _Work(NamedTuple):
+    """The fields of a `RequestStage` that a single trace event determines."""
+
+    part: str
+    action: str
+    entry: int = 0
+
+
 def request_stages(session: Session, request: int, last: int) -> tuple[RequestStage, ...]:
     """Return the stages of a client's request, up to step `last`."""
-    moments: dict[tuple[int, str, str], int] = {}
+    numbers: dict[tuple[int, str, str], int] = {}
     stages = []
-    for at_ms, member, part, action, entry in _trace_request(session.recording(), request, last):
-        number = moments.setdefault((at_ms, part, action), len(moments) + 1)
-        stages.append(RequestStage(number, member, part, action, at_ms, entry))
+    for at_ms, member, work in _trace_request(session.recording(), request, last):
+        number = numbers.setdefault((at_ms, work.part, work.action), len(numbers) + 1)
+        stages.append(RequestStage(number, member, work.part, work.action, at_ms, work.entry))
     return tuple(stages)
 
 
 def _trace_request(
     recording: Recording, request: int, last: int
-) -> Iterator[tuple[int, int, str, str, int]]:
-    """Yield all the work done for a request, as (ms, member, component, action, entry)."""
-    events: list[tuple[int, TraceEvent]] = []
-    times: list[int] = []
-    world = World(recording.setup, tracer=lambda *event: events.append(event))
+) -> Iterator[tuple[int, int, _Work]]:
+    """Yield all the work done for a request, as (ms, member, work)."""
+    world, events = _replay(recording, last)
+    index = 0  # a local read has no entry
+    if locations := locate_entries(world).get(request):
+        index, _ = locations[0]
+    was_just_received = False
+    for at_ms, member, event in events:
+        if type(event) in IMMEDIATE_ACTIONS and was_just_received:
+            yield at_ms, member, _Work(RAFT, IMMEDIATE_ACTIONS[type(event)])
+        was_just_received = isinstance(event, RequestReceived) and event.request_id == request
+        for work in _work_of_event(event, request, index):
+            yield at_ms, member, work
+
+
+def _replay(recording: Recording, last: int) -> tuple[World, list[tuple[int, int, TraceEvent]]]:
+    """Return the world at step `last`, and the time, member and event of each trace until then."""
+    latest: list[tuple[int, TraceEvent]] = []
+    world = World(recording.setup, tracer=lambda member, event: latest.append((member, event)))
+    events = [(world.now, member, event) for member, event in latest]
     for decision in recording.decisions[:last]:
-        times += [world.now] * (len(events) - len(times))
+        latest.clear()
         world.decide(decision)
-    times += [world.now] * (len(events) - len(times))
-    locations = locate_entries(world).get(request, [])
-    index = locations[0][0] if locations else 0  # a local read has no entry
-    was_received = False
-    for at_ms, (member, event) in zip(times, events, strict=True):
-        if type(event) in IMMEDIATE_ACTIONS and was_received:
-            yield at_ms, member, RAFT, IMMEDIATE_ACTIONS[type(event)], 0
-        was_received = isinstance(event, RequestReceived) and event.request_id == request
-        for part, action, entry in _stages_of_event(event, request, index):
-            yield at_ms, member, part, action, entry
+        events += [(world.now, member, event) for member, event in latest]
+    return world, events
 
 
-def _stages_of_event(event: TraceEvent, request: int, index: int) -> Iterator[tuple[str, str, int]]:
-    """Yield the work that an event reports for a request, as (component, action, entry)."""
+def _work_of_event(event: TraceEvent, request: int, index: int) -> Iterator[_Work]:
+    """Yield the work that an event reports for a request, whose entry is at `index`."""
     match event:
         case RequestReceived(request_id=number) if number == request:
-            yield HTTP, "receives it", 0
+            yield _Work(HTTP, "receives it")
         case RequestAnswered(request_id=number) if number == request:
             if isinstance(event, LocalReadAnswered) or not index:
-                yield STORE, "reads the key", 0
-            yield HTTP, "responds", 0
+                yield _Work(STORE, "reads the key")
+            yield _Work(HTTP, "responds")
         case EntryApplied(index=number) if number == index:
-            yield STORE, "applies it", index
+            yield _Work(STORE, "applies it", index)
         case LeaderAppended() | EntriesAccepted() | EntriesDurable() | EntryCommitted():
             if event.first <= index <= event.last:
-                yield *ENTRY_ACTIONS[type(event)], index
+                yield _Work(*ENTRY_ACTIONS[type(event)], index)
 
 
 # --- the picture ----------------------------------------------------------------------------------
@@ -155,7 +171,8 @@ def _describe_path(members: list[int], stages: tuple[RequestStage, ...]) -> Iter
         parallel = [stage for stage in stages if stage.number == number]
         names = " ".join(member_name(stage.member) for stage in parallel)
         first = parallel[0]
-        yield f"  {number}  {names:{3 * len(members)}} {first.part:6} {first.action}"
+        names = names.ljust(len("S1 ") * len(members))
+        yield f"  {number}  {names} {first.part:6} {first.action}"
     involved = {(stage.member, stage.part) for stage in stages}
     idle = [
         f"{member_name(member)} {part}"

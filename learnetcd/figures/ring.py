@@ -40,7 +40,10 @@ WALL_GAP = 2
 
 
 def ring(view: ClusterView, chosen: int = 0) -> Markup:
-    """Draw the links, then the messages, then the members; later elements cover earlier ones."""
+    """Draw the links, then the messages, then the members; later elements cover earlier ones.
+
+    `chosen` is the ID of the selected member, or 0.
+    """
     positions = member_positions(view)
     parts = [
         draw_links(view, positions),

@@ -83,6 +83,7 @@ class TextDiagram:
     def _draw_step_cells(self, step: int) -> str:
         """Draw each member's line after a step, along with any arrow that ends in that step."""
         stretches = [stretch for stretch in self.span.stretches if stretch.first_step <= step]
+        # A stretch is a member's time in one role and term. Its latest one has its current role.
         roles = {stretch.member: stretch.role for stretch in stretches}
         changed = {stretch.member for stretch in stretches if stretch.first_step == step}
         row = [" "] * LANE_WIDTH * len(self.span.members)

@@ -42,9 +42,9 @@ def shiviz(span: SpanView) -> str:
         texts[sentence.step].append(sentence.text)
     lines = [PARSER, ""]
     for step, host, clock in vector_clocks(span):
-        event = " ".join(" ".join(texts[step.step]).split())
+        event = " ".join(" ".join(texts[step.step]).split())  # on one line, as PARSER requires
         lines.append(f"{step.step} {step.at_ms} {event}")
-        lines.append(f"{host} {json.dumps(dict(sorted(clock.items())))}")
+        lines.append(f"{host} {json.dumps(clock, sort_keys=True)}")
     return "\n".join(lines) + "\n"
 
 
@@ -52,16 +52,16 @@ def vector_clocks(span: SpanView) -> Iterator[tuple[StepView, str, Clock]]:
     """Each step with its host and the host's clock after it."""
     arriving = {sent.ended_step: sent for sent in span.messages if sent.fate == "delivered"}
     first_sent = {(m.link, m.number): m.sent_step for m in span.messages if m.copy_number == 0}
-    at: dict[str, Clock] = defaultdict(dict)
-    after: dict[int, Clock] = {}
+    host_clocks: dict[str, Clock] = defaultdict(dict)
+    clock_after: dict[int, Clock] = {}
     for step in span.steps:
         host = member_name(step.member) if step.member else "world"
-        clock = at[host]
+        clock = host_clocks[host]
         clock[host] = clock.get(host, 0) + 1
         if message := arriving.get(step.step):
             # A duplicate is made later, but carries the clock of the original.
             sent_step = first_sent.get((message.link, message.number), 0)
-            for other, count in after.get(sent_step, {}).items():
+            for other, count in clock_after.get(sent_step, {}).items():
                 clock[other] = max(count, clock.get(other, 0))
-        after[step.step] = clock.copy()
-        yield step, host, after[step.step]
+        clock_after[step.step] = clock.copy()
+        yield step, host, clock_after[step.step]

@@ -101,9 +101,13 @@ class Diagram:
         self.rows = rows
         gap = 3 * MAX_GAP / max(3, len(rows.span.members))
         self.gap = max(MIN_GAP, min(MAX_GAP, gap))
+        lines_width = AXIS + self.gap * (len(self.span.members) - 1) + 2 * EDGE
+        text_width = max(width_of(rows.title()), width_of(LEGEND, SMALL))
+        self.width = max(lines_width, text_width + 32)
         self._place_rows(axis)
 
     def _place_rows(self, axis: str) -> None:
+        """Set the y coordinate of each step, and the diagram's `top`, `bottom` and `height`."""
         y = 2.6 * ROW
         at_ms = self.span.began_ms
         self.top = y - ROW / 2
@@ -121,8 +125,6 @@ class Diagram:
             at_ms = step.at_ms
         self.bottom = y - ROW / 4
         self.height = self.bottom + ROW
-        lanes = AXIS + self.gap * (len(self.span.members) - 1) + 2 * EDGE
-        self.width = max(lanes, 32 + max(width_of(self.rows.title()), width_of(LEGEND, SMALL)))
 
     def _tallest_stack(self, step: int) -> int:
         """Return the height of the tallest stack of markers in a row."""
@@ -296,7 +298,7 @@ def pill_width(sign: MarkerView) -> float:
 
 def marker_color(sign: MarkerView) -> str:
     """Return a marker's color."""
-    if sign.kind == "role":
+    if sign.kind == "role":  # its text starts with the role's letter, as in `L t2`
         return {"L": "leader", "C": "candidate", "P": "candidate"}.get(sign.text[0], "follower")
     return {"commit": "commit", "client": "durable"}.get(sign.kind, "fault")
 

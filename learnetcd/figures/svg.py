@@ -8,9 +8,9 @@ element is always treated as text. Only `Markup` is inserted verbatim, and all m
 this module.
 
 **Colors** have the same names as in the TUI: `leader`, `commit`, `fault`. The name becomes the
-element's class, and the table below defines its light and dark variants. Each image has its own
-background, so it is readable on any page. Color is never the only cue; there is always a letter,
-shape, dash pattern or word as well.
+element's class, and the table below defines its light and dark variants. Functions take such a name
+as `look`. Each image has its own background, so it is readable on any page. Color is never the only
+cue; there is always a letter, shape, dash pattern or word as well.
 
 **Widths** can be computed without a browser, because all text is monospaced and a character is
 three fifths as wide as it is tall.

@@ -107,7 +107,8 @@ def timer_text(member: MemberView, *, short: bool = False) -> str:
 
 def votes_text(member: MemberView) -> str:
     """A candidate's count: `votes 1 of 3`."""
-    return f"votes {sum(1 for _, vote in member.votes if vote)} of {len(member.votes)}"
+    granted = sum(1 for _, vote in member.votes if vote)
+    return f"votes {granted} of {len(member.votes)}"
 
 
 def after_crash_text(member: MemberView) -> str:
@@ -173,12 +174,13 @@ def format_ms(amount: int) -> str:
 
 def proxy_text(proxy: ProxyView) -> str:
     """The proxy in one line, like each member."""
-    forwards = (
-        (f"forwards to {' '.join(proxy.endpoints)}") if proxy.endpoints else "has no endpoints"
-    )
+    _, _, port = proxy.url.rpartition(":")
+    forwards = "has no endpoints"
+    if proxy.endpoints:
+        forwards = f"forwards to {' '.join(proxy.endpoints)}"
     avoids = "".join(f", skips {name}" for name, _ in proxy.avoided)
     waits = "".join(f", {request} waits for {name}" for request, name in proxy.under_way)
-    return f"P :{proxy.url.rpartition(':')[2]} {forwards}{avoids}{waits}"
+    return f"P :{port} {forwards}{avoids}{waits}"
 
 
 def no_keys_text(view: ClusterView, api: str) -> str:

@@ -26,10 +26,13 @@ AXIS_Y = 46
 ROWS_TOP = 62
 TILE_HEIGHT = 36
 TILE_GAP = 14
+MARKER_HEIGHT = 28
 LINE_HEIGHT = 19
 LANE_HEIGHT = 28
 GROUP_TITLE = 22
+MIN_PITCH = 20
 MAX_PITCH = 128
+"""The limits of the pitch, which is the width of a column whose text needs no more."""
 RING_WIDTH = 58
 MAX_CHARACTERS = 60
 
@@ -43,7 +46,9 @@ def text_width(text: str, size: float = 13, *, is_code: bool = True) -> float:
     """The width of a label. Prose is measured as if it were bold."""
     if not is_code:
         return prose_width(short_label(text), size, is_bold=True)
-    cells = sum(1 + (east_asian_width(character) in "WF") for character in short_label(text))
+    label = short_label(text)
+    wide = [character for character in label if east_asian_width(character) in ("W", "F")]
+    cells = len(label) + len(wide)  # a wide or fullwidth character takes two
     return cells * size / 13 * CHARACTER_WIDTH
 
 
@@ -69,7 +74,7 @@ class RowLayout:
     y: float
     """The middle of its tiles and lines."""
     lanes: dict[str, float]
-    """The height of each arrow that starts or ends at the head."""
+    """The y coordinate of each arrow that starts or ends at the head."""
     notes: Box | None
 
 
@@ -87,6 +92,11 @@ class BoardLayout:
     def span(self, first: int, last: int) -> tuple[float, float]:
         """The left and right edges of a range of columns."""
         return _column_edges(self.edges, first, last)
+
+    def middle(self, first: int, last: int) -> float:
+        """The x coordinate of the middle of a range of columns."""
+        left, right = self.span(first, last)
+        return (left + right) / 2
 
     def tile(self, tile_box: Tile) -> Box:
         """The place of a tile."""
@@ -111,42 +121,62 @@ def lay_out_boards(boards: Sequence[Board], width: float) -> list[BoardLayout]:
     axes = (text_width(board.axis, is_code=False) for board in boards)
     head_right = MARGIN + max([*map(_row_header_width, rows), *axes])
     left = head_right + max(map(_gutter_width, boards))
-    count = max(1, *(len(board.columns) for board in boards))
-    needs = [_column_widths(board) for board in boards]
-    pitch = min(MAX_PITCH, (width - left - MARGIN) / count)
-    while pitch > 20 and any(
-        left + sum(max(pitch, need) for need in widths) > width - MARGIN for widths in needs
-    ):
-        pitch -= 2
-    all_edges = [
-        tuple(accumulate((max(pitch, need) for need in widths), initial=left)) for widths in needs
-    ]
+    all_edges = _place_columns(boards, left, width)
     notes = (left + _notes_size(row).width for row in rows)
     width = max(width - MARGIN, *(edges[-1] for edges in all_edges), *notes) + MARGIN
-    heights: dict[str, float] = {}
-    for board, edges in zip(boards, all_edges, strict=True):
-        for row in board.rows:
-            needed = _lay_out_row(board, row, edges, _RowArea(head_right, width)).bottom
-            heights[row.id] = max(heights.get(row.id, 0), needed)
+    area = _RowArea(head_right, width)
+    heights = _row_heights(boards, all_edges, area)
     all_rows = [
-        _stack_rows(board, edges, _RowArea(head_right, width), heights)
+        _stack_rows(board, edges, area, heights)
         for board, edges in zip(boards, all_edges, strict=True)
     ]
-    height = max([120, *(row.bottom for placed in all_rows for row in placed.values())]) + MARGIN
+    bottoms = [row.bottom for placed in all_rows for row in placed.values()]
+    height = max([120, *bottoms]) + MARGIN
     return [
         BoardLayout(width, height, head_right, edges, placed)
         for edges, placed in zip(all_edges, all_rows, strict=True)
     ]
 
 
+def _place_columns(boards: Sequence[Board], left: float, width: float) -> list[tuple[float, ...]]:
+    """Return the column edges of each board, at the largest pitch at which all boards fit."""
+    count = max(1, *(len(board.columns) for board in boards))
+    needs = [_column_widths(board) for board in boards]
+
+    def widths_at(pitch: float) -> list[list[float]]:
+        return [[max(pitch, need) for need in board_needs] for board_needs in needs]
+
+    def fits(pitch: float) -> bool:
+        return all(left + sum(widths) <= width - MARGIN for widths in widths_at(pitch))
+
+    pitch = min(MAX_PITCH, (width - left - MARGIN) / count)
+    while pitch > MIN_PITCH and not fits(pitch):
+        pitch -= 2
+    return [tuple(accumulate(widths, initial=left)) for widths in widths_at(pitch)]
+
+
+def _row_heights(
+    boards: Sequence[Board], all_edges: Sequence[Sequence[float]], area: _RowArea
+) -> dict[str, float]:
+    """Return the greatest height that each row needs on any of the boards, by ID."""
+    heights: dict[str, float] = {}
+    for board, edges in zip(boards, all_edges, strict=True):
+        for row in board.rows:
+            needed = _lay_out_row(board, row, edges, area).bottom
+            heights[row.id] = max(heights.get(row.id, 0), needed)
+    return heights
+
+
 def has_boxed_notes(row: Row) -> bool:
-    """Several lines, such as a transaction, get a frame."""
+    """Whether a row's notes get a frame, as several lines do, such as a transaction."""
     return len(row.notes) > 1
 
 
 def _column_edges(edges: Sequence[float], first: int, last: int) -> tuple[float, float]:
-    left, right = (edges[max(0, min(index, len(edges) - 1))] for index in (first, last + 1))
-    return left, right
+    def edge(index: int) -> float:
+        return edges[max(0, min(index, len(edges) - 1))]
+
+    return edge(first), edge(last + 1)
 
 
 def _row_header_width(row: Row) -> float:
@@ -212,40 +242,49 @@ def _stack_rows(
 
 
 def _lay_out_row(board: Board, row: Row, edges: Sequence[float], area: _RowArea) -> RowLayout:
-    head_right, width, top, min_height = area
-    tiles = [tile for tile in board.tiles if tile.row == row.id]
-    markers = [marker for marker in board.markers if marker.row == row.id]
-    in_lanes = board.lane_arrows(row)
-    ends = board.end_columns(row)
-
+    """Make a row tall enough for its contents, and center them vertically in it."""
     notes = _notes_size(row)
-    notes_left = _column_edges(edges, 0, max(ends))[1] + 10 if ends else edges[0]
-    is_below = notes_left + notes.width > width - MARGIN + 1
-    main: float = 0
-    if tiles:
-        main = TILE_HEIGHT
-    elif ends:
-        main = 28
-    if not is_below:
-        main = max(main, notes.height)
-    lanes = LANE_HEIGHT * len(in_lanes)
-    content = lanes + main
-    if any(marker.label for marker in markers):
-        content += LINE_HEIGHT
-    if is_below:
-        content += notes.height
-    card = _card_height(row)
-    height = max(min_height, max(content, card, TILE_HEIGHT) + 16)
+    notes_left = _notes_left(board, row, edges)
+    are_notes_below = notes_left + notes.width > area.width - MARGIN + 1
 
-    start = top + (height - content) / 2
-    y = start + lanes + main / 2 if main else top + height / 2
-    lane_ys = {arrow.id: start + LANE_HEIGHT * (n + 0.5) for n, arrow in enumerate(in_lanes)}
-    head = between(MARGIN, y - 12, head_right, y + 12)
-    if card:  # tall enough to touch everything that starts at it
-        reach = max((abs(top + height / 2 - level) for level in (y, *lane_ys.values())), default=0)
-        head = head._replace(y=top + height / 2, height=max(card, 2 * reach + 20))
-    if not row.notes:
-        return RowLayout(top, top + height, head, y, lane_ys, None)
-    notes_x = min(notes_left, width - MARGIN - notes.width) + notes.width / 2
-    notes_y = start + content - notes.height / 2 if is_below else y
-    return RowLayout(top, top + height, head, y, lane_ys, notes._replace(x=notes_x, y=notes_y))
+    arrows = board.lane_arrows(row)
+    lanes_height = LANE_HEIGHT * len(arrows)
+    main_height = _parts_height(board, row)
+    if not are_notes_below:
+        main_height = max(main_height, notes.height)
+    content_height = lanes_height + main_height
+    if any(marker.label for marker in board.markers if marker.row == row.id):
+        content_height += LINE_HEIGHT
+    if are_notes_below:
+        content_height += notes.height
+    height = max(area.min_height, max(content_height, _card_height(row), TILE_HEIGHT) + 16)
+
+    middle = area.top + height / 2
+    content_top = area.top + (height - content_height) / 2
+    y = content_top + lanes_height + main_height / 2 if main_height else middle
+    lane_ys = {arrow.id: content_top + LANE_HEIGHT * (n + 0.5) for n, arrow in enumerate(arrows)}
+    head = between(MARGIN, y - 12, area.head_right, y + 12)
+    if row.card is not None:  # tall enough to touch everything that starts at it
+        reach = max(abs(middle - level) for level in (y, *lane_ys.values()))
+        head = head._replace(y=middle, height=max(_card_height(row), 2 * reach + 20))
+
+    notes_x = min(notes_left, area.width - MARGIN - notes.width) + notes.width / 2
+    notes_y = content_top + content_height - notes.height / 2 if are_notes_below else y
+    notes_box = notes._replace(x=notes_x, y=notes_y) if row.notes else None
+    return RowLayout(area.top, area.top + height, head, y, lane_ys, notes_box)
+
+
+def _notes_left(board: Board, row: Row, edges: Sequence[float]) -> float:
+    """Return the x coordinate just past everything else on a row."""
+    ends = board.end_columns(row)
+    if not ends:
+        return edges[0]
+    _, right = _column_edges(edges, 0, max(ends))
+    return right + 10
+
+
+def _parts_height(board: Board, row: Row) -> float:
+    """Return the height of a row's tiles, or else of its lines and markers."""
+    if any(tile.row == row.id for tile in board.tiles):
+        return TILE_HEIGHT
+    return MARKER_HEIGHT if board.end_columns(row) else 0

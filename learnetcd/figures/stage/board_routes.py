@@ -9,6 +9,7 @@ from typing import NamedTuple
 from learnetcd.figures.stage.board_layout import (
     AXIS_Y,
     GUTTER,
+    MARKER_HEIGHT,
     TILE_GAP,
     TILE_HEIGHT,
     BoardLayout,
@@ -34,28 +35,33 @@ def route_arrows(board: Board, layout: BoardLayout) -> list[Route]:
     tiles = {tile.id: layout.tile(tile) for tile in board.tiles}
     known = tiles.keys() | layout.rows.keys()
     arrows = [arrow for arrow in board.arrows if {arrow.source, arrow.target} <= known]
-    routes = []
-    for arrow in arrows:
-        if arrow.source in layout.rows and arrow.target in layout.rows:
-            start, end = (layout.rows[row].lanes[arrow.id] for row in (arrow.source, arrow.target))
-            near = layout.head_right + 2
-            far = layout.head_right + GUTTER - 6
-            points = [(near, start), (far, start), (far, end), (near, end)]
-        elif arrow.source in tiles and arrow.target in tiles:
-            source = tiles[arrow.source]
-            target = tiles[arrow.target]
-            if arrow.starts_vertically:
-                points = _route_between_tiles(target, source)[::-1]
-            else:
-                points = _route_between_tiles(source, target)
-        else:
-            points = _route_tile_to_row(board, layout, arrow, tiles)
-            points = points if arrow.source in tiles else points[::-1]
-        routes.append(Route(arrow, tuple(points)))
-    return routes
+    return [Route(arrow, tuple(_route(board, layout, arrow, tiles))) for arrow in arrows]
+
+
+def _route(board: Board, layout: BoardLayout, arrow: Arrow, tiles: dict[str, Box]) -> list[Point]:
+    if arrow.source in layout.rows and arrow.target in layout.rows:
+        return _route_between_rows(layout, arrow)
+    if arrow.source in tiles and arrow.target in tiles:
+        source = tiles[arrow.source]
+        target = tiles[arrow.target]
+        if arrow.starts_vertically:  # the opposite route ends vertically, so follow it backward
+            return _route_between_tiles(target, source)[::-1]
+        return _route_between_tiles(source, target)
+    points = _route_tile_to_row(board, layout, arrow, tiles)
+    return points if arrow.source in tiles else points[::-1]
+
+
+def _route_between_rows(layout: BoardLayout, arrow: Arrow) -> list[Point]:
+    """Go from the head of one row into the gutter, and back to the head of the other."""
+    start = layout.rows[arrow.source].lanes[arrow.id]
+    end = layout.rows[arrow.target].lanes[arrow.id]
+    near = layout.head_right + 2
+    far = layout.head_right + GUTTER - 6
+    return [(near, start), (far, start), (far, end), (near, end)]
 
 
 def _route_between_tiles(source: Box, target: Box) -> list[Point]:
+    """Go straight if the tiles are in line, or else sideways and then up or down."""
     right = 1 if target.x > source.x else -1
     down = 1 if target.y > source.y else -1
     side = source.x + right * source.width / 2
@@ -71,7 +77,11 @@ def _route_between_tiles(source: Box, target: Box) -> list[Point]:
 def _route_tile_to_row(
     board: Board, layout: BoardLayout, arrow: Arrow, tiles: dict[str, Box]
 ) -> list[Point]:
-    tile_id, row_id = sorted((arrow.source, arrow.target), key=lambda end: end not in tiles)
+    """Go vertically from a tile to a row, and then left to the row's head or cursor."""
+    if arrow.source in tiles:
+        tile_id, row_id = arrow.source, arrow.target
+    else:
+        tile_id, row_id = arrow.target, arrow.source
     tile = tiles[tile_id]
     row = layout.rows[row_id]
     y = row.lanes.get(arrow.id, row.y)
@@ -88,14 +98,14 @@ def _route_tile_to_row(
     if not board.ends_at_cursor(arrow):
         return [*points, (x, y), (layout.head_right + 2, y)]
     last = max(line.last for line in board.lines if line.is_cursor and line.row == row_id)
-    cursor = layout.span(0, last)[1]
+    _, cursor = layout.span(0, last)
     if x > cursor + 20:
         return [*points, (x, y), (cursor + 2, y)]
     return [*points, (x, y - down * 7)]
 
 
 def marker_x(marker: Marker, layout: BoardLayout) -> float:
-    """A divider is at the right edge of its column, and other markers are in the middle."""
+    """Return the middle of a marker's column, or the right edge for a divider."""
     left, right = layout.span(marker.column, marker.column)
     return right if marker.style == "divider" else (left + right) / 2
 
@@ -110,35 +120,49 @@ def place_labels(board: Board, layout: BoardLayout, routes: Sequence[Route]) -> 
         for route in routes
     }
     placed: dict[str, Box] = {}
-
-    def place_label(part: str, candidates: Sequence[Box]) -> None:
+    for part, candidates in _labels_to_place(board, layout, routes):
         lines = [box for owner, boxes in strokes.items() if owner != part for box in boxes]
-        inside = [
-            box._replace(x=max(box.width / 2 + 4, min(box.x, layout.width - box.width / 2 - 4)))
-            for box in candidates
-        ]
-        placed[part] = min(
-            inside, key=lambda box: (sum(map(box.overlaps, taken)), sum(map(box.overlaps, lines)))
-        )
+        inside = [_keep_inside(box, layout.width) for box in candidates]
+        placed[part] = _least_overlapping(inside, taken, lines)
         taken.append(placed[part])
+    return placed
 
+
+def _keep_inside(box: Box, width: float) -> Box:
+    min_x = box.width / 2 + 4
+    max_x = width - box.width / 2 - 4
+    return box._replace(x=max(min_x, min(box.x, max_x)))
+
+
+def _least_overlapping(candidates: list[Box], shapes: list[Box], lines: list[Box]) -> Box:
+    """Return the first candidate that covers the fewest shapes, and then the fewest lines."""
+
+    def cost(box: Box) -> tuple[int, int]:
+        return sum(map(box.overlaps, shapes)), sum(map(box.overlaps, lines))
+
+    return min(candidates, key=cost)
+
+
+def _labels_to_place(
+    board: Board, layout: BoardLayout, routes: Sequence[Route]
+) -> Iterator[tuple[str, Iterator[Box]]]:
+    """Yield the ID of each part that has a label, and the possible places for the label."""
     for band in board.bands:
         if band.label:
-            x = sum(layout.span(band.first, band.last)) / 2
+            x = layout.middle(band.first, band.last)
             box = Box(x, AXIS_Y - 25, text_width(band.label, is_code=False) + 6, 16)
-            place_label(band.id, list(_horizontal_candidates(box)))
+            yield band.id, _horizontal_candidates(box)
     for marker in board.markers:
         if marker.label:
             has_tiles = any(tile.row == marker.row for tile in board.tiles)
-            row_height = TILE_HEIGHT if has_tiles else 28
+            row_height = TILE_HEIGHT if has_tiles else MARKER_HEIGHT
             y = layout.rows[marker.row].y + row_height / 2 + 11
             box = Box(marker_x(marker, layout), y, text_width(marker.label, is_code=False) + 6, 16)
-            place_label(marker.id, list(_horizontal_candidates(box)))
+            yield marker.id, _horizontal_candidates(box)
     for arrow, points in routes:
         if arrow.label:
             size = Box(0, 0, text_width(arrow.label) + 16, LABEL_HEIGHT)
-            place_label(arrow.id, list(_label_candidates(points, size)))
-    return placed
+            yield arrow.id, _label_candidates(points, size)
 
 
 def _segment_box(start: Point, end: Point) -> Box:

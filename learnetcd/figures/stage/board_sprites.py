@@ -1,11 +1,14 @@
-"""A board as separate SVG shapes, for stills and for animations."""
+"""Draws a board (`learnetcd.stage.board`) as separate SVG shapes, for stills and for animations.
+
+Each shape is a `Sprite` under the ID of its part, so that an animation can compare two boards.
+"""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum
-from itertools import groupby
+from itertools import groupby, pairwise
 
 from learnetcd.figures.geometry import interpolate
 from learnetcd.figures.stage import colors
@@ -79,10 +82,18 @@ def board_sprites(
         shapes[marker.id] = Sprite(Level.MARKER, draw_marker(marker, is_on_tile=is_on_tile), at)
     for part, markup in _draw_labels(board, labels):
         shapes[label_id(part)] = Sprite(Level.LABEL, markup, labels[part])
-    for part in (one.id for one in board.parts if getattr(one, "style", "") != "tinted"):
-        for key in shapes.keys() & {part, label_id(part), f"notes of {part}"}:
-            shapes[key] = shapes[key]._replace(markup=in_focus(shapes[key].markup, part, subjects))
+    _dim_other_parts(shapes, board, subjects)
     return shapes
+
+
+def _dim_other_parts(shapes: dict[str, Sprite], board: Board, subjects: Collection[str]) -> None:
+    """Dim the parts that are not among `subjects`, with their labels and notes, in place."""
+    for part in board.parts:
+        if isinstance(part, ColumnBand) and part.style == "tinted":
+            continue  # the band that marks the present is never dimmed
+        for key in shapes.keys() & {part.id, label_id(part.id), f"notes of {part.id}"}:
+            markup = in_focus(shapes[key].markup, part.id, subjects)
+            shapes[key] = shapes[key]._replace(markup=markup)
 
 
 def label_id(part: str) -> str:
@@ -100,25 +111,34 @@ def _draw_background(board: Board, layout: BoardLayout) -> Iterator[tuple[str, S
             box = between(MARGIN - 8, top, layout.width - MARGIN + 8, rows[-1].bottom + 2)
             yield f"group {title}", Sprite(Level.GROUP, draw_rectangle(box, 10, WHITE, RULE), box)
             titles.append((title, Box(MARGIN + 2, top + 14)))
-    for band in sorted(board.bands, key=lambda band: band.style == "framed"):
-        # Only what is gone concerns the actors, so the other bands end above their cards.
-        rows = [
-            layout.rows[row.id] for row in board.rows if not row.card or band.style == "hatched"
-        ]
-        bottom = max((row.bottom for row in rows or layout.rows.values()), default=AXIS_Y + 16)
-        left, right = layout.span(band.first, band.last)
-        box = between(left, AXIS_Y - 14, right, bottom)
+    for band in sorted(board.bands, key=lambda band: band.style == "framed"):  # frames on top
+        box = _band_box(band, board, layout)
         yield band.id, Sprite(Level.BAND, draw_band(band, box), box)
     for title, at in titles:
         markup = text(0, 0, short_label(title), DIM, font_weight=700, text_anchor="start")
         yield f"title of group {title}", Sprite(Level.AXIS, markup, at)
+    yield from _draw_axis(board, layout)
+
+
+def _band_box(band: ColumnBand, board: Board, layout: BoardLayout) -> Box:
+    # A hatched band marks what is gone, which also concerns the rows that have cards. The other
+    # bands end above those rows.
+    rows = [layout.rows[row.id] for row in board.rows if not row.card or band.style == "hatched"]
+    if not rows:
+        rows = list(layout.rows.values())
+    bottom = max((row.bottom for row in rows), default=AXIS_Y + 16)
+    left, right = layout.span(band.first, band.last)
+    return between(left, AXIS_Y - 14, right, bottom)
+
+
+def _draw_axis(board: Board, layout: BoardLayout) -> Iterator[tuple[str, Sprite]]:
     name = text(0, 0, short_label(board.axis), DIM, text_anchor="end")
     yield "name of the axis", Sprite(Level.AXIS, name, Box(layout.head_right, AXIS_Y + 4))
     for column, label in enumerate(board.columns):
         if label:
             ink, weight = (INK, 700) if board.is_present(column) else (DIM, 400)
             markup = text(0, 0, short_label(label), ink, font_size=14, font_weight=weight)
-            at = Box(sum(layout.span(column, column)) / 2, AXIS_Y + 4)
+            at = Box(layout.middle(column, column), AXIS_Y + 4)
             repeats = board.columns[:column].count(label)
             yield f"column {label} {repeats}", Sprite(Level.AXIS, markup, at)
 
@@ -154,7 +174,7 @@ def draw_cluster_badge(frame: Frame) -> Markup:
     radius = 6 if count <= 4 else 4.5
     for member in frame.members:
         fill = {"leader": colors.LEADER, "candidate": colors.VOTE}.get(member.role, colors.FOLLOWER)
-        x, y = at[member.id][:2]
+        x, y = at[member.id].center
         if member.up or member.membership:
             parts.append(element("circle", cx=x, cy=y, r=radius, fill=fill, stroke=INK))
         else:
@@ -169,26 +189,35 @@ def draw_band(band: ColumnBand, box: Box) -> Markup:
     if band.style == "framed":
         frame = draw_rectangle(box._replace(width=box.width - 4), 8, "none", ENTRY)
         return element("g", frame, stroke_width=2.5, stroke_dasharray="6 4")
+    return Markup(draw_rectangle(box, 0, colors.BAND) + _draw_hatching(box))
+
+
+def _draw_hatching(box: Box) -> Markup:
+    """Draw diagonals from the top or right edge of a band to its left or bottom edge."""
+    axis_height = 28  # the axis stays clear
     width = box.width
-    height = box.height - 28  # the axis stays clear
+    height = box.height - axis_height
+
+    def point(from_left: float, from_top: float) -> str:
+        x = from_left - width / 2
+        y = from_top - height / 2 + axis_height / 2
+        return f"{x:.0f},{y:.0f}"
+
     strokes = []
     for offset in range(12, int(width + height), 12):
-        x = min(offset, width)
-        y = min(offset, height)
-        strokes.append(
-            f"M{x - width / 2:.0f},{offset - x - height / 2 + 14:.0f}"
-            f"L{offset - y - width / 2:.0f},{y - height / 2 + 14:.0f}"
-        )
-    return Markup(
-        draw_rectangle(box, 0, colors.BAND) + element("path", d="".join(strokes), stroke=RULE)
-    )
+        right = min(offset, width)
+        bottom = min(offset, height)
+        start = point(right, offset - right)
+        end = point(offset - bottom, bottom)
+        strokes.append(f"M{start}L{end}")
+    return element("path", d="".join(strokes), stroke=RULE)
 
 
 def draw_line(line: Line, layout: BoardLayout) -> Markup:
     """The life of a key, or a cursor with a bar at its end."""
     y = layout.rows[line.row].y
     color = TONES[line.tone]
-    start = layout.head_right if line.first < 0 else sum(layout.span(line.first, line.first)) / 2
+    start = layout.head_right if line.first < 0 else layout.middle(line.first, line.first)
     _, right = layout.span(line.last, line.last)
     if line.is_cursor:
         path = f"M{start:.1f},{y:.1f}H{right - 3:.1f}m0,-13v26"
@@ -202,14 +231,21 @@ def draw_arrow(route: Route) -> Markup:
     points = route.points
     color = TONES[route.arrow.tone]
     color = WIRE if color == DIM else color
-    path = "M{:.1f},{:.1f}".format(*points[0])
-    for before, corner, after in zip(points, points[1:], points[2:], strict=False):
+    path = f"M{_format_point(points[0])}"
+    for (before, corner), (_, after) in pairwise(pairwise(points)):
         radius = min(14, math.dist(before, corner) / 2, math.dist(corner, after) / 2)
-        start, end = (_point_toward(corner, other, radius) for other in (before, after))
-        path += "L{:.1f},{:.1f}Q{:.1f},{:.1f} {:.1f},{:.1f}".format(*start, *corner, *end)
-    path += "L{:.1f},{:.1f}".format(*_point_toward(points[-1], points[-2], 6))
+        start = _point_toward(corner, before, radius)
+        end = _point_toward(corner, after, radius)
+        path += f"L{_format_point(start)}Q{_format_point(corner)} {_format_point(end)}"
+    shaft_end = _point_toward(points[-1], points[-2], 6)  # inside the arrowhead
+    path += f"L{_format_point(shaft_end)}"
     shaft = element("path", d=path, fill="none", stroke=color, stroke_width=2.5)
     return Markup(shaft + arrowhead(points[-2], points[-1], color))
+
+
+def _format_point(point: Point) -> str:
+    x, y = point
+    return f"{x:.1f},{y:.1f}"
 
 
 def _point_toward(start: Point, goal: Point, distance: float) -> Point:
@@ -240,7 +276,7 @@ def draw_row_header(row: Row, box: Box) -> Markup:
 
 
 def draw_countdown_ring(ring: CountdownRing) -> Markup:
-    """A countdown."""
+    """Draw the time that is left as an arc around its text."""
     color = ENTRY if ring.fraction > 0 else colors.FAULT
     arc = draw_timer_arc(16, min(1, max(0, ring.fraction)), color)
     track = element("circle", r=22, fill="none", stroke=RULE, stroke_width=5)

@@ -12,6 +12,7 @@ from learnetcd.figures.svg import Markup, element
 from learnetcd.stage.sentence import Noun, Sentence
 
 LINE_SPACING = 1.45
+AVERAGE_LETTER_EM = 0.56
 PADDING = 4
 CHIPS = {
     "plain": (colors.WHITE, colors.INK),
@@ -22,17 +23,19 @@ CHIPS = {
     "committed": (colors.COMMITTED, colors.WHITE),
     "fault": (colors.WHITE, colors.FAULT),
 }
-"""By the look of a noun: its fill and its text. An empty chip is outlined like its text."""
+"""The fill and text colors of a chip, the rounded box around a noun, for each `Noun.look`."""
 
 
 def caption(sentence: str, layout: Layout | BoardLayout, size: int) -> tuple[Markup, float]:
-    """A sentence below the picture, and the height of both together."""
-    texts = wrap(" ".join(sentence.split()), int((layout.width - 24) / (0.56 * size)))
-    rows = (
-        _draw_row(parts, layout.width / 2, layout.height + size * (1.1 + LINE_SPACING * n), size)
-        for n, parts in enumerate(Sentence(sentence).split_into(texts))
-    )
-    return Markup("".join(rows)), layout.height + size * (0.9 + LINE_SPACING * len(texts))
+    """Draw a sentence below the picture, and also return the height of both together."""
+    columns = int((layout.width - 24) / (AVERAGE_LETTER_EM * size))
+    lines = wrap(" ".join(sentence.split()), columns)
+    rows = []
+    for number, parts in enumerate(Sentence(sentence).split_into(lines)):
+        y = layout.height + size * (1.1 + LINE_SPACING * number)
+        rows.append(_draw_row(parts, layout.width / 2, y, size))
+    height = layout.height + size * (0.9 + LINE_SPACING * len(lines))
+    return Markup("".join(rows)), height
 
 
 def _draw_row(parts: list[str | Noun], middle: float, y: float, size: int) -> Markup:
@@ -46,7 +49,7 @@ def _draw_row(parts: list[str | Noun], middle: float, y: float, size: int) -> Ma
             fill, ink = CHIPS[part.look]
             outline = ink if fill == colors.WHITE else ""
             chip = Box(left + width / 2, y, width, 1.3 * size)
-            shapes.append(draw_rectangle(chip, 5, fill, outline, chip))
+            shapes.append(draw_rectangle(chip, 5, fill, outline, at=chip))
             shapes.append(fitted_text(left + PADDING, y, part.text, ink, size, is_bold=True))
         else:
             shapes.append(fitted_text(left, y, part, colors.INK, size))

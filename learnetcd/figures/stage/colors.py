@@ -1,7 +1,8 @@
 """The palette as SVG attributes, which any program can display, and how a shape recedes.
 
-An image is drawn in the light colors at full strength. Receding and the dark theme both replace
-one value of `fill` or `stroke` with another.
+An image is drawn in the light colors at full strength. Shapes that the caption is not about
+*recede*: they get paler colors. Receding and the dark theme both replace one value of `fill` or
+`stroke` with another.
 """
 
 from __future__ import annotations
@@ -38,22 +39,26 @@ OUTLINES = {
     for name, color in PALETTE.items()
     if name in ("ink", "dim", "wire", "leader", "vote", "entry", "commit", "fault")
 }
-"""A line needs more strength than an area to stay visible."""
+"""The receded form of each color in a line, which needs more strength than an area."""
 AREAS = OUTLINES | {
     LIGHT[name]: PALETTE[f"{name}-receded"] for name in LIGHT if f"{name}-receded" in LIGHT
 }
+"""The receded form of each color in a filled shape."""
 AREAS[INK] = PALETTE["follower-receded"]  # so that text on it stays readable
 DARK = dict([*PALETTE.values(), *OUTLINES.values(), PALETTE["ink"], PALETTE["surface"]])
+"""Maps light colors to dark ones. Each `Color` is such a pair, and later pairs take precedence."""
 
 
 def in_focus(markup: Markup, element: str, subjects: Collection[str]) -> Markup:
-    """The markup of an element, which recedes if the beat is about other elements."""
+    """Return the markup, receded if there are `subjects` and the ID `element` is not among them."""
     if not subjects or element in subjects:
         return markup
     return Markup(re.sub(r"<(\w+) [^>]*>", _recede_tag, markup))  # user text has no `<` or `"`
 
 
 def _recede_tag(tag: re.Match[str]) -> str:
+    """Give an opening tag paler colors and a regular font weight."""
+
     def recede_color(paint: re.Match[str]) -> str:
         attribute, color = paint.groups()
         return f'{attribute}="{_receded_color(tag[1], attribute, color)}"'

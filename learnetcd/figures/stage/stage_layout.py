@@ -10,7 +10,7 @@ An image has a fixed size and runs no script, so this is a simpler form of `stag
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import product
 from textwrap import wrap
@@ -26,7 +26,16 @@ LETTER_WIDTHS = {"ijl'|": 0.22, "ftI .,:;!/[]": 0.28, "r()-": 0.33, "cksvxyzJ": 
 """The letters of Arial that are not of the usual width, in em."""
 METER_HEIGHT = 62
 NOTE_HEIGHT = 15
+INDEX_HEIGHT = 20
+NAME_WIDTH = 34
+"""The room for the indexes above the logs, and for the members' names to their left."""
 DOT = 10
+"""The size of a message that has no label."""
+MIN_WIDE_WIDTH = 600
+NARROW_CLUSTER_HEIGHT = 270
+NOTE_COLUMNS = (30, 18, 12)
+NOTE_SIDES = ((0, 1), (1, 0), (-1, 0), (0, -1))
+"""Where a note can be, best first: below its member, to the right, to the left, or above."""
 
 
 class Box(NamedTuple):
@@ -36,6 +45,11 @@ class Box(NamedTuple):
     y: float
     width: float = 0
     height: float = 0
+
+    @property
+    def center(self) -> tuple[float, float]:
+        """The center as a point."""
+        return self.x, self.y
 
     def toward(self, other: Box, part: float) -> Box:
         """This box, moved a part of the way to another."""
@@ -72,101 +86,150 @@ class Layout:
     def notes(self, frame: Frame) -> dict[int, tuple[Box, list[str]]]:
         """The place and the rows of each member's notes: next to it, where they cover nothing."""
         taken = list(self.positions.values())
-        found = {}
-        right = self.width if self.width < 600 else self.meters.x - self.meters.width / 2
-        bottom = self.height if self.width >= 600 else 270
-        ends = ((self.positions[link.a], self.positions[link.b]) for link in frame.links)
-        wires = [Box(*a.toward(b, n / 12)[:2], 4, 4) for a, b in ends for n in range(12)]
+        if self.width < MIN_WIDE_WIDTH:
+            right, bottom = self.width, float(NARROW_CLUSTER_HEIGHT)
+        else:
+            right, bottom = self.meters.x - self.meters.width / 2, self.height
+        wires = self._dots_along_links(frame)
 
-        def cost(box: Box) -> tuple[bool, int, int]:
+        def cost(candidate: tuple[Box, list[str]]) -> tuple[bool, int, int]:
+            """Leaving the cluster's area is worst, then covering a shape, then covering a link."""
+            box, _ = candidate
             is_inside = box.width / 2 <= box.x <= right - box.width / 2
             is_inside &= box.height / 2 <= box.y <= bottom - box.height / 2
             return not is_inside, sum(map(box.overlaps, taken)), sum(map(box.overlaps, wires))
 
-        for member in (member for member in frame.members if member.notes):
-            own = self.positions[member.id]
-            places = []
-            for length, (dx, dy) in product((30, 18, 12), ((0, 1), (1, 0), (-1, 0), (0, -1))):
-                rows = [row for note in member.notes for row in wrap(note, length)] or [""]
-                width = max(map(prose_width, rows)) + 10
-                height = NOTE_HEIGHT * len(rows)
-                x = own.x + dx * ((own.width + width) / 2 + 3)
-                if dx == 0:
-                    x = max(width / 2, min(x, right - width / 2))
-                y = own.y + dy * ((own.height + height) / 2 + 3)
-                if dy < 0:
-                    y -= 14  # above a crown
-                places.append((Box(x, y, width, height), rows))
-            found[member.id] = min(places, key=lambda place: cost(place[0]))
-            taken.append(found[member.id][0])
-        return found
+        placed = {}
+        for member in frame.members:
+            if member.notes:
+                candidates = _note_candidates(member.notes, self.positions[member.id], right)
+                box, rows = min(candidates, key=cost)
+                placed[member.id] = box, rows
+                taken.append(box)
+        return placed
+
+    def _dots_along_links(self, frame: Frame) -> list[Box]:
+        """Approximate each link by a dozen small boxes, which can be tested for overlaps."""
+        dots = []
+        for link in frame.links:
+            start = Box(*self.positions[link.a].center, width=4, height=4)
+            dots += [start.toward(self.positions[link.b], n / 12) for n in range(12)]
+        return dots
 
     def resting_positions(self, frame: Frame) -> dict[str, Box]:
         """Where each message rests on its link. One for which there is no room is left out."""
         taken = [*self.positions.values(), *(box for box, _ in self.notes(frame).values())]
-        found: dict[str, Box] = {}
+        placed: dict[str, Box] = {}
         for message in sorted(frame.drawn_messages, key=lambda message: not message.label):
             if not {message.sender, message.receiver} <= self.positions.keys():
                 continue
             start = self.position_on_link(message, 0)
             goal = self.positions[message.receiver]
+            # Try percentages of the way that are clear of both ends, nearest to the true one first.
             parts = sorted(range(22, 79, 2), key=lambda part: abs(part - 100 * message.position))
             for box in (start.toward(goal, part / 100) for part in parts):
                 if not any(box.overlaps(other) for other in taken):
-                    found[message.id] = box
+                    placed[message.id] = box
                     taken.append(box._replace(width=box.width + 50, height=box.height + 50))
                     break
-        return found
+        return placed
 
     def position_on_link(self, message: Message, part: float) -> Box:
         """A message that has traveled a part of its link."""
         label = message_label(message)
         size = (len(label) * CHARACTER_WIDTH + 14, 26) if label else (DOT, DOT)
-        start = Box(*self.positions[message.sender][:2], *size)
+        start = Box(*self.positions[message.sender].center, *size)
         return start.toward(self.positions[message.receiver], part)
 
 
+def _note_candidates(
+    notes: Sequence[str], member: Box, right: float
+) -> Iterator[tuple[Box, list[str]]]:
+    """Yield each way to place and wrap a member's notes, best first."""
+    for columns, (dx, dy) in product(NOTE_COLUMNS, NOTE_SIDES):
+        rows = [row for note in notes for row in wrap(note, columns)] or [""]
+        width = max(map(prose_width, rows)) + 10
+        height = NOTE_HEIGHT * len(rows)
+        x = member.x + dx * ((member.width + width) / 2 + 3)
+        if dx == 0:
+            x = max(width / 2, min(x, right - width / 2))
+        y = member.y + dy * ((member.height + height) / 2 + 3)
+        if dy < 0:
+            y -= 14  # above a crown
+        yield Box(x, y, width, height), rows
+
+
+class _Panel(NamedTuple):
+    """The area for the logs and the meters."""
+
+    left: float
+    top: float
+    width: float
+    bottom: float
+    row_height: float
+
+
 def lay_out(frames: Sequence[Frame], width: float) -> Layout:
-    """A layout that suits all the frames. Below a width of 600 it is narrow."""
-    ids = sorted({member.id for frame in frames for member in frame.members})
-    texts = [tile.text for frame in frames for member in frame.members for tile in member.log]
-    has_client = any(frame.clients for frame in frames)
-    has_notes = any(member.notes for frame in frames for member in frame.members)
-    is_narrow = width < 600
+    """Return a layout that suits all the frames. Below `MIN_WIDE_WIDTH` it is narrow."""
+    members = [member for frame in frames for member in frame.members]
+    ids = sorted({member.id for member in members})
+    texts = [tile.text for member in members for tile in member.log]
+    is_narrow = width < MIN_WIDE_WIDTH
     if is_narrow:
         radius = 36 if len(ids) <= 3 else 25
-        row = 28.0
-        side = width - 12
-        cluster = Box(width / 2, 135, width, 270)
-        left = 6.0
-        top = cluster.height + 4
-        logs_height = row * len(ids) + 20 if texts else 0
-        height = top + logs_height + METER_HEIGHT
+        cluster, panel = _narrow_areas(width, len(ids), has_logs=bool(texts))
     else:
-        height = 350 if len(ids) <= 3 else 400
         radius = 44 if len(ids) <= 5 else 36
-        side = width * 0.4
-        row = min(52, (height - 2 * METER_HEIGHT - 36) / len(ids))
-        cluster = Box((width - side) / 2, height / 2, width - side - 16, height)
-        left = width - side - 12
-        top = 14
+        cluster, panel = _wide_areas(width, len(ids))
     positions = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
-    if has_client:
+    if any(frame.clients for frame in frames):
         positions[CLIENT] = _client_position(cluster, list(positions.values()))
-    wanted = max(72, max(map(len, texts), default=0) * CHARACTER_WIDTH + 28)
-    columns = max(2, min(4, int((side - 34) // wanted))) if texts else 0
-    column = (side - 34) / max(1, columns)
-    first_tile = Box(left + 34 + column / 2, top + 20 + row / 2, column - 6, row - 5)
+    first_tile, columns = _log_grid(panel, texts)
     if texts:
-        meters_top = top + 20 + row * len(ids)
+        meters_top = panel.top + INDEX_HEIGHT + panel.row_height * len(ids)
     elif is_narrow:
-        meters_top = top
+        meters_top = panel.top
     else:
         meters_top = 0
-    meters = Box(left + side / 2, (meters_top + height) / 2, side, height - meters_top)
-    if has_notes and not is_narrow:
+    height = panel.bottom
+    meters_x = panel.left + panel.width / 2
+    meters = Box(meters_x, (meters_top + height) / 2, panel.width, height - meters_top)
+    if not is_narrow and any(member.notes for member in members):
         height += 20
     return Layout(width, height, radius, positions, first_tile, columns, meters)
+
+
+def _narrow_areas(width: float, member_count: int, *, has_logs: bool) -> tuple[Box, _Panel]:
+    """Return the area of the cluster, and the panel below it."""
+    cluster = Box(width / 2, NARROW_CLUSTER_HEIGHT / 2, width, NARROW_CLUSTER_HEIGHT)
+    row_height = 28.0
+    top = cluster.height + 4
+    logs_height = row_height * member_count + INDEX_HEIGHT if has_logs else 0
+    bottom = top + logs_height + METER_HEIGHT
+    return cluster, _Panel(left=6, top=top, width=width - 12, bottom=bottom, row_height=row_height)
+
+
+def _wide_areas(width: float, member_count: int) -> tuple[Box, _Panel]:
+    """Return the area of the cluster, and the panel to its right."""
+    height = 350 if member_count <= 3 else 400
+    panel_width = width * 0.4
+    row_height = min(52, (height - 2 * METER_HEIGHT - 36) / member_count)
+    divide = width - panel_width
+    cluster = Box(divide / 2, height / 2, divide - 16, height)
+    panel = _Panel(divide - 12, top=14, width=panel_width, bottom=height, row_height=row_height)
+    return cluster, panel
+
+
+def _log_grid(panel: _Panel, texts: Sequence[str]) -> tuple[Box, int]:
+    """Return the place of the first entry, and how many columns of such entries are shown."""
+    room = panel.width - NAME_WIDTH
+    longest = max(map(len, texts), default=0)
+    wanted_width = max(72, longest * CHARACTER_WIDTH + 28)
+    columns = max(2, min(4, int(room // wanted_width))) if texts else 0
+    column_width = room / max(1, columns)
+    x = panel.left + NAME_WIDTH + column_width / 2
+    y = panel.top + INDEX_HEIGHT + panel.row_height / 2
+    return Box(x, y, column_width - 6, panel.row_height - 5), columns
 
 
 def _client_position(cluster: Box, members: Sequence[Box]) -> Box:
@@ -189,10 +252,12 @@ def ring(count: int, area: Box, radius: float) -> list[Box]:
     angles = [2 * math.pi * index / count for index in range(count)]
     right = max(map(math.sin, angles))
     bottom = max(1 - math.cos(angle) for angle in angles)
-    x = min(across, down * 1.5) / 2 / right
-    y = down / bottom
+    scale_x = min(across, down * 1.5) / 2 / right
+    scale_y = down / bottom
     return [
-        Box(area.x + x * math.sin(angle), margin + y * (1 - math.cos(angle)), size, size)
+        Box(
+            area.x + scale_x * math.sin(angle), margin + scale_y * (1 - math.cos(angle)), size, size
+        )
         for angle in angles
     ]
 
@@ -213,7 +278,7 @@ def _letter_width_em(letter: str) -> float:
     for letters, width in LETTER_WIDTHS.items():
         if letter in letters:
             return width
-    if east_asian_width(letter) in "WF":
+    if east_asian_width(letter) in ("W", "F"):  # wide or fullwidth
         return 1
     return 0.68 if letter.isupper() else 0.56
 

@@ -21,6 +21,8 @@ from learnetcd.stage import CLIENT, Client, Frame, Link, Member, Message, Meter,
 CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z"
 SANS = "Arial, Helvetica, sans-serif"
 MONO = "ui-monospace, Menlo, Consolas, monospace"
+TWO_LINE_HEIGHT = 38
+"""The least height of an entry's tile that holds two full lines."""
 
 ROLE_COLORS = {"leader": (colors.LEADER, colors.ON_LEADER), "candidate": (colors.VOTE, WHITE)}
 MESSAGE_COLORS = {
@@ -58,19 +60,24 @@ def build_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> It
         yield Sprite(Layer.NOTE, draw_notes(rows, box), box, owner)
     if CLIENT in layout.positions:
         latest = frame.clients[-1] if frame.clients else None
-        markup = in_focus(client(latest, layout), f"client-{latest and latest.id}", subjects)
+        request_id = latest.id if latest else None
+        markup = in_focus(client(latest, layout), f"client-{request_id}", subjects)
         yield Sprite(Layer.CLIENT, markup, layout.positions[CLIENT])
     if layout.columns:
         yield from logs(frame, layout, subjects)
+    yield from _meter_sprites(frame, layout, subjects)
+
+
+def _meter_sprites(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sprite]:
+    """Stack as many meters (counts toward a majority) as fit, preferring the latest term."""
     terms = {member.id: member.term for member in frame.members}
-    # If only one meter of a joint configuration fits, it is the one that lacks a majority.
-    ranked = sorted(
-        frame.meters,
-        key=lambda count: (
-            -terms[count.owner],
-            bool(count.group) and len(count.yes) >= count.needed,
-        ),
-    )
+
+    def rank(count: Meter) -> tuple[int, bool]:
+        # If only one meter of a joint configuration fits, it is the one that lacks a majority.
+        is_complete_half = bool(count.group) and len(count.yes) >= count.needed
+        return -terms[count.owner], is_complete_half
+
+    ranked = sorted(frame.meters, key=rank)
     pitch = stage_layout.METER_HEIGHT - 8
     fitting = ranked[: max(1, int(layout.meters.height // pitch))]
     meters = sorted(fitting, key=lambda count: count.group == "new")
@@ -85,9 +92,9 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     """A link. A cut one is crossed, and dashed or, if one direction works, an arrow."""
     a = layout.positions[link.a]
     b = layout.positions[link.b]
-    gap = (layout.radius + 13) / math.dist(a[:2], b[:2])
-    x1, y1 = a.toward(b, gap)[:2]
-    x2, y2 = b.toward(a, gap)[:2]
+    gap = (layout.radius + 13) / math.dist(a.center, b.center)
+    x1, y1 = a.toward(b, gap).center
+    x2, y2 = b.toward(a, gap).center
     dashes = None
     marks = []
     if not (link.a_to_b or link.b_to_a):
@@ -96,7 +103,7 @@ def draw_link(link: Link, layout: Layout) -> Markup:
     line = element("line", x1=x1, y1=y1, x2=x2, y2=y2, stroke_dasharray=dashes)
     if link.a_to_b != link.b_to_a:
         start, end = (a, b) if link.a_to_b else (b, a)
-        marks.append(arrowhead(start[:2], end.toward(start, gap)[:2], WIRE))
+        marks.append(arrowhead(start.center, end.toward(start, gap).center, WIRE))
         marks.append(cross(start.toward(end, gap * 1.2), 6))  # what comes back stops here
     return element("g", line, *marks, stroke=WIRE, stroke_width=2)
 
@@ -184,9 +191,16 @@ def client(request: Client | None, layout: Layout) -> Markup:
         return Markup(draw_rectangle(box, 10, WHITE, INK) + text(0, 0, "client", font_weight=700))
     by_state = {"ok": colors.COMMITTED, "stale": FAULT, "failed": FAULT, "unknown": FAULT}
     color = by_state.get(request.state, DIM)
-    parts = (request.name, INK, SANS), (request.request, INK, MONO), (request.status, color, SANS)
-    rows = [(row, *look) for words, *look in parts for row in wrap(words, 16, max_lines=5)]
-    width = max(box.width, *(len(row[0]) * stage_layout.CHARACTER_WIDTH + 6 for row in rows))
+    rows = []
+    for words, ink, font in (
+        (request.name, INK, SANS),
+        (request.request, INK, MONO),
+        (request.status, color, SANS),
+    ):
+        rows += [(row, ink, font) for row in wrap(words, 16, max_lines=5)]
+    longest = max(len(row) for row, _, _ in rows)
+    width = max(box.width, longest * stage_layout.CHARACTER_WIDTH + 6)
+    # The box has room for three short rows, and grows to the right and downward.
     grown = Box((width - box.width) / 2, 8 * (len(rows) - 3), width, 16 * len(rows) + 8)
     lines = []
     for number, (row, ink, font) in enumerate(rows):
@@ -208,6 +222,7 @@ def draw_message(message: Message, layout: Layout) -> Markup:
     if box.height == stage_layout.DOT:
         return body
     angle = math.atan2(goal.y - box.y, goal.x - box.x)
+    # The distance from the center of the box to its edge, in the direction of travel.
     edge = 0.5 / max(abs(math.cos(angle)) / box.width, abs(math.sin(angle)) / box.height)
     heading = f"rotate({math.degrees(angle):.0f}) translate({edge + 3:.0f})"
     arrow = element("path", d="M0,-5L8,0L0,5Z", fill=color, transform=heading)
@@ -232,8 +247,9 @@ def logs(frame: Frame, layout: Layout, subjects: Collection[str]) -> Iterator[Sp
         name = in_focus(name, own, subjects)
         slots = (draw_rectangle(cell, 6, "none", RULE, Box(box.x - cell.x, 0)) for box in boxes)
         yield Sprite(Layer.BACKDROP, Markup(name + "".join(slots)), boxes[0])
+        entries = {entry.index: entry for entry in member.log}
         for index, box in zip(indexes, boxes, strict=True):
-            if entry := next((one for one in member.log if one.index == index), None):
+            if entry := entries.get(index):
                 markup = tile(entry, cell, shows_term=frame.shows_terms)
                 markup = in_focus(markup, f"entry-{member.id}-{entry.index}", subjects)
                 yield Sprite(Layer.TILE, markup, box, member.id)
@@ -249,30 +265,48 @@ def tile(entry: Tile, box: Box, *, shows_term: bool) -> Markup:
     parts = [draw_rectangle(box, 6, fill, color)]
     inside = Box(0, 0, box.width - 4)
     if shows_term:
-        band = Box(10 - box.width / 2, 0, 16, box.height - 4)
-        term = str(entry.term)
-        inside = Box(8, 0, box.width - 20)
-        if box.height >= 38 and not entry.was:
-            band = Box(0, box.height / 2 - 10, box.width - 4, 16)
-            term = f"term {entry.term}"
-            inside = Box(0, -8, box.width - 4)
-        parts.append(draw_rectangle(band, 4, colors.TERMS[entry.term % 4], at=band))
-        parts.append(text(band.x, band.y, term, colors.ON_LEADER))
-    label, was = (shorten_to_width(words, inside.width) for words in (entry.text, entry.was))
+        term_band, inside = _draw_term_band(entry, box)
+        parts.append(term_band)
+    label = shorten_to_width(entry.text, inside.width)
+    was = shorten_to_width(entry.was, inside.width)
     rows = wrap(entry.text, max(2, int(inside.width / stage_layout.CHARACTER_WIDTH)))
-    if len(rows) == 2 and box.height >= 38 and not (shows_term or was):
-        parts += [value(Box(0, y), row, "", ink) for y, row in zip((-8, 8), rows, strict=True)]
+    has_second_line = box.height >= TWO_LINE_HEIGHT and not (shows_term or was)
+    if len(rows) == 2 and has_second_line:
+        parts += [
+            value(Box(0, y), row, was="", ink=ink) for y, row in zip((-8, 8), rows, strict=True)
+        ]
     elif box.height >= 30:
         parts.append(value(inside, label, was, ink))
     else:
-        parts.append(value(inside, label, "", ink))
+        parts.append(value(inside, label, was="", ink=ink))
     if entry.state == "committed":
-        x = box.width / 2 - 4
-        y = 4 - box.height / 2
-        parts.append(element("circle", cx=x, cy=y, r=7, fill=WHITE, stroke=color))
-        check = f"M{x - 3.5:.1f},{y:.1f}l2.5,3l4.5,-6"
-        parts.append(element("path", d=check, fill="none", stroke=color, stroke_width=2))
+        parts.append(_draw_check_mark(box, color))
     return Markup("".join(parts))
+
+
+def _draw_term_band(entry: Tile, box: Box) -> tuple[Markup, Box]:
+    """Draw the term at the bottom or the left of a tile, and also return the room that remains."""
+    if box.height >= TWO_LINE_HEIGHT and not entry.was:
+        band = Box(0, box.height / 2 - 10, box.width - 4, 16)
+        label = f"term {entry.term}"
+        room = Box(0, -8, box.width - 4)
+    else:
+        band = Box(10 - box.width / 2, 0, 16, box.height - 4)
+        label = str(entry.term)
+        room = Box(8, 0, box.width - 20)
+    fill = colors.TERMS[entry.term % len(colors.TERMS)]
+    background = draw_rectangle(band, 4, fill, at=band)
+    return Markup(background + text(band.x, band.y, label, colors.ON_LEADER)), room
+
+
+def _draw_check_mark(box: Box, color: str) -> Markup:
+    """Draw a check mark on the top right corner of a tile."""
+    x = box.width / 2 - 4
+    y = 4 - box.height / 2
+    disc = element("circle", cx=x, cy=y, r=7, fill=WHITE, stroke=color)
+    left = x - 3.5
+    path = f"M{left:.1f},{y:.1f}l2.5,3l4.5,-6"
+    return Markup(disc + element("path", d=path, fill="none", stroke=color, stroke_width=2))
 
 
 def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
@@ -286,7 +320,8 @@ def meter(count: Meter, frame: Frame, layout: Layout) -> Markup:
     label = count.wording(layout.meters.width / 7.6)
     pitch = min(48, (layout.meters.width - 10) / count.slots)
     left = -(pitch * count.slots + 10) / 2
-    mark = f"M{left + count.needed * pitch + 5:.1f},-10v32"
+    mark_x = left + count.needed * pitch + 5
+    mark = f"M{mark_x:.1f},-10v32"
     parts = [
         text(0, -20, label, color, font_size=14, font_weight=700),
         element("path", d=mark, stroke=INK, stroke_width=3),
@@ -310,7 +345,7 @@ def draw_rectangle(
     size: Box, rx: float, fill: str, stroke: str = "", at: Box | None = None
 ) -> Markup:
     """A rectangle, centered on the origin or on `at`."""
-    x, y = at[:2] if at else (0, 0)
+    x, y = at.center if at else (0, 0)
     return element(
         "rect",
         x=x - size.width / 2,
@@ -325,13 +360,15 @@ def draw_rectangle(
 
 def arrowhead(start: Point, tip: Point, color: str) -> Markup:
     """The head of an arrow that comes from `start`."""
-    degrees = math.degrees(math.atan2(tip[1] - start[1], tip[0] - start[0]))
-    heading = f"translate({tip[0]:.1f} {tip[1]:.1f}) rotate({degrees:.0f})"
+    start_x, start_y = start
+    x, y = tip
+    degrees = math.degrees(math.atan2(y - start_y, x - start_x))
+    heading = f"translate({x:.1f} {y:.1f}) rotate({degrees:.0f})"
     return element("path", d="M0,0L-11,-6V6Z", fill=color, transform=heading)
 
 
 def cross(at: Box, size: float, color: str = FAULT) -> Markup:
-    """The sign of a fault, or in another color of a refusal."""
+    """Draw an X, which marks a fault or, in another color, a refusal."""
     far = 2 * size
     path = f"M{at.x - size:.1f},{at.y - size:.1f}l{far},{far}m0,-{far}l-{far},{far}"
     return element("path", d=path, stroke=color, stroke_width=3, stroke_linecap="round")
@@ -346,14 +383,14 @@ def value(at: Box, label: str, was: str, ink: str) -> Markup:
 
 
 def struck(content: str) -> Markup:
-    """A replaced value, as a part of a text."""
+    """Strike through a replaced value, for use inside a text element."""
     return element("tspan", content, text_decoration="line-through", fill_opacity=0.8)
 
 
 def fitted_text(
     left: float, y: float, content: str, fill: str, size: float, *, is_bold: bool = False
 ) -> Markup:
-    """Prose that has its estimated width in any font."""
+    """Draw text that is stretched to its `prose_width`, so that it fits in any font."""
     fit = {"xml:space": "preserve", "lengthAdjust": "spacingAndGlyphs", "text_anchor": "start"}
     width = prose_width(content, size, is_bold=is_bold)
     weight = 700 if is_bold else None

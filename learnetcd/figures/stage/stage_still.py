@@ -66,10 +66,12 @@ def still_image(frame: Frame, sentence: str) -> Markup:
     """One frame above a caption, which starts with the timers if an election is due."""
     layout = lay_out([frame], WIDE)
     if not any(member.role == "leader" for member in frame.members):
-        left = [f"{one.name} {one.timer_ms:,} ms" for one in frame.members if one.timer_ms]
-        sentence = f"Election timers: {', '.join(left)}. {sentence}" if left else sentence
+        waiting = [member for member in frame.members if member.timer_ms]
+        if waiting:
+            times = ", ".join(f"{member.name} {member.timer_ms:,} ms" for member in waiting)
+            sentence = f"Election timers: {times}. {sentence}"
     below, height = caption(sentence, layout, 16)
-    return image(WIDE, height, sentence, picture(frame, layout, ()), below)
+    return image(WIDE, height, sentence, picture(frame, layout, subjects=()), below)
 
 
 def film_strip(stage: Stage) -> Markup:
@@ -89,7 +91,7 @@ def film_strip(stage: Stage) -> Markup:
 
 
 def board_strip(beats: Sequence[Beat]) -> Markup:
-    """Boards are wide, so their frames are below each other."""
+    """Draw the boards of some beats below each other, since boards are wide."""
     boards = [beat.board for beat in beats if beat.board]
     layouts = lay_out_boards(boards, WIDE)
     panels = []
@@ -106,7 +108,10 @@ def board_strip(beats: Sequence[Beat]) -> Markup:
 
 
 def select_key_beats(stage: Stage, count: int) -> list[Beat]:
-    """Some of the beats from the current one on, in order: the decisive one, and telling others."""
+    """Choose up to `count` beats from the current one on, and return them in order.
+
+    The decisive beat, which makes the scene's point, is preferred to all others.
+    """
     view = stage.view()
     decisive = stage.decisive_beat()
     kinds = [stop.kind for stop in view.stops[view.number : view.number + MAX_BEATS]]
@@ -114,7 +119,7 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     def rank(index: int) -> tuple[bool, int]:
         kind = kinds[index]
         is_dull = kind not in KIND_PRIORITY or kind in kinds[:index]
-        return is_dull, (*KIND_PRIORITY, kind).index(kind)
+        return is_dull, kind_rank(kind)
 
     numbers = [view.number + index for index in sorted(range(len(kinds)), key=rank)]
     if view.beat.board:  # the kinds are Raft's, so these are evenly spaced instead
@@ -127,13 +132,20 @@ def select_key_beats(stage: Stage, count: int) -> list[Beat]:
     return [stage.beats(number, number)[0] for number in sorted(numbers)]
 
 
+def kind_rank(kind: str) -> int:
+    """Return the position of a kind of beat in `KIND_PRIORITY`; other kinds come last."""
+    return KIND_PRIORITY.index(kind) if kind in KIND_PRIORITY else len(KIND_PRIORITY)
+
+
 def picture(frame: Frame, layout: Layout, subjects: Collection[str]) -> Markup:
-    """A frame at rest."""
+    """Draw a frame, dimming the elements whose IDs are not among `subjects`, if there are any."""
     shapes = list(sprites.build_sprites(frame, layout, subjects))
     resting = layout.resting_positions(frame)
     cuts = {(link.a, link.b) for link in frame.links if not link.a_to_b}  # these have a cross
     cuts |= {(link.b, link.a) for link in frame.links if not link.b_to_a}
-    for message in (one for one in frame.drawn_messages if one.id in resting):
+    for message in frame.drawn_messages:
+        if message.id not in resting:
+            continue
         markup = in_focus(sprites.draw_message(message, layout), f"message-{message.id}", subjects)
         shapes.append(Sprite(Layer.MESSAGE, markup, resting[message.id]))
         if message in frame.lost and (message.sender, message.receiver) not in cuts:
@@ -164,7 +176,10 @@ def assemble(shapes: Iterable[Sprite]) -> Markup:
 
 
 def timers(frame: Frame, longest_ms: int) -> dict[int, float]:
-    """Each member's arc. All share one scale, so the shortest arc runs out first."""
+    """Return what is left of each member's timer, as a fraction of `longest_ms`.
+
+    All arcs share that scale, so the shortest runs out first.
+    """
     return {member.id: min(1, (member.timer_ms or 0) / longest_ms) for member in frame.members}
 
 
