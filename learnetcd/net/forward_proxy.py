@@ -50,15 +50,23 @@ class ForwardProxy:
         lines = [f"CONNECT {target} HTTP/1.1", f"Host: {target}"]
         lines += [f"{name}: {value}" for name, value in self.headers.items()]
         await stream.send_all(("\r\n".join(lines) + "\r\n\r\n").encode("latin-1"))
-        response = b""
-        while b"\r\n\r\n" not in response:
-            chunk = bytes(await stream.receive_some(MAX_HEAD_BYTES))
-            response += chunk
-            if not chunk or len(response) > MAX_HEAD_BYTES:
-                break
-        first_line = response.partition(b"\r\n")[0].decode("latin-1")
-        if first_line.split(" ")[1:2] != ["200"]:
+        first_line = await _read_status_line(stream)
+        _version, _, rest = first_line.partition(" ")
+        status, _, _reason = rest.partition(" ")
+        if status != "200":
             raise ProxyRejectedError(f"the proxy refused to connect to {target}: {first_line!r}")
+
+
+async def _read_status_line(stream: trio.SocketStream) -> str:
+    """Consume the head of a response, and return its first line."""
+    head = b""
+    while b"\r\n\r\n" not in head:
+        chunk = bytes(await stream.receive_some(MAX_HEAD_BYTES))
+        head += chunk
+        if not chunk or len(head) > MAX_HEAD_BYTES:
+            break
+    first_line, _, _ = head.partition(b"\r\n")
+    return first_line.decode("latin-1")
 
 
 def parse_proxy_flag(flag: str, text: str) -> ForwardProxy | None:

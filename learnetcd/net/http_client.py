@@ -111,28 +111,31 @@ class ClientConnection:
         body: bytes | StreamedBody = b"",
         on_progress: Callable[[], None] = lambda: None,
     ) -> HttpResponse:
-        """Send a request and wait for the response headers. Read the body with `chunk`.
+        """Send a request and wait for the response headers. Read the body with `read_chunk`.
 
         `on_progress` is called each time a chunk of the request has been sent.
         """
         self._reader = ResponseReader(method)
-        lines = [f"{method} {self._origin}{path} HTTP/1.1"]
-        lines += [
-            f"{name}: {value}" for name, value in {**self._default_headers, **headers}.items()
-        ]
-        if body or method not in {"GET", "HEAD"}:
-            lines.append(f"Content-Length: {len(body)}")
-        head = "\r\n".join(lines) + "\r\n\r\n"
-        first = b"" if isinstance(body, StreamedBody) else body
+        head = self._format_head(method, path, headers, len(body))
+        in_memory = b"" if isinstance(body, StreamedBody) else body
         with errors_as_no_response():
-            await self._stream.send_all(head.encode("latin-1") + first[:SEND_BYTES])
+            # The body starts in the same write as the head, so a small request takes only one.
+            await self._stream.send_all(head + in_memory[:SEND_BYTES])
             on_progress()
-            await self._send(memoryview(first)[SEND_BYTES:], on_progress)
+            await self._send(memoryview(in_memory)[SEND_BYTES:], on_progress)
             while isinstance(body, StreamedBody) and (chunk := await body.next_chunk()):
                 await self._send(memoryview(chunk), on_progress)
         while not self._reader.has_head:
             await self._read_more()
         return HttpResponse(self._reader.status, self._reader.headers)
+
+    def _format_head(self, method: str, path: str, headers: Mapping[str, str], size: int) -> bytes:
+        all_headers = {**self._default_headers, **headers}
+        lines = [f"{method} {self._origin}{path} HTTP/1.1"]
+        lines += [f"{name}: {value}" for name, value in all_headers.items()]
+        if size or method not in {"GET", "HEAD"}:
+            lines.append(f"Content-Length: {size}")
+        return ("\r\n".join(lines) + "\r\n\r\n").encode("latin-1")
 
     async def _send(self, data: memoryview, on_progress: Callable[[], None]) -> None:
         for begin in range(0, len(data), SEND_BYTES):
@@ -155,10 +158,10 @@ class ClientConnection:
     async def _read_more(self) -> None:
         with errors_as_no_response():
             data = await self._stream.receive_some(READ_BYTES)
-            if not data and not (self._reader.has_head and self._reader.end()):
-                raise NoResponseError("the connection closed before the response was complete")
             if data:
                 self._reader.feed(data)
+            elif not (self._reader.has_head and self._reader.end()):
+                raise NoResponseError("the connection closed before the response was complete")
 
     @property
     def is_reusable(self) -> bool:
@@ -323,8 +326,9 @@ async def open_connection(
     except (OSError, ValueError) as error:  # another member may advertise a bad address
         raise connection_error(error) from error
     if parts.scheme != "https":
-        origin, default_headers = (f"http://{parts.netloc}", proxy.headers) if proxy else ("", None)
-        return ClientConnection(plain, parts.netloc, origin, default_headers)
+        if proxy:
+            return ClientConnection(plain, parts.netloc, f"http://{parts.netloc}", proxy.headers)
+        return ClientConnection(plain, parts.netloc)
     try:
         if proxy:
             await proxy.connect_through(plain, *target)

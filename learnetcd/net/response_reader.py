@@ -22,6 +22,7 @@ import httptools
 from learnetcd.etcd.api.http import END_OF_HEAD
 
 HEADER = re.compile(r"\n([^:\r\n]+):[ \t]*+((?:[ \t]*+[^ \t\r\n]++)*+)")
+"""Captures a name, and a value without the blanks around it. `*+` and `++` never backtrack."""
 LENGTH = re.compile(r"\ncontent-length:[ \t]*([0-9]{1,18})", re.IGNORECASE)
 
 
@@ -59,12 +60,12 @@ class ResponseReader:
         self._parser.feed_data(data)
 
     def end(self) -> bool:
-        """The connection has ended; return whether the response is complete.
+        """Record the end of the connection, and return whether the response is complete.
 
         Without a length and without chunks, the end of the connection ends the body.
         """
-        is_open = self.length is None and "transfer-encoding" not in dict(self.headers)
-        self.is_complete = self.is_complete or is_open
+        ends_at_close = self.length is None and "transfer-encoding" not in dict(self.headers)
+        self.is_complete = self.is_complete or ends_at_close
         return self.is_complete
 
     @property

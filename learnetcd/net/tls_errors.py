@@ -100,7 +100,8 @@ def certificate_error(
     cause: OSError, cert_file: str, key_file: str, trusted_files: tuple[str, ...]
 ) -> UnusableCertificateError:
     """An error that names the bad file."""
-    for problem in file_problems(cause, cert_file, key_file, trusted_files):
+    problems = file_problems(cause, cert_file, key_file, trusted_files)
+    if problem := next(problems, None):
         return UnusableCertificateError(problem)
     return UnusableCertificateError(
         f"cannot use {cert_file} and {key_file}: {handshake_failure_reason(cause)}"
@@ -119,6 +120,7 @@ def file_problems(
         except OSError as error:
             yield f"cannot read {name}: {error.strerror}"
         else:
+            # Text may also start with this byte, "0", but a long DER length is not ASCII.
             if tag == DER_SEQUENCE and length >= b"\x80":
                 yield f"{name} is in DER format; expected PEM, which starts with '-----BEGIN'"
     for name in filter(None, (cert_file, *trusted_files)):

@@ -78,8 +78,8 @@ class Sandbox:
     def open(code: str = "", step: int | None = None) -> Sandbox:
         """Open a share code at a step, or else a healthy cluster."""
         if code:
-            recording = read_code(code).play_until_divergence()[0]
-            return Sandbox(recording.setup, recording.decisions()[:step])
+            timeline, _ = read_code(code).play_until_divergence()
+            return Sandbox(timeline.setup, timeline.decisions()[:step])
         timeline = Settings().start()
         return Sandbox(timeline.setup, timeline.decisions())
 
@@ -99,7 +99,7 @@ class Sandbox:
             raise UserError(f"The setting {name} must be one of {allowed}, not {value}.")
         settings = _with_setting(self.settings, name, value, member)
         if name in ("election", "members"):
-            self._remember()
+            self._save_for_undo()
             timeline = settings.start()
             self._start(timeline.setup, timeline.decisions())
         else:
@@ -150,7 +150,7 @@ class Sandbox:
             self._compact()
 
     def _start(self, setup: Setup, decisions: list[Decision]) -> None:
-        self._enter(World(setup), ())
+        self._enter(World(setup), marks=())
         for decision in decisions:
             self._decide(decision)
         if not self.world.load.interval_ms:
@@ -159,6 +159,7 @@ class Sandbox:
         self._changed_at = self.world.now
 
     def _enter(self, world: World, marks: tuple[Mark, ...]) -> None:
+        """Switch to another world, with a new shell that keeps only the transcript."""
         transcript = self.shell.transcript
         self.shell = Shell()
         self.shell.transcript = transcript
@@ -177,14 +178,15 @@ class Sandbox:
         self._revision_to_compact = 0
         """The store's revision at the time of the last compaction."""
 
-    def _remember(self) -> None:
+    def _save_for_undo(self) -> None:
         self.undo_stack.append((self.world.fork(), self.marks))
 
     def _perform(self, decisions: list[Decision]) -> None:
+        """Execute all of the decisions as one undoable change, or none if one is invalid."""
         trial = self.world.fork()
         for decision in decisions:
             trial.decide(decision)  # fail before changing anything
-        self._remember()
+        self._save_for_undo()
         for decision in decisions:
             self._decide(decision)
         self._update()
@@ -192,7 +194,7 @@ class Sandbox:
     def _run_line(self, line: str) -> None:
         self.lines_run += 1
         if self.shell.is_reading or needs_shell(line, self.world) or not is_scene_command(line):
-            self._remember()
+            self._save_for_undo()
             self._decide(TypeLine(json.dumps(line)))
             return
         self.shell.transcript.add("command", line, PS1)
@@ -202,18 +204,20 @@ class Sandbox:
             self.shell.transcript.add("error", str(error))
 
     def _decide(self, decision: Decision) -> None:
+        """Execute a decision, show it to the shell, and record the messages that it sends."""
         world = self.world
         shell = self.shell
         world.decide(decision)
         if shell.scheduler.tasks or shell.is_running_line or isinstance(decision, TypeLine):
             shell.observe(decision, world)
         for packet in world.network.packets.values():
-            if packet.sent_in == world.step and (kind := self._kind(packet)):
+            if packet.sent_in == world.step and (kind := self._flight_kind(packet)):
                 is_lost = isinstance(world.arrival(packet), Drop)
                 flight = Flight(kind, *packet.link, world.now, packet.arrives_at, is_lost)
                 self.flights.append(flight)
 
-    def _kind(self, packet: Packet) -> str:
+    def _flight_kind(self, packet: Packet) -> str:
+        """Return how a message is drawn, or "" if it is not."""
         message = packet.message
         if isinstance(message, messages.AppendEntries) and message.entries:
             return "entry"
@@ -289,5 +293,5 @@ def _has_stalled_disk(settings: Settings, member: int) -> bool:
 
 
 def _refuse_replay(start: int, end: int) -> list[Decision]:
-    """A `Monitor` gets its figures by replaying the run, which a sandbox does not keep."""
+    """Refuse to give a `Monitor` the past decisions, which a sandbox does not keep."""
     raise ShellError("the sandbox keeps no logs or metrics; the on-call incidents have both")

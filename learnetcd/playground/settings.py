@@ -30,7 +30,7 @@ LATENCY_MS = 5
 """The one-way latency between two nearby members."""
 SLOW_MS = 100
 """A disk, a distance or a write counts as slow if it takes at least this long."""
-LOAD = SetLoad(4, "counter")
+LOAD = SetLoad(per_second=4, key="counter")
 
 VALUES = {
     "disk": (2, 500, 3000),
@@ -119,10 +119,11 @@ class Settings:
             for receiver in sorted(distances.keys() - {sender}):
                 ms = LATENCY_MS + distances[sender] + distances[receiver]
                 yield Delay(sender, receiver, ms, ms)
-        yield SetWeather(10 * self.loss_percent, 0, 0)
+        yield SetWeather(loss=10 * self.loss_percent, duplicates=0, overtaking=0)  # per thousand
 
     def changes_since(self, old: Settings) -> Iterator[str]:
         """A few words for each difference from earlier settings."""
+        # Members that exist on only one side have nothing to be compared with.
         for was, member in zip(old.members, self.members, strict=False):
             if member.disk_ms != was.disk_ms:
                 yield f"S{member.id} disk {duration(member.disk_ms)}"
@@ -140,18 +141,22 @@ class Settings:
 
 
 def duration(ms: int) -> str:
-    """`300 ms`, `3 s`."""
+    """Format a duration: `300 ms`, `3 s`."""
     return f"{ms} ms" if ms < 1000 else f"{round(ms / 1000, 1):g} s"
 
 
 def title(world: World) -> str:
-    """`3 members, 4 writes a second`."""
+    """Describe the cluster and its load: `3 members, 4 writes a second`."""
     rate = round(1000 / world.load.interval_ms) if world.load.interval_ms else 0
     return f"{count(len(world.member_ids), 'member')}, {count(rate, 'write')} a second"
 
 
 def _distance_ms(world: World, member: int) -> int:
-    """Half of the detour that a message between two other members would make through this one."""
+    """Recover a member's distance from the delays of the links, which are all that the world has.
+
+    A message between two other members that made a detour through this one would travel that
+    distance twice.
+    """
 
     def delay_ms(sender: int, receiver: int) -> int:
         _, longest = world.network.delay((sender, receiver))

@@ -22,7 +22,10 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.world import World
 
 SENT, RECEIVED, ACKNOWLEDGED, RETURNED = range(4)
-"""The stages of an entry's trip to a follower and back."""
+"""The stages of an entry's trip to a follower and back.
+
+A trip is the list of their times, so its length is the stage that comes next.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,14 +72,14 @@ class Timings:
         """Note what a member has received and sent."""
         self.acks = []
         if isinstance(input, MessageReceived):
-            self._note(world, input.message, RECEIVED, RETURNED)
+            self._note(world, input.message, entry_stage=RECEIVED, ack_stage=RETURNED)
         for effect in effects:
             if isinstance(effect, SendMessage):
-                self._note(world, effect.message, SENT, ACKNOWLEDGED)
+                self._note(world, effect.message, entry_stage=SENT, ack_stage=ACKNOWLEDGED)
             elif isinstance(effect, Reply):
                 record = world.clients.get(effect.request_id)
                 if record and record.client == load.CLIENT and record.outcome == "done":
-                    alone = Replication(member, 0)  # a single member sends no entries
+                    alone = Replication(member, index=0)  # a single member sends no entries
                     replication = self._pending.get(record.request_id, alone)
                     self.latest = _timing(world, record, replication)
 
@@ -115,13 +118,16 @@ class Timings:
 
 
 def _timing(world: World, record: ClientRecord, replication: Replication) -> Timing:
+    """Divide a write's latency among the stages of the trip that completed its majority."""
     leader = replication.leader
     start = record.asked_at
     end = record.answered_at
+    # The leader itself is one of the majority.
     needed = majority(len(world.member(record.member).raft.configuration.voters)) - 1
     complete = {id_: trip for id_, trip in replication.trips.items() if len(trip) > RETURNED}
     followers = sorted(complete, key=lambda id_: complete[id_][RETURNED])[:needed]
     last = followers[-1] if followers else leader
+    # Without a follower, the trip takes no time.
     sent, received, acknowledged, returned = complete.get(last, [start] * 4)
     _, fsync_ms = world.machine(leader).disk_ms
     _, apply_ms = world.machine(leader).apply_ms

@@ -8,6 +8,8 @@ The commands are those of `learnetcd etcdctl`, with a simulated host. Each typed
 of the run, and the output is computed from the run. Rewinding, branching and sharing therefore
 include the transcript, although it is stored nowhere.
 
+An *incident* is an on-call exercise, whose members start, join and leave as strictly as in etcd.
+
 | package | contents |
 |---|---|
 | `shell` | a small `sh`, whose commands run in simulated time |

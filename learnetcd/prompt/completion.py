@@ -18,6 +18,8 @@ from learnetcd.text import bytes_to_text, text_to_bytes
 
 OPERATOR_COMMANDS = ("logs", "curl", "ps", "ls", "stop", "start", "etcdutl")
 SHELL_COMMANDS = ("sleep", "jobs", "kill", "clear", "help", *faults.VERBS)
+# Each `_ARGUMENT` pattern matches a command whose last word is of that kind. Except for files, its
+# group is the part of the word that has been typed.
 LEASE_ARGUMENT = re.compile(
     r"(?:--lease[= ]|lease (?:revoke|timetolive|keep-alive) (?:-\S+ )*)(\w*)$"
 )
@@ -81,6 +83,7 @@ def _files(tree: Tree, start: str) -> list[str]:
 
 
 def _etcdctl_words(command: str, world: World) -> list[str]:
+    # Remove everything up to the verb, as in `$ sudo ETCDCTL_API=3 /usr/bin/etcdctl `.
     line = re.sub(r"^(\$ |sudo |ETCDCTL_\S+ )*\S*etcdctl ", "", command)
     words = completion.candidates(line, {}, ETCDCTL, lambda flags, key: _keys(world, key))
     if " " not in line:

@@ -1,4 +1,4 @@
-"""The shell of a history, which follows the timeline.
+"""Keeps the prompt's shell in step with a session's history. This is not a Raft follower.
 
 A shell is a deterministic function of the decisions that it has observed. It cannot go back, so
 after a rewind or on another branch, a new one observes the run from its start.
@@ -10,10 +10,11 @@ from learnetcd.prompt.cluster.monitor import Monitor
 from learnetcd.prompt.shell.shell import Shell
 from learnetcd.session.run_tree import History
 from learnetcd.simulator.decisions import Decision, Note, TypeLine
+from learnetcd.simulator.timeline import Timeline
 
 
 class Follower:
-    """The `Jobs` of a history in which the prompt has been used."""
+    """Holds the shell as `History.jobs`, so that its background jobs act while the user steps."""
 
     def __init__(self, history: History) -> None:
         self.shell = Shell()
@@ -32,7 +33,10 @@ def shell_at(history: History, step: int) -> Shell:
 
 
 def shell_through(history: History, step: int) -> Shell:
-    """Return a shell that has observed the current branch at least up to a step."""
+    """Return a shell that has observed the current branch at least up to a step.
+
+    The shell is kept in `history.jobs`, so that the next call continues from there.
+    """
     follower = history.jobs
     if not isinstance(follower, Follower) or not _is_on_current_branch(history, follower.shell):
         follower = Follower(history)
@@ -40,26 +44,31 @@ def shell_through(history: History, step: int) -> Shell:
     timeline = history.timeline
     shell = follower.shell
     shell.branch = timeline.branch
+    _observe_until(shell, timeline, step)
+    if shell.step == timeline.step:
+        shell.scheduler.world = timeline.world
+    return shell
+
+
+def _observe_until(shell: Shell, timeline: Timeline, step: int) -> None:
+    """Show the shell each decision that it has missed, with the world after that decision."""
     world = None
     decisions = timeline.decisions_between(shell.step, step)
     if not shell.line_steps and not any(map(_is_typed, decisions)):
         shell.step += len(decisions)  # nothing has been typed yet
-        decisions = []
+        return
     for decision in decisions:
         if not (shell.scheduler.tasks or shell.is_running_line or _is_typed(decision)):
             shell.step += 1
             world = None  # nothing runs, so no world is needed
             continue
         if shell.step + 1 == step == timeline.step:
-            world = timeline.world
+            world = timeline.world  # the last decision leads to the present, so nothing is replayed
         elif world is None:
             world = timeline.world_at(shell.step + 1)
         else:
             world.decide(decision)
         shell.observe(decision, world)
-    if shell.step == timeline.step:
-        shell.scheduler.world = timeline.world
-    return shell
 
 
 def _is_typed(decision: Decision) -> bool:

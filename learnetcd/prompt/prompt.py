@@ -136,6 +136,7 @@ class Prompt:
         return tuple(text.removesuffix(command) + line for line in lines)
 
     def _remember(self, line: str) -> None:
+        """Add a line to `history`, unless it is empty, a control key, or the same as the last."""
         if line.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
             self._typed.append(line)
 
@@ -144,13 +145,14 @@ def _plan_line(history: History, line: str) -> Iterator[Decision]:
     """Yield the decisions that a line causes. Each is executed before the next is computed."""
     timeline = history.timeline
     yield TypeLine(json.dumps(line))
-    until_ms = 0
+    until_ms = None
     while True:
         shell = shell_at(history, timeline.step)
         world = timeline.world
         wake_at = shell.wake_at()
         if not shell.is_running_line:
-            until_ms = until_ms or world.now + READING_MS
+            if until_ms is None:  # the line has just ended
+                until_ms = world.now + READING_MS
             if not history.is_incident or shell.is_reading or world.now >= until_ms:
                 return
             if wake_at is None or until_ms < wake_at:

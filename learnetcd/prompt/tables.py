@@ -64,7 +64,7 @@ def _table_at(lines: Sequence[PromptLine], start: int) -> Sequence[PromptLine]:
     border = lines[start].text
     if not BORDER.fullmatch(border):
         return []
-    end = start + 3
+    end = start + 3  # the first row
     while end < len(lines) and lines[end].text.startswith("| "):
         end += 1
     if end < len(lines) and lines[start + 2].text == lines[end].text == border:
@@ -105,7 +105,7 @@ def _choose(columns: list[Column], width: int, *, prefers_sizes: bool) -> list[C
         is_empty = not any(column.cells)
         return is_empty, ranks.get(column.title, len(PREFERRED))
 
-    room = width + GAP
+    room = width + GAP  # the last column needs no gap
     chosen = []
     for column in sorted(columns, key=priority):
         if column.width <= room or (column.title in ESSENTIAL and any(column.cells)):

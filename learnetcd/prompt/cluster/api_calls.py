@@ -1,6 +1,7 @@
 """Calls to the simulated apiserver, from a task of the prompt's shell.
 
-The apiserver's code blocks, so it runs with a `Journal`.
+The apiserver's code blocks, so it runs with a `Journal`: it is run again from its start whenever a
+response from etcd arrives, and the journal supplies the earlier responses.
 """
 
 from __future__ import annotations
@@ -90,11 +91,13 @@ class Caller:
         def send(request: Message) -> Message:
             return journal.perform(lambda: self._send(request))
 
+        def run_operation() -> Result:
+            connection = _TaskConnection(self.context.scheduler.world, send)
+            return operation(ApiServer(connection))
+
         end = Note("The API call has ended.", self._name, outcome=OK)
         try:
-            result = yield from journal.run(
-                lambda: operation(ApiServer(_TaskConnection(self.context.scheduler.world, send)))
-            )
+            result = yield from journal.run(run_operation)
         except (errors.ApiError, UserError, CommandError) as error:
             is_known = isinstance(error, errors.ApiError)
             outcome = failure_note("", error).outcome if is_known else "failed"

@@ -43,7 +43,8 @@ def size(world: World, file: Stored) -> int:
     """The size of a snapshot, or of a member's database as `endpoint status` reports it."""
     member = files.user_of(world, file.path)
     if world.alive(member):
-        return database_sizes(world.member(member))[0]
+        total, _in_use = database_sizes(world.member(member))
+        return total
     found = files.find(world, file.path)
     if isinstance(found, files.DataDirectory) and found.database.size:
         return found.database.size
@@ -72,7 +73,8 @@ def save(host: SimulatedHost, call: Call) -> None:
 
     def receive() -> Steps[None]:
         members = [endpoints.member_at(endpoint) for endpoint in call.settings.endpoints]
-        member = host.preferred_member() or max(members, key=scheduler.world.alive)
+        first_running = next(filter(scheduler.world.alive, members), members[0])
+        member = host.preferred_member() or first_running
         path = _check_target(context.tree(), name)
         yield from host.connection.reach(member, deadline)
         yield from host.connection.decide(member, SaveBackup(member, context.world_path(path)))
@@ -116,10 +118,12 @@ def restore(host: SimulatedHost, call: Call) -> None:
             raise UserError(f'data-dir "{plan.folder}" not empty or could not be read')
         urls = [member.peer_urls[0] for member in plan.members]
         cluster_id, voters = startup.new_cluster(scheduler, urls, plan.token)
+        # The digits of a cluster of only the local member are the number of that member.
         _, member = startup.new_cluster(scheduler, plan.local_member.peer_urls[:1], plan.token)
         bump = call.number("bump-revision")
         owner = files.user_of(scheduler.world, source.removesuffix(files.DATABASE))
-        if is_in_use := scheduler.world.alive(owner):  # its disk may lack the latest commit index
+        is_in_use = scheduler.world.alive(owner)
+        if is_in_use:  # its disk may lack the latest commit index, so restore a fresh snapshot
             source = f"{path}.part"
             yield from scheduler.decide(SaveBackup(owner, source))
         yield from scheduler.decide(RestoreBackup(member, source, path, cluster_id, voters, bump))

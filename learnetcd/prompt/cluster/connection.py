@@ -1,4 +1,8 @@
-"""A client's connection to a simulated member. It also does a server's part, as for `Status`."""
+"""A client's connection to a simulated member.
+
+A simulated member has no server around it. The connection therefore also does the server's part:
+it responds to calls such as `Status` itself, and forwards lease renewals to the leader.
+"""
 
 from __future__ import annotations
 
@@ -112,7 +116,7 @@ class Connection:
     def next_events(self, deadline: int | None) -> Steps[tuple[Event | WatchResponse, ...]]:
         """Wait for a watch's next events, or for its end.
 
-        The deadline guards against a member that has lost contact, so it applies only to one.
+        The deadline applies only if the member is down or cannot reach a quorum.
         """
         request = self._request
         assert request is not None, "no watch is open"
@@ -120,11 +124,11 @@ class Connection:
         def has_news() -> bool:
             if self.world.clients[request.request_id].has_news(self._events_read):
                 return True
-            is_late = deadline is not None and self.world.now >= deadline
-            return is_late and not (
-                calls.is_up(self.world, request.member)
-                and world_queries.reaches_a_quorum(self.world, request.member)
-            )
+            if deadline is None or self.world.now < deadline:
+                return False
+            if not calls.is_up(self.world, request.member):
+                return True
+            return not world_queries.reaches_a_quorum(self.world, request.member)
 
         yield Wait(has_news, is_idle=True)
         events = self.world.clients[request.request_id].notices[self._events_read :]
@@ -187,7 +191,7 @@ class Connection:
         yield from self.decide(member, measurement)
 
     def _wait_for_first_heartbeat(self, member: int) -> Steps[None]:
-        """A new cluster's first command starts at the election, before the followers know of it."""
+        """In a new cluster, wait until a member has heard from the leader that was just elected."""
 
         def is_informed() -> bool:
             return not self.world.alive(member) or bool(self.world.member(member).raft.leader)

@@ -1,4 +1,11 @@
-"""The commands with which an operator looks at a member: `curl`, `logs` and `journalctl`."""
+"""The commands with which an operator looks at a member: `curl`, `logs` and `journalctl`.
+
+Options are looked up by their letters:
+
+    curl         -f fail   -i include headers   -k insecure   -m max time   -s silent
+                 -S show errors   -v verbose   -X method
+    journalctl   -e end   -f follow   -n lines   -p priority   -r reverse   -S since   -u unit
+"""
 
 from __future__ import annotations
 
@@ -31,11 +38,12 @@ from learnetcd.simulator.world import World
 CURL = "Type `curl 127.0.0.1:2379/health`, or /metrics, /version, /livez or /readyz."
 PATHS = "health|metrics|version|livez|readyz"
 URL = re.compile(rf"(?:https?://)?([\w.-]+)(?::(\d{{1,5}}))?(/(?:{PATHS})[^?]*)\??(.*)")
+"""Captures the host, port, path and query of a monitoring endpoint."""
 SIMULATED_METRICS = re.compile(
     r"etcd_(server_(?!health|read|slow)|disk_wal|(debugging_)?mvcc_(?!range|watch_stream)"
     r"|network_(active|disconnected|peer_round))"
 )
-"""The others measure what only a real process has."""
+"""Matches the metrics that are served here. The others measure what only a real process has."""
 GREP_METRICS = "To see less, add `| grep NAME`, such as leader, fsync, round_trip, size or quota."
 OMITTED_METRICS = "Metrics of the process, of gRPC and of backend commits are not simulated."
 TIMEOUT_MS = 8_000
@@ -84,7 +92,7 @@ def _fetch(context: Context, options: Options, urls: list[str]) -> Steps[int]:
         try:
             response = yield from _get(context, member, request, round(float(seconds) * 1000))
         except DeadlineExceededError:
-            raise UsageError("(28) Operation timed out", 28) from None
+            raise UsageError("(28) Operation timed out", exit_code=28) from None
         except RequestError:
             raise _connection_error(context, endpoint) from None
         if "v" in options:
@@ -101,12 +109,14 @@ def _connection_error(context: Context, endpoint: Endpoint) -> UsageError:
         context.hint(etcdctl_lines.ADDRESSES)
     elif world.machine(member).is_lost:
         reason = "No route to host"
-    return UsageError(f"(7) Failed to connect to {endpoint.host} port {endpoint.port}: {reason}", 7)
+    return UsageError(
+        f"(7) Failed to connect to {endpoint.host} port {endpoint.port}: {reason}", exit_code=7
+    )
 
 
 def _print_response(context: Context, options: Options, path: str, response: HttpResponse) -> None:
     if response.status >= 400 and "f" in options:
-        raise UsageError(f"(22) The requested URL returned error: {response.status}", 22)
+        raise UsageError(f"(22) The requested URL returned error: {response.status}", exit_code=22)
     if "i" in options:
         context.stdout.write(response.head().replace("\r", "") + "\n")
     context.stdout.write(response.body.decode())
@@ -134,19 +144,33 @@ def _get(context: Context, member: int, request: HttpRequest, limit_ms: int) -> 
         return _metrics(context, member, facts, request)
     result = Api(scheduler.world.member(member), facts).handle(request)
     if isinstance(result, Submission):
-        deadline = scheduler.world.now + (result.timeout_ms or TIMEOUT_MS)
-        try:
-            response = yield from connection.submit(
-                member, result.request, min(deadline, gives_up_at)
-            )
-        except DeadlineExceededError:
-            if limit_ms and gives_up_at < deadline:
-                raise
-            response = MemberResponse(Outcome.UNKNOWN)
+        response = yield from _submit(
+            connection, member, result, gives_up_at, has_limit=limit_ms > 0
+        )
         result = result.respond(response)
     assert isinstance(result, HttpResponse), "no monitoring endpoint needs more work"
-    agreed = SERVER_VERSION.rpartition(".")[0] + ".0"  # simulated members need not negotiate it
+    # Simulated members do not negotiate a cluster version, so report the one that they would.
+    agreed = SERVER_VERSION.rpartition(".")[0] + ".0"
     return replace(result, body=result.body.replace(b"not_decided", agreed.encode()))
+
+
+def _submit(
+    connection: Connection,
+    member: int,
+    submission: Submission,
+    gives_up_at: int,
+    *,
+    has_limit: bool,
+) -> Steps[MemberResponse]:
+    """Submit a handler's request. A timeout is raised only if curl's `-m` limit expires first."""
+    handler_deadline = connection.world.now + (submission.timeout_ms or TIMEOUT_MS)
+    deadline = min(handler_deadline, gives_up_at)
+    try:
+        return (yield from connection.submit(member, submission.request, deadline))
+    except DeadlineExceededError:
+        if has_limit and gives_up_at < handler_deadline:
+            raise
+        return MemberResponse(Outcome.UNKNOWN)
 
 
 def _metrics(
@@ -156,7 +180,7 @@ def _metrics(
     monitor = context.scheduler.monitor
     monitor.catch_up(world)
     process = monitor.processes[member]
-    server = world.member(member).fork(discard)
+    server = world.member(member).fork(discard)  # a copy, so that the run is not changed
     server.v3.database_bytes, server.v3.database_bytes_in_use = database_sizes(server)
     facts.meters = process.meters
     facts.connected_for_s = lambda peer: peer in process.active_peers
@@ -170,7 +194,7 @@ def logs(context: Context, arguments: list[str]) -> Steps[int]:
     units = operands + options.get("u", [])
     reader = _LogReader(context.scheduler, units or ["etcd"], options)
     if "f" in options and "r" in options:
-        raise UsageError("Please specify either --reverse or --follow, not both.", 1)
+        raise UsageError("Please specify either --reverse or --follow, not both.", exit_code=1)
     if not reader.has_unread():
         context.hint("The log is empty, because the member has never started.")
     lines = reader.read()
@@ -198,11 +222,13 @@ class _LogReader:
         self._priorities = _priorities(options.get("p", ["debug"])[-1])
 
     def has_unread(self) -> bool:
+        """Bring the logs up to the present, and return whether they have grown."""
         monitor = self._scheduler.monitor
         monitor.catch_up(self._scheduler.world)
         return any(len(monitor.logs[member]) > read for member, read in self._positions.items())
 
     def read(self) -> list[str]:
+        """Consume the lines that `has_unread` has found, and return the selected ones by time."""
         entries = []
         for member, position in sorted(self._positions.items()):
             log = self._scheduler.monitor.logs[member]
@@ -246,9 +272,9 @@ def _members_of(world: World, unit: str) -> list[int]:
     if re.fullmatch(r"etcd[@-]?\*?(\.service)?", unit):
         return [member for member in world.member_ids if not world.machine(member).is_lost]
     if (member := endpoints.member_named(unit)) not in world.member_ids:
-        raise UsageError(f"no member is named {unit!r}. {LOGS}", 1)
+        raise UsageError(f"no member is named {unit!r}. {LOGS}", exit_code=1)
     if world.machine(member).is_lost:
-        raise UsageError(f"no route to S{member}'s machine. Its peers' logs remain.", 1)
+        raise UsageError(f"no route to S{member}'s machine. Its peers' logs remain.", exit_code=1)
     return [member]
 
 

@@ -22,12 +22,17 @@ LOCAL_HOSTS = ("127.0.0.1", "localhost", "::1", "0.0.0.0")
 
 def client_url(member: int) -> str:
     """Where a member serves clients."""
-    return f"http://127.0.0.1:{FIRST_PORT + 2 * (member - 1)}"
+    return f"http://127.0.0.1:{_client_port(member)}"
 
 
 def peer_url(member: int) -> str:
     """Where a member serves its peers."""
-    return f"http://127.0.0.1:{FIRST_PORT + 2 * member - 1}"
+    port = _client_port(member) + 1
+    return f"http://127.0.0.1:{port}"
+
+
+def _client_port(member: int) -> int:
+    return FIRST_PORT + 2 * (member - 1)
 
 
 def member_at(endpoint: Endpoint) -> int:
@@ -89,6 +94,6 @@ def latest_member(world: World) -> Member | None:
 
 
 def latest_store(world: World) -> Mvcc | None:
-    """That member's v3 store."""
+    """The v3 store of `latest_member`."""
     member = latest_member(world)
     return member.v3.store if member else None

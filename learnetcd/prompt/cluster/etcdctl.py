@@ -26,6 +26,8 @@ TLS_VARIABLES = ("CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_T
 
 
 class _ProgramByShortName(Program):
+    """A program that its messages call plain `etcdctl` or `etcdutl`, as typed at the prompt."""
+
     def __str__(self) -> str:
         return self.name
 
@@ -43,7 +45,7 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         return 1
     if typed != arguments:
         context.hint_once(etcdctl_lines.NO_TLS)
-    if re.match("watch (.* )?(etcdctl |curl .*/)", " ".join(arguments).partition(" -- ")[0]):
+    if _means_unix_watch(arguments):
         raise UnsupportedError("`watch` for commands", "To repeat a command, press ↑ and Enter.")
     host = SimulatedHost(context, arguments)
     if "--progress-notify" in arguments:
@@ -57,6 +59,12 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         raise Interrupted
     _explain_outcome(host, arguments, ended)
     return ended.exit_code
+
+
+def _means_unix_watch(arguments: Sequence[str]) -> bool:
+    """Whether a line such as `watch -n1 etcdctl get x` is meant to repeat a command."""
+    before_handler, _, _ = " ".join(arguments).partition(" -- ")  # as in `watch KEY -- COMMAND`
+    return re.match("watch (.* )?(etcdctl |curl .*/)", before_handler) is not None
 
 
 def _explain_outcome(host: SimulatedHost, arguments: Sequence[str], ended: CommandEnded) -> None:

@@ -57,6 +57,7 @@ REAL_VERBS = {
     "shell": "is for a real shell",
     "completion": "is for a real shell",
 }
+"""The verbs that cannot be simulated, each with the reason. `REAL_FLAGS` is the same for flags."""
 REAL_FLAGS = {
     "user": ACCOUNTS,
     "password": ACCOUNTS,
@@ -124,6 +125,7 @@ def miss_hint(world: World, member: int, request: RangeRequest) -> str:
     if not world.alive(member):
         return ""
     for node in world.member(member).store.nodes():
+        # The v2 store keeps the users' keys under /1, and the cluster's own under /0.
         namespace, _, name = node.key[1:].partition("/")
         is_user_key = namespace == "1" and not node.is_dir
         if is_user_key and _includes(request, text_to_bytes(name)):
@@ -194,6 +196,7 @@ def error_hint(world: World, arguments: Sequence[str], error: str, member: int) 
         return "etcd rejects a change that endangers the quorum while a member is down or new."
     if "unhealthy cluster" in error:
         return _health_hint(world)
+    # A script that takes its revision from `endpoint status` gets one for each member here.
     revisions = re.findall(r"(?<!\S)\d+", " ".join(arguments))
     if name in ("compact", "compaction") and len(revisions) > 1:
         return ALL_ENDPOINTS

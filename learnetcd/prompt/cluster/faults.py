@@ -68,11 +68,11 @@ def starts_empty(world: World, member: int) -> bool:
 
 def needs_shell(line: str, world: World) -> bool:
     """Whether a scene command means more at the prompt, as `restart S1` does while S1 runs."""
-    found = re.fullmatch(r"\s*(re)?start +S([1-7])\s*", line)
+    found = re.fullmatch(r"\s*(?P<verb>restart|start) +S(?P<member>[1-7])\s*", line)
     if found is None:
         return False
-    member = int(found[2])
-    if found[1]:
+    member = int(found["member"])
+    if found["verb"] == "restart":
         return world.setup.is_strict or world.alive(member)
     return not starts_empty(world, member)
 
@@ -80,15 +80,19 @@ def needs_shell(line: str, world: World) -> bool:
 def is_scene_command(line: str) -> bool:
     """Whether a line is a scene command, or a mistake in one that cannot be anything else."""
     words = line.split()
-    if re.fullmatch(r"put S\d [^ =]+", " ".join(words)) or re.search(r";|&&|\|\|", line):
-        return False
-    if re.fullmatch(r"kubectl S\d (get|delete) [^:#]*", " ".join(words)):
+    command = " ".join(words)
+    if re.search(r";|&&|\|\|", line):
+        return False  # only the shell has lists of commands
+    if re.fullmatch(r"put S\d [^ =]+", command):
+        return False  # without `=`, this is etcdctl's `put KEY VALUE`
+    if re.fullmatch(r"kubectl S\d (get|delete) [^:#]*", command):
         return False  # the shell's kubectl does the same, and prints the result
-    if re.match(r"(\$ )?snapshot save( |$)", " ".join(words)):
+    if re.match(r"(\$ )?snapshot save( |$)", command):
         return False
     if _is_valid(line):
         return True
-    return bool(words) and words[0] in SCENE_ONLY_VERBS and re.search(r"\bS\d", line) is not None
+    names_member = re.search(r"\bS\d", line) is not None
+    return names_member and words[0] in SCENE_ONLY_VERBS
 
 
 def ambiguity_note(line: str) -> str:

@@ -47,6 +47,7 @@ NO_COLLECTOR = "The garbage collector is not simulated, so the objects that it o
 NO_NODES = "There are no nodes here, so no Pod ever runs or gets ready. Ages are not recorded."
 ONE_NAMESPACE = f"The simulated apiserver has only the namespace `{NAMESPACE}`."
 
+# The flags have empty descriptions, because `HELP` is the only help.
 NAMESPACE_FLAG = text("namespace, n", "")
 FLAGS = {
     "get": (text("output, o", ""), switch("all-namespaces, A", ""), switch("no-headers", "")),
@@ -179,13 +180,17 @@ def _parse_targets(words: list[str], *, needs_name: bool = True) -> list[tuple[s
     for kind, name in pairs:
         if kind.lower() not in KINDS:
             raise UsageError(f'the resource type "{kind}" is not simulated')
-        if needs_name and not name:
-            raise CommandError("error: resource(s) were provided, but no name was specified")
-        if name and not re.fullmatch(r"[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?", name):
-            raise CommandError(
-                f'error: invalid name "{name}": expected lowercase letters, digits, - and .'
-            )
+        _check_name(name, is_required=needs_name)
     return [(KINDS[kind.lower()], name) for kind, name in pairs]
+
+
+def _check_name(name: str, *, is_required: bool) -> None:
+    if is_required and not name:
+        raise CommandError("error: resource(s) were provided, but no name was specified")
+    if name and not re.fullmatch(r"[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?", name):
+        raise CommandError(
+            f'error: invalid name "{name}": expected lowercase letters, digits, - and .'
+        )
 
 
 def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[None]:
@@ -198,16 +203,7 @@ def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[
         namespace = NAMESPACE
     if flags.get("all-namespaces") and any(name for _, name in targets):
         raise CommandError("error: a resource cannot be retrieved by name across all namespaces")
-    items: list[ApiObject] = []
-    for kind, name in targets:
-        if namespace != NAMESPACE and name:
-            raise CommandError(f"error: {ONE_NAMESPACE}")
-        if name:
-            get = partial(ApiServer.get, kind=kind, name=name)
-            item = yield from caller.call("get", kind, get)
-            items.append(item)
-        elif namespace == NAMESPACE:
-            items += yield from caller.list_objects(kind)
+    items = yield from _fetch(caller, targets, str(namespace))
     pods = []
     if any(item.kind == "Deployment" for item in items):
         pods = caller.cached("Pod")
@@ -220,6 +216,23 @@ def _get(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Steps[
         _report_empty_list(caller, flags, kind, str(namespace))
     elif not caller.node_name and any(item.kind != "Lease" for item in items):
         context.hint_once(NO_NODES)
+
+
+def _fetch(
+    caller: Caller, targets: list[tuple[str, str]], namespace: str
+) -> Steps[list[ApiObject]]:
+    """Get each named object, and list each kind that has no name."""
+    items: list[ApiObject] = []
+    for kind, name in targets:
+        if namespace != NAMESPACE and name:
+            raise CommandError(f"error: {ONE_NAMESPACE}")
+        if name:
+            get = partial(ApiServer.get, kind=kind, name=name)
+            item = yield from caller.call("get", kind, get)
+            items.append(item)
+        elif namespace == NAMESPACE:
+            items += yield from caller.list_objects(kind)
+    return items
 
 
 def _report_empty_list(caller: Caller, flags: dict[str, Value], kind: str, namespace: str) -> None:
@@ -257,7 +270,8 @@ def _create(caller: Caller, flags: dict[str, Value], operands: list[str]) -> Ste
             f'error: failed to create deployment: {resource(kind)} "{name}" already exists'
         ) from None
     if kind == "Deployment":  # kubectl names the container after its image
-        container = re.split("[:@]", item.image.rpartition("/")[2])[0]
+        _registry, _, tagged_image = item.image.rpartition("/")
+        container, *_tag = re.split("[:@]", tagged_image)
         caller.context.scheduler.container_names[name] = container or name
     caller.context.stdout.write(f"{title(item)} created\n")
     if kind == "Deployment":
@@ -325,7 +339,7 @@ def _replace(caller: Caller, flags: dict[str, Value], operands: list[str]) -> St
         except FileError as error:
             raise CommandError(f'error: the path "{path}" cannot be read: {error}') from None
     item = parse_deployment(manifest, path)
-    _parse_targets([item.kind, item.name])  # rejects an invalid name
+    _check_name(item.name, is_required=True)
     update = partial(ApiServer.update, item=item)
     try:
         yield from caller.call("replace", item.kind, update, item.resource_version)
@@ -343,7 +357,8 @@ def _delete(caller: Caller, operands: list[str]) -> Steps[None]:
     for kind, name in _parse_targets(operands):
         delete = partial(ApiServer.delete, kind=kind, name=name)
         item = yield from caller.call("delete", kind, delete)
-        caller.context.stdout.write(f'{title(item).partition("/")[0]} "{name}" deleted\n')
+        type_name, _, _ = title(item).partition("/")
+        caller.context.stdout.write(f'{type_name} "{name}" deleted\n')
         if kind in ("Deployment", "ReplicaSet"):
             hint = NO_COLLECTOR
         elif kind == "Pod" and item.owner:

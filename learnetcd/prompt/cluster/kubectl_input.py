@@ -25,20 +25,23 @@ def parse_deployment(manifest: str, path: str) -> ApiObject:
         _require("apiVersion", body["apiVersion"], API_VERSIONS[KIND])
         _require("namespace", metadata.get("namespace", NAMESPACE), NAMESPACE)
         (container,) = body["spec"]["template"]["spec"]["containers"]
-        return ApiObject(
-            KIND,
-            metadata["name"].strip(),
-            replicas=REPLICAS.parse(int(str(body["spec"].get("replicas", 1)))),
-            image=container["image"].strip(),
-            resource_version=NUMBER.parse(int(str(metadata.get("resourceVersion") or 0))),
-        )
+        name = metadata["name"].strip()
+        replicas = REPLICAS.parse(_integer(body["spec"].get("replicas", 1)))
+        image = container["image"].strip()
+        version = NUMBER.parse(_integer(metadata.get("resourceVersion") or 0))
+        return ApiObject(KIND, name, replicas=replicas, image=image, resource_version=version)
     except (yaml_files.YamlError, UserError) as error:
         raise CommandError(f"error: error parsing {path}: {error}") from None
-    except (AttributeError, KeyError, TypeError, ValueError):
+    except (AttributeError, KeyError, TypeError, ValueError):  # a field is missing or ill-typed
         raise CommandError(
             f"error: error parsing {path}: expected a Deployment with one container, "
             "as `kubectl get deploy NAME -o yaml` prints it"
         ) from None
+
+
+def _integer(value: object) -> int:
+    """Convert 3 or "3", but raise `ValueError` for 1.5 and True, which `int` alone accepts."""
+    return int(str(value))
 
 
 def _require(field: str, found: object, expected: str) -> None:

@@ -19,7 +19,7 @@ from learnetcd.simulator.kubernetes.objects import API_VERSIONS, NAMESPACE, ApiO
 
 FORMATS = ("", "wide", "name", "yaml", "json")
 PLAIN_SCALAR = r"(?i)(?!(?:y|n|yes|no|on|off|true|false|null)$)[a-z][\w./:@-]*(?<!:)"
-"""The strings that YAML needs no quotes for."""
+"""The strings that YAML needs no quotes for: words that are no keyword and do not end in `:`."""
 
 
 def _with_group(name: str, kind: str) -> str:
@@ -28,12 +28,12 @@ def _with_group(name: str, kind: str) -> str:
 
 
 def resource(kind: str) -> str:
-    """`pods`, `deployments.apps`."""
+    """The plural name of a kind, with its API group: `pods`, `deployments.apps`."""
     return _with_group(f"{kind.lower()}s", kind)
 
 
 def title(item: ApiObject) -> str:
-    """`pod/a`, `deployment.apps/web`."""
+    """An object's type and name, as kubectl prints them: `pod/a`, `deployment.apps/web`."""
     return f"{_with_group(item.kind.lower(), item.kind)}/{item.name}"
 
 

@@ -70,7 +70,7 @@ def handle(
     else:
         change = MembershipRequest(ConfigChange((Change(kind, target.id),)))
         yield from _submit(connection, member, change, deadline)
-    if connection.world.alive(member):
+    if connection.world.alive(member):  # otherwise, respond with the list from before the change
         members = roster.members(scheduler, member)
     yield from processes.stop_removed(scheduler)
     return membership.response_with(head, members, request, target)
@@ -119,7 +119,7 @@ def _check_promotion(
 
 
 def _new_id(world: World, new: ClusterMember, members: tuple[ClusterMember, ...]) -> int:
-    """In an incident, a new member's peer URL chooses its machine. Otherwise it gets the next."""
+    """Choose the machine for a new member: by its peer URL in an incident, or else the next one."""
     number = endpoints.peer_at(new.peer_urls[0])
     if world.setup.is_strict and number and all(listed.id != number for listed in members):
         return number
@@ -127,17 +127,21 @@ def _new_id(world: World, new: ClusterMember, members: tuple[ClusterMember, ...]
 
 
 def _server_info(world: World, member: int) -> ServerInfo:
+    """Return what etcd's check of a change needs: whether it is on, and who is connected."""
     flag = startup.typed_flags(world, member).get("strict-reconfig-check", "true")
     is_checked = world.setup.is_strict and flag.lower() in ("true", "t", "1")
 
     def connected_for_s(peer: int) -> float:
         if peer not in world_queries.reachable_voters(world, member):
             return 0
+        # A connection is as old as its younger end. A member that began with the run counts as old.
         ends = [world.member(member), world.member(peer)]
         uptimes = (world.clock(end.id) - end.started_at + 1 for end in ends if end.started_at)
         return min(uptimes, default=inf) / 1000
 
-    return ServerInfo("", 0, strict_changes=is_checked, connected_for_s=connected_for_s)
+    return ServerInfo(
+        name="", cluster_id=0, strict_changes=is_checked, connected_for_s=connected_for_s
+    )
 
 
 def confirm_quorum(connection: Connection, member: int, deadline: int | None) -> Steps[None]:

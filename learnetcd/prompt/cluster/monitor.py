@@ -34,6 +34,10 @@ from learnetcd.simulator.disks.disk_faults import MemberStopped
 from learnetcd.simulator.gateway import CLUSTER_ID
 from learnetcd.simulator.world import World
 
+INFO = "I"
+WARNING = "W"
+CRITICAL = "C"
+
 SLOW_FSYNC_MS = 1_000
 PROBE_MS = 5_000
 PEER_CHECK_MS = 100
@@ -75,7 +79,7 @@ class Monitor:
     def catch_up(self, present: World) -> None:
         """Watch the run up to the present."""
         if self._world is None:
-            self._world = World(present.setup, tracer=lambda *event: self._events.append(event))
+            self._world = World(present.setup, tracer=self._collect_event)
             self._world.observer = self._after_input
             self._read_events(self._world)
         world = self._world
@@ -91,7 +95,7 @@ class Monitor:
     def log_failed_start(self, present: World, member: int, error: str) -> None:
         """Log why a process has exited before it had a member, which leaves no trace in the run."""
         self.catch_up(present)
-        self._log(member, "C", error)
+        self._log(member, CRITICAL, error)
 
     def last_words(self, present: World, member: int) -> str:
         """The message of the last line in a member's log."""
@@ -112,19 +116,25 @@ class Monitor:
             case Sync(member):
                 self._after_sync(world, member)
             case MeasureDatabase(member, size) if world.load.has_started:
-                self._log(member, "I", "defragmented", current_db_size_bytes=size)
+                self._log(member, INFO, "defragmented", current_db_size_bytes=size)
             case Crash(member, is_clean=True):
                 if roster.is_removed(world, member):
-                    self._log(member, "W", "server error", error=REMOVED)
+                    self._log(member, WARNING, "server error", error=REMOVED)
                 else:
-                    self._log(member, "I", "received signal; shutting down", signal="terminated")
+                    self._log(member, INFO, "received signal; shutting down", signal="terminated")
             case LoseData(member):
                 error = "input/output error"
-                self._log(member, "C", "failed to save Raft hard state and entries", error=error)
+                self._log(
+                    member, CRITICAL, "failed to save Raft hard state and entries", error=error
+                )
             case ForceNewCluster(member):
-                self._log(member, "I", "forcing restart member")
+                self._log(member, INFO, "forcing restart member")
+
+    def _collect_event(self, member: int, event: TraceEvent) -> None:
+        self._events.append((member, event))
 
     def _read_events(self, world: World) -> None:
+        """Log and count the trace events that have been collected since the last call."""
         for member, event in self._events:
             process = self.processes[member]
             match event:
@@ -139,7 +149,7 @@ class Monitor:
                     process.meters.failed_proposals += 1
                 case v3.KeysCompacted() if process.applied > process.replays_to:
                     text = "finished scheduled compaction"
-                    self._log(member, "I", text, compact_revision=event.revision)
+                    self._log(member, INFO, text, compact_revision=event.revision)
                 case _ if line := _describe(member, event):
                     self._log(member, *line)
         self._events.clear()
@@ -149,7 +159,7 @@ class Monitor:
         machine = world.machine(member)
         self._log(
             member,
-            "I",
+            INFO,
             "starting an etcd server",
             data_dir=machine.data_dir,
             cluster_id=f"{machine.origin.cluster_id or CLUSTER_ID:x}",
@@ -166,7 +176,7 @@ class Monitor:
             process.sync_began = world.now
         if member.raft.leader != process.leader:
             message, leader = describe_leader_change(process.leader, member.raft.leader)
-            self._log(me, "I", message, leader=leader, term=member.raft.term)
+            self._log(me, INFO, message, leader=leader, term=member.raft.term)
             process.leader = member.raft.leader
             if process.leader:
                 process.meters.leader_changes += 1
@@ -177,7 +187,7 @@ class Monitor:
             if isinstance(effect, SendMessage) and isinstance(effect.message, Heartbeat):
                 to = effect.message.receiver
                 if late := process.meters.record_heartbeat(effect.message, world.now, interval):
-                    self._log(me, "W", LATE_HEARTBEAT, to=to, exceeded_duration=f"{late}ms")
+                    self._log(me, WARNING, LATE_HEARTBEAT, to=to, exceeded_duration=f"{late}ms")
 
     def _log_alarms(self, process: Process, member: Member) -> None:
         before = process.alarms
@@ -193,7 +203,7 @@ class Monitor:
 
     def _log_alarm(self, member: int, message: str, alarm: AlarmMember) -> None:
         fields = {"alarm": getattr(alarm.alarm, "name", alarm.alarm), "from": alarm.memberID}
-        self._log(member, "W", message, **fields)
+        self._log(member, WARNING, message, **fields)
 
     def _after_sync(self, world: World, member: int) -> None:
         process = self.processes[member]
@@ -201,7 +211,7 @@ class Monitor:
         process.sync_began = world.now if world.machine(member).sync else None
         process.meters.fsync.observe(took / 1000)
         if took > SLOW_FSYNC_MS:
-            self._log(member, "W", "slow fdatasync", took=f"{took}ms", expected_duration="1s")
+            self._log(member, WARNING, "slow fdatasync", took=f"{took}ms", expected_duration="1s")
 
     def _check_peers(self, world: World, me: int) -> None:
         """Note changes of the membership and of the connections, and probe the peers when due."""
@@ -213,7 +223,7 @@ class Monitor:
         if process.members:
             for peer in sorted(members ^ process.members):
                 message = "added member" if peer in members else "removed member"
-                self._log(me, "I", message, id=peer)
+                self._log(me, INFO, message, id=peer)
         process.members = members
         is_probe_due = world.now >= process.probe_at
         if is_probe_due:
@@ -230,13 +240,13 @@ class Monitor:
         error = _connection_error(world, me, peer)
         if not error and peer not in process.active_peers:
             process.active_peers.add(peer)
-            self._log(me, "I", "peer became active", peer_id=peer)
+            self._log(me, INFO, "peer became active", peer_id=peer)
         elif error and peer in process.active_peers:
             process.active_peers.remove(peer)
             counts.disconnections += 1
-            self._log(me, "W", "peer became inactive", peer_id=peer, error=error)
+            self._log(me, WARNING, "peer became inactive", peer_id=peer, error=error)
         elif error and is_probe_due:
-            self._log(me, "W", "prober detected unhealthy status", peer_id=peer, error=error)
+            self._log(me, WARNING, "prober detected unhealthy status", peer_id=peer, error=error)
         if is_probe_due and not error:
             there_ms = sum(world.network.delay((me, peer))) / 2  # the middle of the range
             back_ms = sum(world.network.delay((peer, me))) / 2
@@ -261,21 +271,21 @@ def _describe(me: int, event: TraceEvent) -> tuple[str, str] | None:
     """The level and the message that etcd logs for an event, if any."""
     match event:
         case elections.ElectionStarted(pre_vote=True):
-            return "I", f"{me} became pre-candidate"
+            return INFO, f"{me} became pre-candidate"
         case elections.ElectionStarted():
-            return "I", f"{me} became candidate at term {event.term}"
+            return INFO, f"{me} became candidate at term {event.term}"
         case elections.VoteGranted(pre_vote=False):
-            return "I", f"{me} cast MsgVote for {event.candidate} at term {event.term}"
+            return INFO, f"{me} cast MsgVote for {event.candidate} at term {event.term}"
         case elections.BecameLeader():
-            return "I", f"{me} became leader at term {event.term}"
+            return INFO, f"{me} became leader at term {event.term}"
         case elections.LeaderSteppedDown() if event.term == event.old_term:
-            return "W", f"{me} stepped down to follower since quorum is not active"
+            return WARNING, f"{me} stepped down to follower since quorum is not active"
         case elections.LeaderSteppedDown():
-            return "I", f"{me} became follower at term {event.term}"
+            return INFO, f"{me} became follower at term {event.term}"
         case elections.TransferStarted():
-            return "I", f"{me} starts to transfer leadership to {event.target}"
+            return INFO, f"{me} starts to transfer leadership to {event.target}"
         case replication.SnapshotAccepted():
-            return "I", f"{me} restored snapshot [index: {event.index}]"
+            return INFO, f"{me} restored snapshot [index: {event.index}]"
         case storage.MemberPanicked(found=reason) | MemberStopped(reason=reason):
-            return "C", reason
+            return CRITICAL, reason
     return None

@@ -54,7 +54,7 @@ def control(verb: str, context: Context, arguments: list[str]) -> Steps[int]:
             group = members if member == members[0] else []
             yield from _start(context, member, flags, group, restarts=verb == "restart")
         elif member not in world.member_ids:
-            raise UsageError(f"there is no member {name}", 1)
+            raise UsageError(f"there is no member {name}", exit_code=1)
         elif verb == "status":
             context.stdout.write(_status(world, member))
         elif world.alive(member):
@@ -133,11 +133,17 @@ def stop_removed(scheduler: Scheduler) -> Steps[list[int]]:
 def _start(
     context: Context, member: int, arguments: list[str], group: list[int], *, restarts: bool
 ) -> Steps[None]:
-    """Start a member. The first of a `group` waits for all, as systemd runs its jobs together."""
+    """Start a member, and wait until it is ready.
+
+    Systemd starts the members of one command together, so `START_MS` passes only once. `group`
+    lists them all for the first member, and is empty for the others.
+    """
     scheduler = context.scheduler
     name = member_name(member)
     if scheduler.world.alive(member) and not restarts:
-        raise UsageError(f"{name} is already running. Use `restart {name}`, with any new flags.", 1)
+        raise UsageError(
+            f"{name} is already running. Use `restart {name}`, with any new flags.", exit_code=1
+        )
     yield from _prepare(context, member, arguments)
     if group and scheduler.world.load.interval_ms:
         if restarts:
@@ -163,7 +169,7 @@ def _prepare(context: Context, member: int, arguments: list[str]) -> Steps[None]
     """Stop a member if it runs, and set up its machine for the next start."""
     scheduler = context.scheduler
     if member in scheduler.world.member_ids and scheduler.world.machine(member).is_lost:
-        raise UsageError(endpoints.lost_machine_error(scheduler.world, member), 1)
+        raise UsageError(endpoints.lost_machine_error(scheduler.world, member), exit_code=1)
     launch = startup.Launch(context, member, arguments)
     yield from stop(scheduler, member)
     try:
@@ -199,7 +205,7 @@ def _removal_error(world: World, member: int) -> UsageError:
 
 
 def _exit_error(member: int, reason: str) -> UsageError:
-    return UsageError(f"{member_name(member)} has exited: {reason}", 1)
+    return UsageError(f"{member_name(member)} has exited: {reason}", exit_code=1)
 
 
 def _etcd(context: Context, arguments: list[str]) -> Steps[int]:
@@ -209,7 +215,7 @@ def _etcd(context: Context, arguments: list[str]) -> Steps[int]:
     try:
         member = startup.identify(context, arguments)
     except UserError as error:
-        raise UsageError(str(error), 1) from None
+        raise UsageError(str(error), exit_code=1) from None
     yield from _start(context, member, arguments, [member], restarts=False)
     if not context.scheduler.world.alive(member):
         return 1
@@ -252,6 +258,7 @@ def _has_own_option(words: list[str]) -> bool:
 
 def _ps(context: Context, arguments: list[str]) -> int:
     form = " ".join(arguments)
+    # Plain `ps`, and the forms that list everything, such as `ps aux` and `ps -ef`.
     if not re.fullmatch(r"|-?(ax|aux)w*|-[eA]f?w*", form):
         context.hint(f"`ps {form}` is not simulated, so this lists all members, like `ps aux`.")
     world = context.scheduler.world

@@ -4,6 +4,8 @@ A simulated member's ID is the number of its machine. etcd gives a new ID to a m
 removed and added again. Here, the log index at which it was added tells the two apart. That index
 and the peer URLs are replicated through the v2 store, as in etcd, so each member knows only as much
 as it has applied.
+
+Where a function takes both, `member` is the one whose list is read, and `number` is the one listed.
 """
 
 from __future__ import annotations
@@ -43,7 +45,7 @@ class Listing(NamedTuple):
 
 
 def listing(server: Member, number: int) -> Listing:
-    """What one member has recorded about another, which has no URLs if that is nothing."""
+    """What one member has recorded about another; a listing without URLs if it has no record."""
     item = find(server.store.root, f"{CLUSTER}/listings/{number}")
     if item is None:
         return Listing(0, ())
@@ -110,10 +112,11 @@ def is_removed(world: World, member: int) -> bool:
 
 
 def _has_removed(peer: Member, member: int, added_at: int) -> bool:
+    """Whether a peer knows that the member that was added at this log index has been removed."""
     latest = listing(peer, member).added_at
     log = peer.raft.log
     if latest != added_at or member in peer.raft.configuration.members:
-        return latest > added_at
+        return latest > added_at  # to be added again, it must have been removed
     # Either it has been removed, or this peer has yet to apply the change that adds it.
     if log.first_index > added_at + 1:
         return True

@@ -37,6 +37,7 @@ class SimulatedClient(EndpointClient):
         return self._host.now() + (request.limit_s or self.settings.total_timeout)
 
     def _endpoint_order(self) -> list[int]:
+        """Try the preferred member first, and those that are not ready last."""
         preferred = self._host.journal.once(self._host.preferred_member)
         members = [endpoints.member_at(endpoint) for endpoint in self.endpoints]
         silent = self._host.journal.once(lambda: self._host.not_ready(members))
@@ -63,7 +64,7 @@ class SimulatedClient(EndpointClient):
 
 
 class SimulatedV2Client(SimulatedClient):
-    """The same for the v2 API."""
+    """A client for the v2 API of simulated members."""
 
     def sync(self) -> None:
         """Keep the endpoints, as `--no-sync` does, so that the user can choose the member."""

@@ -1,6 +1,8 @@
 """The machine as etcdctl's code sees it at the prompt: simulated time, streams and members.
 
-That code blocks, so it runs with a `Journal`.
+That code blocks, so it runs with a `Journal`: it is run again from its start after each wait. Reads
+and effects go through `journal.once`, so that a rerun sees the same values and prints nothing
+twice.
 """
 
 from __future__ import annotations
@@ -82,6 +84,7 @@ class SimulatedHost(Host):
             self._environment["ETCDCTL_ENDPOINTS"] = ",".join(urls)
         self.journal = Journal(RequestError, UserError, OSError, Interrupted)
         self._empty_lines = 0
+        """How many parts of a transaction have been read; an empty line ends each."""
 
     def run(self, command: Callable[[], None]) -> Steps[CommandEnded]:
         """Run the command until it ends."""
@@ -174,7 +177,7 @@ class SimulatedHost(Host):
         return self.journal.once(lambda: backups.read(self.context, path))
 
     def simulated_verb(self, name: str) -> Callable[[Call], None] | None:
-        """Snapshots are saved and restored by decisions of the run."""
+        """Return the replacement for a verb that writes files, such as `snapshot save`."""
         if name in backups.VERBS:
             return partial(backups.VERBS[name], self)
         return None
@@ -257,7 +260,7 @@ class SimulatedHost(Host):
             yield from scheduler.sleep(session.seconds_until_renewal(scheduler.world.now / 1000))
             member = self.preferred_member() or members[0]
             sent_at = scheduler.world.now
-            members = [*members[1:], members[0]]
+            members = [*members[1:], members[0]]  # the next renewal tries the next endpoint
             with suppress(RequestError, RpcError):
                 request = LeaseKeepAliveRequest(session.lease)
                 response = yield from connection.call(member, request, sent_at + limit_ms)
@@ -273,7 +276,7 @@ class SimulatedHost(Host):
     def run_command(
         self, command: Sequence[str], variables: Mapping[str, str], lease_session: Session | None
     ) -> int | None:
-        """Run a command of the prompt's shell."""
+        """Run a command of the prompt's shell. Return None if the lease nearly expires first."""
 
         def is_expiring() -> bool:
             session = lease_session

@@ -47,7 +47,7 @@ OTHER_FLAGS = (
     "listen-",
     "advert",
 )
-"""How the other flags begin that are simulated, or that only repeat a member's address."""
+"""Prefixes of the other flags that are simulated, or that only repeat a member's address."""
 REFUSED_FLAGS = ("config-file", "discovery", "discovery-srv", "proxy", "wal-dir")
 """Ignoring one of these would start another kind of member. Other flags only get a hint."""
 
@@ -56,6 +56,7 @@ class NotSimulatedError(UnsupportedError):
     """A start that etcd would attempt, but whose outcome the simulator cannot tell."""
 
     def __init__(self, what: str, advice: str) -> None:
+        # Skip `UnsupportedError`, whose message blames the prompt instead of the simulator.
         ShellError.__init__(self, f"{what} is not simulated. {advice}")
 
 
@@ -179,7 +180,10 @@ def _member_at(scheduler: Scheduler, url: str) -> int:
 
 
 def new_cluster(scheduler: Scheduler, urls: Sequence[str], token: str) -> tuple[int, int]:
-    """The ID of a cluster with these peer URLs, and its members as digits."""
+    """Record a new cluster in `scheduler.foundings`, and return its ID and its members.
+
+    The members are the digits of one number, as decisions store them: 123 for S1, S2 and S3.
+    """
     voters = sorted(map(endpoints.peer_at, urls))
     if voters == [0]:  # a single member never uses its peer URL, so any will do
         voters = [1]
@@ -203,7 +207,10 @@ class Launch:
         self._member = member
         world = context.scheduler.world
         self._flags = _all_flags(world, member)
+        self._given: dict[str, str] = {}
+        """The flags of this command, as opposed to the defaults and those of earlier starts."""
         self._error = ""
+        """Why etcd would exit. `prepare` raises it, because a restart stops the member first."""
         try:
             self._read_settings(arguments)
         except UserError as error:
@@ -211,8 +218,12 @@ class Launch:
             return
         for name, value in self._given.items():
             self._check_simulated(name, value)
+        self._check_data_directory()
+
+    def _check_data_directory(self) -> None:
+        member = self._member
         path = self._flags["data-dir"]
-        found = files.find(world, path)
+        found = files.find(self._scheduler.world, path)
         if isinstance(found, files.Backup):
             self._error = f"cannot access data directory: {path} is a snapshot file. Restore it."
         elif found and found.member not in (0, member):
@@ -220,10 +231,12 @@ class Launch:
             advice = f"etcd would run as {owner}, because the ID is in the data."
             raise NotSimulatedError(f"starting S{member} on {owner}'s data directory", advice)
         elif not found:
+            # A dry run, to raise `NotSimulatedError` early. `prepare` finds etcd's errors again.
             with suppress(UserError):
                 self._first_start()
 
     def _read_settings(self, arguments: Sequence[str]) -> None:
+        """Set `_given`, merge it into `_flags`, and, unless it is empty, parse `_settings`."""
         context = self._context
         world = self._scheduler.world
         owner = endpoints.member_named(context.variables.get("ETCD_NAME", ""))
@@ -239,10 +252,11 @@ class Launch:
             from learnetcd.server.options.configuration import check_timers
             from learnetcd.server.options.retention import retention_from_settings
 
-            self._settings = _settings(self._flags | {"initial-cluster": ""})  # read only if new
+            # Only a member without data reads --initial-cluster, so it is not checked yet.
+            self._settings = _parse_settings(self._flags | {"initial-cluster": ""})
             if {"heartbeat-interval", "election-timeout"} & set(self._given):
                 check_timers(self._settings)
-            retention_from_settings(self._settings)
+            retention_from_settings(self._settings)  # raises if the retention is invalid
 
     def _check_simulated(self, name: str, value: str) -> None:
         own_urls = {
@@ -302,10 +316,10 @@ class Launch:
         return Configure(self._member, self._flags["data-dir"], shlex.join(_words(kept)), settings)
 
     def _create_data(self) -> Steps[None]:
-        """Etcd opens its database before it checks whether it may start without a WAL."""
+        """Create the data directory. A refused start leaves a database, which etcd opens first."""
         path = self._flags["data-dir"]
         has_database = bool(files.find(self._scheduler.world, path + files.DATABASE))
-        _settings(self._flags)  # an invalid list ends it earlier
+        _parse_settings(self._flags)  # an invalid --initial-cluster fails even earlier
         try:
             decision = replace(self._first_start(), keeps_database=has_database)
         except UserError:
@@ -320,7 +334,7 @@ class Launch:
         """Ask the first peer in `--initial-cluster` that responds about this member."""
         from learnetcd.server.bootstrap import first_start
 
-        settings = _settings(self._flags)
+        settings = _parse_settings(self._flags)
         first_start.own_entry(settings)  # etcd checks its own name before it asks a peer
         urls = list(first_start.remote_peer_urls(settings))
         url = next(filter(self._responds, urls), "")
@@ -370,7 +384,7 @@ class Launch:
         return CreateData(self._member, cluster_id=cluster_id, voters=voters)
 
 
-def _settings(flags: Mapping[str, str]) -> Settings:
+def _parse_settings(flags: Mapping[str, str]) -> Settings:
     from learnetcd.server.options import configuration, setting_sources
 
     return configuration.with_defaults(setting_sources.from_command_line(_words(flags)).values())

@@ -44,7 +44,7 @@ def kubeadm(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
 
 
 def _expiration_tables(node: Node) -> str:
-    """The real tables also have the column EXTERNALLY MANAGED, which is too wide here."""
+    """Format both tables, without the real column EXTERNALLY MANAGED, which is too wide here."""
     leaves = [["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "AUTHORITY"]]
     for name, entry in LEAVES.items():
         leaves.append(_expiration_row(node, name, entry))
@@ -59,7 +59,7 @@ def _expiration_row(node: Node, name: str, entry: pki.Entry) -> list[str]:
     certificate = pki.find(node.kubelet.read, entry)
     if certificate is None:
         return [f"!MISSING! {name}", "", "", ""]
-    left_ms = certificate.not_after - node.kubelet.wall_ms - 1
+    left_ms = certificate.not_after - node.kubelet.wall_ms - 1  # so a new one shows 364d, not 1y
     if left_ms >= YEAR_MS:
         left = f"{left_ms // YEAR_MS}y"
     elif left_ms > 0:
@@ -76,9 +76,9 @@ def _renew(node: Node, context: Context, entry: pki.Entry) -> Steps[None]:
         context.stdout.write(f"MISSING! {entry.purpose}\n")
         return
     try:
-        _, authority = pki.load(read, "", path, pki.key_path(path))
+        _, authority = pki.load(read, authority="", certificate=path, key=pki.key_path(path))
     except pki.TlsError as error:
-        raise UsageError(f"failed to load the CA {entry.authority}: {error}", 1) from None
+        raise UsageError(f"failed to load the CA {entry.authority}: {error}", exit_code=1) from None
     assert authority is not None
     tree = context.tree()
     for path, text in pki.issue(entry, authority, node.kubelet.wall_ms).items():
@@ -99,7 +99,9 @@ def openssl(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
     try:
         certificate = pki.parse(text or "")
     except pki.TlsError:
-        raise UsageError(f"Could not read certificate from {name or '<stdin>'}", 1) from None
+        raise UsageError(
+            f"Could not read certificate from {name or '<stdin>'}", exit_code=1
+        ) from None
     fields = _fields(certificate)
     options = arguments[1:]
     for option in options:

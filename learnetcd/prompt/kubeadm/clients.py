@@ -104,7 +104,7 @@ def _connect(node: Node, context: Context, flags: dict[str, str], *, verifies: b
 
 
 def run_etcdutl(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
-    """Work on files, which needs no connection."""
+    """Run etcdutl, which works on files and so needs no connection."""
     exit_code = yield from etcdctl.run_etcdutl(quiet(context), _with_local_peer(arguments))
     if exit_code == 0 and "restore" in arguments and not _asks_for_help(arguments):
         context.hint(RESTORED)
@@ -127,7 +127,9 @@ def run_curl(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
     etcd = node.kubelet.running(ETCD)
     endpoint = parse_endpoint("127.0.0.1:2381", is_secure=False)
     if etcd and not listener_at(etcd.pod.flag("listen-metrics-urls"), endpoint):
-        raise UsageError("(7) Failed to connect to 127.0.0.1 port 2381: Connection refused", 7)
+        raise UsageError(
+            "(7) Failed to connect to 127.0.0.1 port 2381: Connection refused", exit_code=7
+        )
     return (yield from diagnosis.curl(quiet(context), words))
 
 
@@ -143,4 +145,5 @@ def in_container(node: Node, words: list[str]) -> list[str]:
             raise UnsupportedError("a file of the container", advice)
         return path
 
+    # A path starts a word or follows `=`. What starts with /registry is a key, not a file.
     return [re.sub(r"(?:^|(?<==))/(?!registry)\S+", translate, word) for word in words]

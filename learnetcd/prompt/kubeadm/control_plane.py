@@ -87,13 +87,14 @@ class ControlPlane:
                 kubelet.write(controller.log, "I", "successfully acquired lease")
 
     def etcd_error(self, url: str, client: pki.Credentials, *, verifies: bool = True) -> str:
-        """Why a client cannot connect to etcd, or ""."""
+        """Try to connect a client to etcd, which logs a rejection. Return the error, or ""."""
         etcd = self.kubelet.running(ETCD)
         urls = ""
         if etcd:
             urls = etcd.pod.flags.get("listen-client-urls", "http://localhost:2379")
         try:
-            endpoint = parse_endpoint(url, is_secure=any(client))
+            has_tls_files = bool(client.authority or client.certificate)
+            endpoint = parse_endpoint(url, is_secure=has_tls_files)
             listener = listener_at(urls, endpoint)
         except InvalidUrlError as invalid:
             return str(invalid)
@@ -150,7 +151,8 @@ class ControlPlane:
             return f"Unable to connect to the server: {missing}"
         if error := pki.verify(server.certificate, client.authority, now_ms):
             return f"Unable to connect to the server: {UNVERIFIED}: {error}"
-        if pki.verify(client.certificate, server.authority, now_ms):
+        rejection = pki.verify(client.certificate, server.authority, now_ms)
+        if rejection:
             return UNAUTHORIZED
         if not self.has_etcd:
             return "Error from server: etcdserver: request timed out"
@@ -177,6 +179,7 @@ class ControlPlane:
             self._etcd = kubelet.running(ETCD)
 
     def _watch(self) -> None:
+        """Apply etcd's new changes to the cache. List first if it is new or they are compacted."""
         keys = self.kubelet.world.member(MEMBER).v3.store.keys
         if not self._revision or keys.compact_revision > self._revision + 1:
             self.cache = self.stored()

@@ -44,7 +44,7 @@ class OpenFile(NamedTuple):
 
 
 def _sed_scripts(old: list[str], new: list[str]) -> list[str]:
-    """The commands that turn some lines into others."""
+    """The sed commands that turn some lines into others: append, change, insert and delete."""
     appends: list[str] = []
     changes: list[str] = []
     matcher = SequenceMatcher(a=old, b=new, autojunk=False)
@@ -72,7 +72,7 @@ def edit(program: str, node: Node, context: Context, arguments: list[str]) -> in
         path = tree.locate(arguments[0])
         text = tree.read(path) if path in tree.inodes else ""
     except FileError as error:
-        raise UsageError(f"{arguments[0]}: {error}", 1) from None
+        raise UsageError(f"{arguments[0]}: {error}", exit_code=1) from None
     node.open_file = OpenFile(context.scheduler.world.step, path, text, program)
     if program != "nano":
         context.hint_once("The editor on this node is nano, so the keys of vi do not work.")

@@ -63,7 +63,7 @@ class Container:
 def quiet(context: Context) -> Context:
     """A context that drops hints, which speak of members such as S1 and not of Pods."""
     transcript = Transcript()
-    transcript.add("hint", "")
+    transcript.add("hint", "")  # `Context.hint` expects a previous line
     return replace(context, transcript=transcript)
 
 
@@ -81,7 +81,7 @@ class Kubelet:
         self.pods: dict[str, Pod] = {}
         self.containers: dict[str, Container] = {}
         self._errors: list[str] = []
-        self._count = 0
+        self._containers_created = 0
         self._read_manifests()
         for pod in self.pods.values():
             container = self._create(pod)
@@ -149,7 +149,8 @@ class Kubelet:
                 self.write(self.log, "I", f'"SyncLoop ADD" source="file" {_label(name)}')
             elif old.exited_at is None or self.world.now < old.exited_at + BACK_OFF_MS:
                 continue
-            if (container := self._create(pod)).is_running and name == ETCD:
+            container = self._create(pod)
+            if container.is_running and name == ETCD:
                 yield from self._start_etcd(container)
 
     def stop(self, container: Container) -> Steps[None]:
@@ -157,7 +158,7 @@ class Kubelet:
         if container.is_running:
             if container.pod.name == ETCD:
                 yield from processes.stop(self._context.scheduler, MEMBER)
-            container.exited_at = self.world.now - BACK_OFF_MS
+            container.exited_at = self.world.now - BACK_OFF_MS  # backdated, so the delay is over
 
     def fail(self, container: Container, message: str) -> None:
         """Let a container exit with an error."""
@@ -176,7 +177,8 @@ class Kubelet:
             if (text := self.read(path)) is None or basename(path).startswith("."):
                 continue
             try:
-                if (pod := manifest.parse(text)).name not in COMPONENTS:
+                pod = manifest.parse(text)
+                if pod.name not in COMPONENTS:
                     raise ManifestError(f"a Pod named {pod.name} is not simulated")
             except ManifestError as error:
                 errors.append(f'"Could not process manifest file" err="{path}: {error}"')
@@ -194,8 +196,8 @@ class Kubelet:
         def read(path: str) -> str | None:
             return self.read(pod.host_path(path))
 
-        self._count += 1
-        container_id = sha256(str(self._count).encode()).hexdigest()[:13]
+        self._containers_created += 1
+        container_id = sha256(str(self._containers_created).encode()).hexdigest()[:13]
         old = self.containers.get(pod.name)
         attempt = old.attempt + 1 if old else 0
         container = Container(container_id, pod, attempt, self.world.now)

@@ -1,4 +1,8 @@
-"""The state of each of the node's layers, for goals and for the film."""
+"""The health of the node, layer by layer, for an incident's goals and the film of its repair.
+
+A *layer* is one thing that kubectl depends on: etcd's manifest, its volume and its data directory,
+the certificates, the apiserver and so on. Each has a short state, and a problem if it is broken.
+"""
 
 from __future__ import annotations
 

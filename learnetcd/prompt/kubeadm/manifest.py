@@ -53,6 +53,7 @@ class Pod:
     def flags(self) -> dict[str, str]:
         """The last value of each flag, which follows `=` or is the next word."""
         values = {}
+        # The final "--" gives the last word a successor that is not a value.
         for word, following in pairwise([*self.command, "--"]):
             if not word.startswith("-"):
                 continue
@@ -64,7 +65,7 @@ class Pod:
 
     def volume_of(self, name: str) -> str:
         """The node's folder for the volume that has a path of the container, or ""."""
-        for inside, outside in sorted(self.mounts, reverse=True):
+        for inside, outside in sorted(self.mounts, reverse=True):  # nested mounts come first
             if is_in(absolute(name, "/"), inside):
                 return absolute(outside)
         return ""
@@ -72,7 +73,7 @@ class Pod:
     def host_path(self, name: str) -> str:
         """Where a path in the container is on the node, or "" if it is in no volume."""
         path = absolute(name, "/")
-        for inside, outside in sorted(self.mounts, reverse=True):
+        for inside, outside in sorted(self.mounts, reverse=True):  # nested mounts come first
             if is_in(path, inside):
                 return absolute(f"{outside}/{path.removeprefix(inside)}")
         return ""
@@ -93,7 +94,7 @@ def parse(text: str) -> Pod:
 
 @lru_cache(maxsize=256)
 def _pod_or_error(text: str) -> Pod | str:
-    """The kubelet reads every file each second, so errors are cached too."""
+    """Return an error as text, so that it is cached too: the kubelet rereads files each second."""
     try:
         return _to_pod(yaml_files.load(text, ignores_rest=True) or {})
     except ManifestError as error:

@@ -127,7 +127,8 @@ class Node:
         for pattern, advice in ADVICE.items():
             if re.fullmatch(pattern, words[0]):
                 raise UnsupportedError(f"`{words[0]}` on this node", advice)
-        if words[0] == "watch" and {"crictl", "kubectl", "k"} & {*" ".join(words).split()}:
+        all_words = set(" ".join(words).split())  # including those of a quoted command
+        if words[0] == "watch" and all_words & {"crictl", "kubectl", "k"}:
             raise UnsupportedError("`watch` for commands", "Type `sleep 5`, and look again.")
         if words[0] in COMMANDS:
             return partial(COMMANDS[words[0]], self)
@@ -145,6 +146,7 @@ class Node:
         return (yield from context.run(clients.in_container(self, command.words)))
 
     def _run(self) -> Steps[int]:
+        """Run the kubelet every `SYNC_S`, and record each layer whose health has changed."""
         known = layers.measure(self.plane)
         while True:
             yield from self._context.scheduler.sleep(SYNC_S)
@@ -158,7 +160,11 @@ class Node:
                     yield Wait(decision=decision)
 
     def _count_edits(self, texts: dict[str, str | None]) -> Steps[int]:
-        """Report an edit during its own line, even while the kubelet is busy, for the review."""
+        """Record the number of edits in the run, for the review of an incident.
+
+        This is a task of its own, so that an edit is recorded during the line that made it even
+        while the kubelet is busy.
+        """
         count = 0
         while True:
             yield from self._context.scheduler.sleep(SYNC_S)

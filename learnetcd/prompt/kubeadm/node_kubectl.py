@@ -88,7 +88,10 @@ def run(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
 
 
 def connect(node: Node, context: Context, arguments: list[str]) -> Steps[bool]:
-    """Whether kubectl can use the apiserver, which waits a while for etcd. If not, print why."""
+    """Return whether kubectl can use the apiserver, and print the reason if not.
+
+    The apiserver waits a while for etcd. `--kubeconfig` is removed from `arguments`.
+    """
     plane = node.plane
     deadline = context.scheduler.world.now + TIMEOUT_MS
     yield Wait(lambda: plane.has_etcd or not plane.is_serving, deadline)

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from learnetcd.prompt.cluster.kubectl_output import table
+from learnetcd.prompt.cluster.processes import INACTIVE
 from learnetcd.prompt.kubeadm.kubelet import Container
 from learnetcd.prompt.kubeadm.manifest import ETCD, NODE
 from learnetcd.prompt.shell.arguments import Options, UsageError, parse_number, parse_options
@@ -36,7 +37,7 @@ def crictl(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
         context.stdout.write(_list(containers, options, context.scheduler.world.now))
         return 0
     if verb == "ps" or not prefixes:
-        raise UsageError(f"wrong number of arguments. {CRICTL}", 1)
+        raise UsageError(f"wrong number of arguments. {CRICTL}", exit_code=1)
     for prefix in prefixes:
         container = _find(context, containers, prefix)
         if verb == "logs":
@@ -53,7 +54,7 @@ def _find(context: Context, containers: list[Container], prefix: str) -> Contain
         if prefix and container.id.startswith(prefix):
             return container
     context.hint("`crictl ps -a` shows the IDs. A restart gives a container a new one.")
-    raise UsageError(f'container "{prefix}": not found', 1)
+    raise UsageError(f'container "{prefix}": not found', exit_code=1)
 
 
 def _list(containers: list[Container], options: Options, now: int) -> str:
@@ -120,10 +121,10 @@ def systemctl(node: Node, context: Context, arguments: list[str]) -> int:
                 context.stdout.write(f"kubelet.service\n  Active: {state}\n")
             else:
                 context.stdout.write(f"{state.split()[0]}\n")
-            return 0 if kubelet.is_active else 3
+            return 0 if kubelet.is_active else INACTIVE
         case [_, unit] if re.fullmatch("etcd|kube-.*", unit):
             context.hint(STATIC_POD)
-            raise UsageError(f"Unit {unit}.service not found.", 5)
+            raise UsageError(f"Unit {unit}.service not found.", exit_code=5)
     advice = "It has stop, start, restart and status, for the kubelet."
     raise UnsupportedError(f"`systemctl {' '.join(arguments)}`", advice)
 
@@ -131,7 +132,7 @@ def systemctl(node: Node, context: Context, arguments: list[str]) -> int:
 def journalctl(node: Node, context: Context, arguments: list[str]) -> int:
     """Print the kubelet's log. It is short and never paged, so `-xe` changes nothing."""
     options, rest = parse_options("journalctl", arguments, JOURNAL)
-    if rest or any(letter in options for letter in "Sfpr"):
+    if rest or any(letter in options for letter in "Sfpr"):  # since, follow, priority, reverse
         raise UnsupportedError("this form of `journalctl`", JOURNAL)
     is_kubelet = options.get("u", ["kubelet"])[-1].removesuffix(".service") == "kubelet"
     lines = [f"{NODE} kubelet: {line}" for _, line in node.kubelet.log if is_kubelet]
@@ -143,6 +144,7 @@ def journalctl(node: Node, context: Context, arguments: list[str]) -> int:
 
 def ps(node: Node, context: Context, arguments: list[str]) -> int:
     """List the commands of the running containers."""
+    # Plain `ps`, and the forms that list everything, such as `ps aux` and `ps -ef`.
     if not re.fullmatch(r"|-?(ax|aux)w*|-[eA]f?w*", " ".join(arguments)):
         raise UnsupportedError("this form of `ps`", "Type `ps aux`.")
     context.stdout.write("COMMAND\n")

@@ -31,7 +31,7 @@ class TlsError(Exception):
 
 
 class Certificate(NamedTuple):
-    """Its dates are in milliseconds since 1970."""
+    """A simulated certificate, whose dates are in milliseconds since 1970."""
 
     subject: str
     issuer: str

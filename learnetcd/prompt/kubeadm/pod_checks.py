@@ -35,12 +35,13 @@ NODE_FLAGS = {
 
 def startup_error(pod: Pod, read: pki.Read, *, has_data: bool) -> str:
     """Why a Pod's program exits at once, or "". `read` takes the paths in its container."""
-    program = "".join(pod.command[:1])
+    program = pod.command[0] if pod.command else ""
     if program != pod.name:
         return f"exec: {program!r}: executable file not found"
     try:
         if pod.name == ETCD:
             _check_etcd(pod, read, has_data=has_data)
+        # The files are loaded only to raise `TlsError` if one is missing or invalid.
         if pod.name in TLS_FLAGS:
             pki.load(read, *map(pod.flag, TLS_FLAGS[pod.name]))
         else:

@@ -1,12 +1,14 @@
 """A small `sed`. It prints what GNU's does, or refuses the script before it changes any file.
 
+Texts are built in a `Pipe`, which refuses to grow beyond the size limit of a file.
+
 Left out: several commands in one script, ranges of patterns, the hold space, and changes of case.
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from learnetcd.prompt.shell.arguments import UsageError, open_input, parse_options
 from learnetcd.prompt.shell.context import Context
@@ -34,8 +36,15 @@ COMMAND = re.compile(
     re.VERBOSE,
 )
 TEXT_TOKEN = re.compile(r"\\.|[^\\&]+|.", re.DOTALL)
+"""Splits a replacement into escapes, runs of plain text, and each `&`."""
 ESCAPES = {r"\n": "\n", r"\t": "\t"}
 UNSUPPORTED_ESCAPE = re.compile(r"\\[ELUacdflortuvx]?")
+
+
+class _OutputLine(NamedTuple):
+    text: str
+    is_input: bool
+    """Whether it comes from the input, as opposed to the text of `a`, `i` or `c`."""
 
 
 class Command:
@@ -58,7 +67,7 @@ class Command:
             if token not in ESCAPES and UNSUPPORTED_ESCAPE.fullmatch(token):
                 raise UnsupportedError(f"the escape {token} in `sed`", r"It has \n, \t, \1 and &.")
             if self._old and (_group_number(token) or 0) > self._old.group_count:
-                raise UsageError(f"invalid reference {token} on `s' command's RHS", 1)
+                raise UsageError(f"invalid reference {token} on `s' command's RHS", exit_code=1)
 
     def selects(self, line: str, number: int, *, is_last: bool) -> bool:
         """Whether the address includes a line."""
@@ -119,7 +128,7 @@ def run(node: Node, context: Context, arguments: list[str]) -> Steps[int]:
     scripts = options.get("e") or [names.pop(0)]
     commands = [Command(script, is_extended="E" in options) for script in scripts]
     if "i" in options and not names:
-        raise UsageError("no input files", 1)
+        raise UsageError("no input files", exit_code=1)
     inputs = [[name] for name in names] if "i" in options else [names]
     exit_code = 0
     for files in inputs:
@@ -175,10 +184,10 @@ def edit(text: str, commands: list[Command], *, is_quiet: bool = False) -> str:
 
 def _edit_line(
     line: str, number: int, commands: list[Command], is_last: bool, is_quiet: bool
-) -> list[tuple[str, bool]]:
-    """What is printed for one line: each text, and whether it comes from the input."""
-    printed: list[tuple[str, bool]] = []
-    appended: list[tuple[str, bool]] = []
+) -> list[_OutputLine]:
+    """Run the commands on one line, and return what is printed for it."""
+    printed: list[_OutputLine] = []
+    appended: list[_OutputLine] = []
     for command in commands:
         if not command.selects(line, number, is_last=is_last):
             continue
@@ -186,15 +195,15 @@ def _edit_line(
             case "s":
                 line = command.substitute(line)
             case "p":
-                printed.append((line, True))
+                printed.append(_OutputLine(line, is_input=True))
             case "a":
-                appended.append((command.text(), False))
+                appended.append(_OutputLine(command.text(), is_input=False))
             case "i":
-                printed.append((command.text(), False))
+                printed.append(_OutputLine(command.text(), is_input=False))
             case "c" if number >= command.last:
-                printed.append((command.text(), False))
+                printed.append(_OutputLine(command.text(), is_input=False))
         if command.verb in ("c", "d"):
             return printed + appended
     if not is_quiet:
-        printed.append((line, True))
+        printed.append(_OutputLine(line, is_input=True))
     return printed + appended
