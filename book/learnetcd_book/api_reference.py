@@ -41,6 +41,8 @@ PUBLIC = (
 READING_ORDER = re.compile(r"\n\n(Pages|Modules), in reading order:.*?(?=\n\n|\Z)", re.DOTALL)
 """The paragraph of a package's docstring that lists its internal modules."""
 
+_STARS = {ParameterKind.var_positional: "*", ParameterKind.var_keyword: "**"}
+
 Definition = griffe.Object | griffe.Alias
 
 
@@ -61,7 +63,7 @@ def module_page(module: griffe.Module) -> str:
 
 
 def public_names(module: griffe.Module) -> list[Definition]:
-    """Return what a module offers."""
+    """Return the definitions of a module's public names."""
     if module.exports is None:
         return [
             member for member in module.members.values() if not member.is_alias and member.is_public
@@ -122,16 +124,18 @@ def class_signature(cls: Definition) -> str:
 
 def format_parameters(function: griffe.Function) -> Iterator[str]:
     """Yield the parameters as they are written in the source, without `self`."""
-    needs_star = True
+    is_after_star = False  # keyword-only parameters must follow `*args` or a bare `*`
     for parameter in function.parameters:
         if parameter.name in ("self", "cls"):
             continue
-        stars = {ParameterKind.var_positional: "*", ParameterKind.var_keyword: "**"}
-        prefix = stars.get(parameter.kind, "") if parameter.kind else ""
-        if parameter.kind is ParameterKind.keyword_only and needs_star:
+        prefix = _STARS.get(parameter.kind, "") if parameter.kind else ""
+        if prefix:
+            is_after_star = True
+        elif parameter.kind is ParameterKind.keyword_only and not is_after_star:
             yield "*"
-        needs_star &= not prefix and parameter.kind is not ParameterKind.keyword_only
+            is_after_star = True
         annotation = f": {parameter.annotation}" if parameter.annotation else ""
+        # Griffe gives `*args` and `**options` an empty default, which the source does not have.
         default = f" = {parameter.default}" if parameter.default and not prefix else ""
         yield f"{prefix}{parameter.name}{annotation}{default}"
 
@@ -154,4 +158,5 @@ def docstring(definition: Definition) -> str:
 
 def directive(kind: str, signature: str, body: str, fence: int = 4) -> str:
     """Return a directive of Sphinx's Python domain. An outer directive needs a longer fence."""
-    return f"{'`' * fence}{{py:{kind}}} {signature}\n{body}\n{'`' * fence}"
+    backticks = "`" * fence
+    return f"{backticks}{{py:{kind}}} {signature}\n{body}\n{backticks}"

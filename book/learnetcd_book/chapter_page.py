@@ -43,7 +43,7 @@ from learnetcd_lessons.terminal.output import Output, outputs
 
 
 def chapter_page(chapter: Chapter) -> str:
-    """The whole page."""
+    """Return a chapter's page, as the JSON of a notebook."""
     page_cells = [part_cell(chapter, part) for part in chapter.body()]
     if chapter.appendix_text():
         page_cells.append(notebook.markdown_cell(v2_appendix.link()))
@@ -60,7 +60,7 @@ def appendix_page() -> str:
 
 
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
-    """One part, as a cell of a notebook."""
+    """Convert a part of a lesson to a notebook cell."""
     if isinstance(part, lesson.Cell):
         output = render_graphs_as_images(outputs(chapter)[part])
         return notebook.code_cell(part.code, *notebook.cell_outputs(output))
@@ -75,7 +75,7 @@ def render_graphs_as_images(output: Output) -> Output:
 
 
 def part_text(chapter: Chapter, part: lesson.Part) -> str:
-    """One part that is text."""
+    """Return the Markdown for any part of a lesson other than a code cell."""
     match part:
         case lesson.Prose(text):
             return lesson.without_claims(text)
@@ -157,12 +157,11 @@ def source_block(symbol: str) -> str:
 
 def figure_block(figure: Figure, claim: str, command: str) -> str:
     """Return a figure with a collapsible text description."""
-    description = (
-        f"<details><summary>Text description</summary><pre>{html.escape(figure.text)}</pre>"
-    )
+    text = html.escape(figure.text)
+    description = f"<details><summary>Text description</summary><pre>{text}</pre></details>"
     picture = f'<div class="run">{figure.svg}</div>' if figure.svg else ""
-    head = f"<figcaption>{html.escape(claim)} <code>{html.escape(command)}</code></figcaption>"
-    return raw_html(f'<figure class="run">{picture}{head}{description}</details></figure>')
+    caption = f"<figcaption>{html.escape(claim)} <code>{html.escape(command)}</code></figcaption>"
+    return raw_html(f'<figure class="run">{picture}{caption}{description}</figure>')
 
 
 def raw_html(markup: str) -> str:
@@ -173,12 +172,14 @@ def raw_html(markup: str) -> str:
 def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
     """Return a question whose answers each expand to an explanation."""
     rows = [f"<p><strong>Quiz.</strong> {inline_html(quiz.question)}</p>"]
-    for letter, option in zip(ascii_uppercase, answer_sheet.shuffled_options(quiz), strict=False):
+    for index, option in enumerate(answer_sheet.shuffled_options(quiz)):
+        letter = ascii_uppercase[index]
         feedback = explanations.quiz_feedback(quiz, option)
         run = frames.collapsible_stepper(option.refuted_by) if isinstance(option, Wrong) else ""
         is_right = not isinstance(option, Wrong)
         rows.append(answer_html(f"{letter}. {option.text}", feedback, run, is_right=is_right))
-    name = f"{chapter.number}.{QUIZ} {chapter.quizzes.index(quiz) + 1}"
+    quiz_number = chapter.quizzes.index(quiz) + 1
+    name = f"{chapter.number}.{QUIZ} {quiz_number}"
     return raw_html(f'<div class="quiz" data-answers="{name}">{"".join(rows)}</div>')
 
 
@@ -196,7 +197,7 @@ def inline_html(text: str) -> str:
 
 
 def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
-    """What to do, and how it is checked."""
+    """Return an exercise's task, the command that checks it, its work area and its hints."""
     id_ = chapter.id_of(exercise)
     work = work_area_block(id_, exercise)
     heading = f"Exercise {label_of(id_)}: {title_with_note(exercise)}"

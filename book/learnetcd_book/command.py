@@ -26,6 +26,7 @@ from learnetcd_lessons.jupyter.lab import require_optional_dependencies
 
 def run(args: Namespace) -> int:
     """Build the book, and print its location."""
+    # A program that calls this function may omit the options of the printed book.
     if getattr(args, "pdf", False):
         return printed.run(args)
     if getattr(args, "chapters", None) or getattr(args, "paper", None):
@@ -44,7 +45,8 @@ def run(args: Namespace) -> int:
 def check_output_folder(out: Path) -> None:
     """Check that the extra is installed and that the folder holds no unrelated files."""
     require_optional_dependencies("book", "sphinx", "myst_nb", "furo", "anywidget", "griffe")
-    if out.is_dir() and any(out.iterdir()) and not (out / ".buildinfo").is_file():
+    has_files = out.is_dir() and any(out.iterdir())
+    if has_files and not (out / ".buildinfo").is_file():  # Sphinx writes this file in every book
         raise UserError(f"{out} is not empty and is not a book. Choose another folder.")
 
 
@@ -57,24 +59,31 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "", base_url: 
 
     source_files.write(work, has_python=has_python, source_url=source_url)
     source, html, doctrees = (work.folder / name for name in ("source", "html", "doctrees"))
-    # Sphinx would not repeat its warnings about unchanged pages.
-    if not work.is_up_to_date("Sphinx", ""):
+    # After a failed build, read all pages again: Sphinx warns only about the pages that it reads.
+    if not work.is_up_to_date("Sphinx", inputs=""):
         shutil.rmtree(doctrees, ignore_errors=True)
     warnings = io.StringIO()
-    with show_elapsed("Building the pages"), work.stamp_on_success("Sphinx", ""):
+    with show_elapsed("Building the pages"), work.stamp_on_success("Sphinx", inputs=""):
         sphinx = Sphinx(
-            source, source, html, doctrees, "html", status=None, warning=warnings,
-            parallel=os.cpu_count() or 1, confoverrides={"html_context": {"base_url": base_url}},
-        )  # fmt: skip
+            srcdir=source,
+            confdir=source,
+            outdir=html,
+            doctreedir=doctrees,
+            buildername="html",
+            status=None,
+            warning=warnings,
+            parallel=os.cpu_count() or 1,
+            confoverrides={"html_context": {"base_url": base_url}},
+        )
         assert isinstance(sphinx.builder, StandaloneHTMLBuilder)
         sphinx.builder.search = False  # see `search_page`
         sphinx.connect("html-page-context", prepare_page)
         sphinx.build()
-        if found := warnings.getvalue().strip():
-            raise UserError(f"Sphinx reported problems:\n{found}")
+        if problems := warnings.getvalue().strip():
+            raise UserError(f"Sphinx reported problems:\n{problems}")
     python_names = [
-        (name, f"{found.docname}.html#{found.node_id}")
-        for name, found in sorted(sphinx.env.domains.python_domain.objects.items())
+        (name, f"{target.docname}.html#{target.node_id}")
+        for name, target in sorted(sphinx.env.domains.python_domain.objects.items())
     ]
     work.write({f"html/{search_page.PATH}": search_page.index_script(source, python_names)})
     moved = redirects.pages(has_scenes=has_python)
@@ -85,7 +94,7 @@ def build(work: Workspace, *, has_python: bool, source_url: str = "", base_url: 
 def prepare_page(
     _sphinx: object, page: str, _template: str, context: dict[str, object], _doctree: object
 ) -> str | None:
-    """Give our own templates the version of their scripts, and choose the start page's."""
+    """Add the build's version to a page's context. Return its template, or None for the default."""
     if page in ("index", "search"):
         context["build_version"] = build_version()
     return "start.html" if page == "index" else None

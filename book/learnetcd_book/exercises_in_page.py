@@ -48,7 +48,7 @@ LESSONS_FOLDER = Path("/lessons")
 
 
 def handle_request(request: dict[str, object]) -> dict[str, object]:
-    """The reply to one request."""
+    """Carry out one of the requests listed above. The reply's `said` is a message to display."""
     match request:
         case {"exercise": str(id_), "text": str(text)}:
             return save_and_grade(id_, text)
@@ -73,7 +73,7 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
         case {"exercise": str(id_)}:
             return {"text": exercise_text(id_), "done": progress().for_exercise(id_).done}
         case {"raft": str()}:
-            progress()  # which decides the name of the chapter's folder
+            _prepare_folder()
             return edited_raft.handle_request(LESSONS_FOLDER, request)
         case {"solved": list(ids)}:
             return {"solved": [id_ for id_ in ids if progress().for_exercise(id_).done]}
@@ -86,21 +86,26 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
 
 
 def progress() -> Progress:
-    """The learner's progress; an empty one at the first visit."""
+    """Read the learner's progress file, creating it on the first visit."""
     if not (LESSONS_FOLDER / folder.PROGRESS_FILE).exists():
         folder.write(LESSONS_FOLDER / folder.PROGRESS_FILE, folder.NO_PROGRESS)
     return Progress.read(LESSONS_FOLDER)
 
 
-def ensure_exercise_file(id_: str) -> Path:
-    """The learner's file, which is written when it is first needed."""
+def _prepare_folder() -> None:
+    """Ensure a readable progress file, which also records how the chapters' folders are named."""
     progress()
+
+
+def ensure_exercise_file(id_: str) -> Path:
+    """Return the path of the learner's file for an exercise, creating the file if necessary."""
+    _prepare_folder()
     path = folder.path_of(LESSONS_FOLDER, id_)
     if not path.exists():
         reset(id_)
     elif path.name == MEMBER_FILE:  # add newly solved parts, unless the learner has edited the file
         with suppress(UserError):
-            list(member_file.gather(LESSONS_FOLDER, progress()))
+            _assemble_member_file()
     return path
 
 
@@ -114,8 +119,14 @@ def reset(id_: str) -> Path | None:
         return folder.reset(LESSONS_FOLDER, id_)
     copy = folder.back_up(path) if path.is_file() else None
     path.unlink(missing_ok=True)
-    list(member_file.gather(LESSONS_FOLDER, progress()))
+    _assemble_member_file()
     return copy
+
+
+def _assemble_member_file() -> None:
+    """Combine the learner's solutions into one module."""
+    for _report_line in member_file.gather(LESSONS_FOLDER, progress()):
+        pass  # the generator writes the file as it runs; its report is meant for a terminal
 
 
 def exercise_text(id_: str) -> str:
@@ -146,9 +157,10 @@ def save_draft(id_: str, text: str, base: str) -> dict[str, object]:
     if not path.is_file():
         folder.write(path, text)
     elif editable_text(path) not in (base, text) and not folder.is_untouched(LESSONS_FOLDER, id_):
+        copy = folder.back_up(path)
         message = (
             "This exercise was also changed in another tab. That version is kept as "
-            f"{folder.back_up(path).name}, which an export includes."
+            f"{copy.name}, which an export includes."
         )
     save(path, text)
     return {"text": editable_text(path), "said": message}
@@ -173,6 +185,7 @@ def grade_and_record(id_: str) -> dict[str, object]:
     if not isinstance(exercise, Code):
         return reply
     if run := failing_run(exercise, ensure_exercise_file(id_), verdict):
+        # The page links to the run, so it omits the command that opens it in a terminal.
         message = verdict.sentence.partition("\nWatch it:")[0]
         link = f"{run.share_code()}@{run.view().step}"
         return reply | {"said": message, "run": link, "contrast": verdict.contrast}
@@ -201,7 +214,7 @@ def open_exercise(id_: str, code: str) -> Session:
 
 def export_folder() -> str:
     """Zip the learner's folder. `learnetcd lesson start` adds any files that were never opened."""
-    progress()
+    _prepare_folder()
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as files:
         for path in sorted(LESSONS_FOLDER.rglob("*")):

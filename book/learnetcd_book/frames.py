@@ -7,6 +7,9 @@ This module presses the keys that step through the run, as a notebook user would
 the widget sends to the browser. The book's page runs the widget's own script and responds to it
 from this recording (`theme/book.js`), so the notebooks and the book share one stepper.
 
+A *frame* is what the widget shows at one step. A *walk* is the list of frames that a reader sees by
+pressing one key repeatedly, and each step at which it pauses is a *stop*.
+
 Most panes do not change from one step to the next. Each distinct pane text is stored once and
 referenced by index, which keeps a run to a few tens of kilobytes.
 
@@ -81,6 +84,7 @@ def record_run(session: Session, fallback_message: str) -> dict[str, object]:
         for name, key in KEYS_BY_BROWSER_NAME.items()
         if key.action in (*walks, *SEEK_ACTIONS)
     }
+    # A CSS selector for the keys that work in the recording. The page grays out the others.
     offered = ", ".join(f"[data-key='{name}']" for name in actions)
     return record_stage(Stage(session), fallback_message, texts) | {
         "walks": walks,
@@ -91,7 +95,10 @@ def record_run(session: Session, fallback_message: str) -> dict[str, object]:
 
 
 def record_stage(stage: Stage, fallback_message: str, texts: PaneTexts) -> dict[str, object]:
-    """Record the stage, but only the first frame of Inspect: on the site, Python takes over."""
+    """Record the animated stage, and the first frame of Inspect, the detailed view.
+
+    That is enough for the site, where Python computes the later frames.
+    """
     session = stage.session.full()
     view = session.view()
     first = capture_frame(BrowserBridge(session), texts)
@@ -181,7 +188,7 @@ def collapsible_stepper(name: str) -> str:
 
 
 def stage_element(name: str, *, following: str = "", has_poster: bool = False) -> str:
-    """The open stage of a run.
+    """Return the HTML element that shows the run `name` on the stage, already unfolded.
 
     `following` is the address of the page that it offers at the end. With `has_poster`, it shows
     the scene's key moment until the reader starts it.

@@ -32,6 +32,7 @@ from learnetcd_book.storyboards import storyboard_from_json
 clusters: dict[int, BrowserBridge] = {}
 """The clusters of the page, by the numbers that the page gives them."""
 sandboxes: dict[int, PlaygroundBridge] = {}
+"""The playground's clusters, numbered in the same way."""
 
 
 def reply(request: str) -> str:
@@ -44,13 +45,12 @@ def reply(request: str) -> str:
 
 
 def handle_request(request: dict[str, object]) -> dict[str, object]:
-    """The reply to one request."""
+    """Carry out one of the requests listed above, and return what the page should show."""
     match request:
         case {"cluster": int(number), "tries": str(id_), "code": str(code), "step": int(step)}:
             clusters[number] = _open_exercise(id_, code, step, request)
         case {"cluster": int(number), "logs": str(text), "code": str(code), "step": int(step)}:
-            session = Session.of(read_code(code)) if code else Session(from_logs(text))
-            session.history.origin = replace(session.history.origin, heading=table_runs.HEADING)
+            session = _open_log_table(text, code)
             clusters[number] = bridge_at_step(step, session)
             table = table_runs.table_of(session.history.timeline)
             table_text = table.text() if table else ""
@@ -70,13 +70,21 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             if not clusters[number].handle_message(message):
                 return {}
         case _:
-            from learnetcd_book import exercises_in_page
+            from learnetcd_book import exercises_in_page  # lazy import: most pages have no exercise
 
             return exercises_in_page.handle_request(request)
     return state_of(clusters[number])
 
 
+def _open_log_table(text: str, code: str) -> Session:
+    """Open the run of a share code or, without one, a run that produces the logs in `text`."""
+    session = Session.of(read_code(code)) if code else Session(from_logs(text))
+    session.history.origin = replace(session.history.origin, heading=table_runs.HEADING)
+    return session
+
+
 def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -> BrowserBridge:
+    """Open an exercise's cluster, resuming the run of the share code if there is one."""
     from learnetcd_book import exercises_in_page  # lazy import: most pages have no exercise
 
     session = exercises_in_page.open_exercise(id_, code)
@@ -89,6 +97,7 @@ def _open_exercise(id_: str, code: str, step: int, request: dict[str, object]) -
 
 
 def _open_run(code: str, title: str, step: int, request: dict[str, object]) -> BrowserBridge:
+    """Open the run of a share code. The request's optional fields say how to present it."""
     session = Session.of(replace(read_code(code), title=title))
     history = session.history
     if request.get("disks"):  # a share code does not say that each fsync is a beat

@@ -71,8 +71,8 @@ def glossary_list() -> str:
         aliases = [
             alias for alias, name in ALIASES.items() if name == word and alias != word.lower()
         ]
-        name = chinese.NAMES[word].partition(", ")[0]
-        lines += [word, *aliases, f'  {meaning} (<span lang="zh-Hans">{name}</span>)', ""]
+        translation, _, _ = chinese.NAMES[word].partition(", ")  # the first, if there are several
+        lines += [word, *aliases, f'  {meaning} (<span lang="zh-Hans">{translation}</span>)', ""]
     return "\n".join([*lines, "```", ""])
 
 
@@ -99,7 +99,7 @@ def rule_list() -> str:
 
 
 def rules() -> Iterator[tuple[str, Rule[object]]]:
-    """The rules by the names of their fields."""
+    """Yield each rule, with the name of its field in `Rules`."""
     for name in Rules.__slots__:
         rule = getattr(Rules(), name)
         if isinstance(rule, Rule):
@@ -107,7 +107,7 @@ def rules() -> Iterator[tuple[str, Rule[object]]]:
 
 
 def event_list() -> str:
-    """Every trace event, from its class."""
+    """List every trace event, with its summary, its citation and the code that emits it."""
     lines = []
     for name in TRACING:
         module = import_module(f"learnetcd.core.tracing.{name}")
@@ -135,6 +135,7 @@ def claim_list() -> str:
         if isinstance(part, lesson.ScenePart):
             texts.append(raw_html(frames.collapsible_stepper(part.scene)))
         else:
+            # The appendix belongs to no chapter, but `part_text` requires one.
             texts.append(part_text(chapters()[0], part))
     _, _, without_title = "\n\n".join(texts).partition("\n\n")
     return without_title + "\n"

@@ -1,6 +1,7 @@
-"""From code to run: below a listing of Raft or a store, some beats in which that code runs.
+"""The "Watch it run" element below a code listing, which shows the code running in a cluster.
 
-They are found by replaying the chapter's scenes under the tracer, so they cannot be out of date.
+It plays a few *beats* (captioned groups of steps), each of which takes a different path through the
+code. They are found by replaying the chapter's scenes with a tracer, so they cannot be out of date.
 """
 
 from __future__ import annotations
@@ -33,12 +34,14 @@ MAX_SEARCHED_STEPS = 40
 
 
 class _Run(NamedTuple):
+    """A scene, and its beats that run the listed code."""
+
     stage: Stage
     beats: list[Beat]
 
 
 def run_element(chapter: Chapter, symbol: str) -> str:
-    """A folded stage (`theme/book.js`), or "" if no scene of the chapter runs this code."""
+    """Return the element for `theme/book.js`, or "" if no scene of the chapter runs this code."""
     if not symbol.startswith(PACKAGES):
         return ""
     runs = list(islice(_runs_of(chapter, symbol), MAX_SCENES))
@@ -53,8 +56,12 @@ def run_element(chapter: Chapter, symbol: str) -> str:
 
 def _runs_of(chapter: Chapter, symbol: str) -> Iterator[_Run]:
     """Yield the scenes that run this code. Those that disable a rule come last."""
-    names = dict.fromkeys([*chapter.referenced_scenes(), *chapter.scene_names()])
-    for name in sorted(names, key=lambda name: bool(RULE_IS_OFF.search(chapter.scene_text(name)))):
+
+    def disables_a_rule(name: str) -> bool:
+        return RULE_IS_OFF.search(chapter.scene_text(name)) is not None
+
+    unique_names = dict.fromkeys([*chapter.referenced_scenes(), *chapter.scene_names()])
+    for name in sorted(unique_names, key=disables_a_rule):
         stage = stage_of(chapter.number, name)
         if beats := beats_that_run(stage, symbol):
             yield _Run(stage, beats)
@@ -62,19 +69,19 @@ def _runs_of(chapter: Chapter, symbol: str) -> Iterator[_Run]:
 
 @lru_cache(maxsize=8)
 def stage_of(chapter: int, scene: str) -> Stage:
-    """A chapter's scene, with its whole run ahead."""
+    """Play a chapter's scene, and return a stage that is rewound to its start."""
     return Stage(played(chapter_by_number(chapter).scene(scene)))
 
 
 def beats_that_run(stage: Stage, symbol: str) -> list[Beat]:
-    """For each path through a function or a rule, a beat that takes it, with the code."""
+    """Return a beat for each path taken through a function or a rule, with the code attached."""
     module, _, name = symbol.partition(":")
     definition = getattr(import_module(module), name, None)
-    if isinstance(definition, Rule):
+    if isinstance(definition, Rule):  # a rule is data, so trace the function that evaluates it
         module, _, name = definition.source.partition(":")
     _, _, function = name.rpartition(".")
     by_path: dict[object, Beat] = {}
-    for beat in stage.beats(1):
+    for beat in stage.beats(first=1):
         for code in _trace_beat(stage, beat, module, function, isinstance(definition, Rule)):
             by_path.setdefault(path_through(code), replace(beat, code=code))
     return list(by_path.values())[:MAX_BEATS]
@@ -97,14 +104,19 @@ def _trace_beat(
         if not calls:
             continue
         members = {member_name(member) for member, _ in timeline.events(step)}
-        if len(members) == 1 and (not named or members <= named):
+        if len(members) != 1:
+            continue  # we cannot tell which member made the calls
+        (caller,) = members
+        if not named or caller in named:
             for call in calls:
-                yield view_of(call, *members)
+                yield view_of(call, caller)
 
 
 def path_through(code: CodeView) -> tuple[object, ...]:
-    """Which lines ran, and how their conditions and clauses came out."""
-    return tuple(
-        (line.ran, line.value.endswith("False"), *(holds for holds, _ in line.clauses))
-        for line in code.lines
-    )
+    """Return a key that identifies a path: which lines ran, and how their conditions came out."""
+    outcomes = []
+    for line in code.lines:
+        was_false = line.value.endswith("False")
+        clause_results = [holds for holds, _ in line.clauses]
+        outcomes.append((line.ran, was_false, *clause_results))
+    return tuple(outcomes)

@@ -15,7 +15,10 @@ STUB_SOURCE = "from learnetcd_book.no_sockets import stub_attribute as __getattr
 
 
 class UnavailableStub(Exception):
-    """A placeholder for a name from such a package. It can be imported, but not called."""
+    """A placeholder for a name from such a package. It can be imported, but not called.
+
+    It is an exception class so that it is also valid in an `except` clause.
+    """
 
     def __init__(self, *_: object, **__: object) -> None:
         """Raise an error that explains what to do instead."""
@@ -28,6 +31,6 @@ class UnavailableStub(Exception):
 
 def stub_attribute(name: str) -> type:
     """Return a placeholder for any name that a module imports from such a package."""
-    if name.startswith("__"):
+    if name.startswith("__"):  # such as `__path__`, which the import system looks for
         raise AttributeError(name)
     return type(name, (UnavailableStub,), {})

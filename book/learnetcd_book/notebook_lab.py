@@ -46,7 +46,7 @@ def install_jupyterlite(folder: Path, python: str, notebooks: dict[str, str]) ->
 
     `python` is the path of the Pyodide folder, relative to `folder`.
     """
-    pyodide_url = f"../{python}/pyodide.mjs"  # lab/index.html in this folder
+    pyodide_url = f"../{python}/pyodide.mjs"  # relative to the page, `folder/lab/index.html`
     kernel = {"pyodideUrl": pyodide_url, "disablePyPIFallback": True}
     settings = {
         "jupyter-lite-schema-version": 0,
@@ -124,10 +124,7 @@ def add_packages(pyodide: Path) -> None:
     """Add the notebooks' packages to the Pyodide folder and its lock file."""
     lock = json.loads((pyodide / LOCK).read_text(encoding="utf-8"))
     packages = lock["packages"]
-    names = list(PYODIDE_PACKAGES)
-    for name in names:
-        needed = [dependency.replace("_", "-") for dependency in packages[name]["depends"]]
-        names += [dependency for dependency in needed if dependency not in names]
+    names = _with_dependencies(PYODIDE_PACKAGES, packages)
     requirements = [f"{name}=={packages[name]['version']}" for name in names] + [*EXTRA_PACKAGES]
     wheels = download_wheels(pyodide, lock["info"]["python"], requirements)
     for name, depends in EXTRA_PACKAGES.items():
@@ -136,9 +133,19 @@ def add_packages(pyodide: Path) -> None:
         "learnetcd", [*EXTRA_PACKAGES], "learnetcd", "learnetcd_lessons"
     )
     for name in [*names, *EXTRA_PACKAGES]:
-        packages[name] |= file_entry(wheels[name], version=wheels[name].name.split("-")[1])
+        _, version = _parse_wheel_name(wheels[name])
+        packages[name] |= file_entry(wheels[name], version=version)
     packages["learnetcd"] |= file_entry(pyodide / SOURCE, version=learnetcd.__version__)
     (pyodide / LOCK).write_text(json.dumps(lock), encoding="utf-8")
+
+
+def _with_dependencies(roots: Iterable[str], packages: dict[str, Any]) -> list[str]:
+    """Return the names of some of the lock file's packages, and of all that they depend on."""
+    names = list(roots)
+    for name in names:  # the loop also visits the names that it appends
+        needed = [dependency.replace("_", "-") for dependency in packages[name]["depends"]]
+        names += [dependency for dependency in needed if dependency not in names]
+    return names
 
 
 def download_wheels(folder: Path, python: str, requirements: list[str]) -> dict[str, Path]:
@@ -148,18 +155,35 @@ def download_wheels(folder: Path, python: str, requirements: list[str]) -> dict[
     result = run_program([sys.executable, "-m", "pip", *args, *requirements])
     if result.returncode:
         raise UserError(f"pip could not fetch the notebooks' packages: {result.stderr.strip()}")
-    return {
-        path.name.split("-")[0].lower().replace("_", "-"): path for path in folder.glob("*.whl")
-    }
+    wheels = {}
+    for path in folder.glob("*.whl"):
+        name, _ = _parse_wheel_name(path)
+        wheels[name] = path
+    return wheels
+
+
+def _parse_wheel_name(wheel: Path) -> tuple[str, str]:
+    """Return the package and the version of a file named `NAME-VERSION-TAGS.whl`."""
+    name, version, *_ = wheel.name.split("-")
+    return name.lower().replace("_", "-"), version
 
 
 def lock_entry(name: str, depends: Iterable[str], *imports: str) -> dict[str, object]:
-    """Return a package's lock file entry, without its file fields."""
+    """Return a package's lock file entry, without its file fields.
+
+    Importing one of `imports` loads the package. The default is the module of the same name.
+    """
+    if not imports:
+        imports = (name.replace("-", "_"),)
     return {
-        "name": name, "version": "0", "install_dir": "site", "package_type": "package",
-        "imports": list(imports or [name.replace("-", "_")]), "depends": list(depends),
+        "name": name,
+        "version": "0",
+        "install_dir": "site",
+        "package_type": "package",
+        "imports": list(imports),
+        "depends": list(depends),
         "unvendored_tests": False,
-    }  # fmt: skip
+    }
 
 
 def file_entry(path: Path, *, version: str) -> dict[str, str]:

@@ -31,7 +31,7 @@ def page() -> str:
 
 
 def playground_element() -> str:
-    """The element that the script fills, with everything that it needs."""
+    """Return the element for `theme/playground.js`, with the initial state and the levels."""
     data = {
         "first": PlaygroundBridge(Sandbox.open()).state(),
         "levels": sorted(levels(), key=lambda level: EASIEST_FIRST.index(level["id"])),
@@ -66,9 +66,11 @@ def task_html(task: str) -> str:
             markup += commands_html(dedent(paragraph))
         else:
             markup += f"<p>{inline_html(paragraph)}</p>"
-    linked = re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
+    with_buttons = re.sub("<code>([^<]*)</code>", as_button_if_command, markup)
+    if with_buttons == markup:  # the task mentions no command
+        return markup
     usage = '<p class="usage">Click a command, edit it if you need to, and press Enter.</p>'
-    return linked if linked == markup else linked + usage
+    return with_buttons + usage
 
 
 def as_button_if_command(code: re.Match[str]) -> str:
@@ -79,6 +81,7 @@ def as_button_if_command(code: re.Match[str]) -> str:
 
 
 def _is_command(line: str) -> bool:
+    """Whether a line is a scene command, or `etcdctl` or `sleep` with arguments."""
     if re.match(r"etcdctl \S+ |sleep \d", line):
         return True
     try:

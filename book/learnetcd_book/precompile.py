@@ -30,7 +30,7 @@ COMMON_REQUESTS: tuple[dict[str, object], ...] = (
 
 
 def add_bytecode(standard_library: str, source: str) -> None:
-    """Extend these two archives."""
+    """Add `.pyc` files to the zip archives of the standard library and of our packages."""
     rehearse_visit()
     # The standard library never changes. It stays zipped, so its bytecode goes next to the source.
     with ZipFile(standard_library, "a", ZIP_DEFLATED) as archive:
@@ -62,4 +62,5 @@ def imported_files(archive: ZipFile) -> Iterator[str]:
 def compile_to_pyc(source: bytes, path: str, flags: int) -> bytes:
     """Compile a module to the contents of a `.pyc` file."""
     code = compile(source, path, "exec", dont_inherit=True)
-    return MAGIC_NUMBER + flags.to_bytes(4, "little") + source_hash(source) + marshal.dumps(code)
+    header = MAGIC_NUMBER + flags.to_bytes(4, "little") + source_hash(source)  # PEP 552
+    return header + marshal.dumps(code)

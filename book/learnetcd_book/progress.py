@@ -1,4 +1,4 @@
-"""What finishes each page of the site, for `theme/progress.js`, which draws the ticks.
+"""The work that completes each page, so that `theme/progress.js` can tick off finished pages.
 
 A *track* is a sequence of pages with a Continue button: the evening, the chapters or the incidents.
 """
@@ -46,20 +46,21 @@ def script(*, has_python: bool) -> str:
         },
     }
     code = (Path(__file__).parent / "theme" / "progress.js").read_text("utf-8")
+    # The enclosing function keeps the script's names out of the page's global scope.
     return f"(() => {{\nconst COURSE = {json.dumps(course, default=asdict)};\n{code}}})();\n"
 
 
 def evening_pages(*, has_python: bool) -> list[Page]:
-    """Return the parts, and the handover after them."""
-    found = []
+    """Return the pages of the short course "etcd in one evening". The last requires no work."""
+    track = []
     for part in story.parts():
         tasks = part.task_ids() if has_python else []
-        found.append(Page(pages.address(part), part.title, tasks + part.question_ids()))
-    return [*found, Page(f"evening/{pages.LAST_PAGE}", pages.LAST_TITLE, [])]
+        track.append(Page(pages.address(part), part.title, tasks + part.question_ids()))
+    return [*track, Page(f"evening/{pages.LAST_PAGE}", pages.LAST_TITLE, required=[])]
 
 
 def chapter_page(chapter: Chapter) -> Page:
-    """A chapter takes its quizzes, and the required exercises that a browser can check."""
+    """Return a chapter's page, with its required quizzes and the exercises a browser can check."""
     required = [
         chapter.id_of(exercise)
         for exercise in chapter.exercises

@@ -76,7 +76,9 @@ def write_worker_scripts(folder: Path) -> None:
     texts = {name: (theme / name).read_text("utf-8") for name in WORKER_SCRIPTS}
     version = hashlib.sha256(repr([PYODIDE, texts]).encode()).hexdigest()[:8]
     for name, text in texts.items():
-        (folder / name).write_text(re.sub(r'from "\./[\w.]+', rf"\g<0>?v={version}", text), "utf-8")
+        # `from "./snapshot.js"` becomes `from "./snapshot.js?v=1a2b3c4d"`.
+        versioned = re.sub(r'from "\./[\w.]+', rf"\g<0>?v={version}", text)
+        (folder / name).write_text(versioned, "utf-8")
 
 
 def download_pyodide(folder: Path) -> Path:
@@ -96,7 +98,8 @@ def npm_pack(package: str, folder: Path) -> Path:
     result = run_program([shutil.which("npm") or "npm", "pack", "--silent", package], folder)
     if result.returncode:
         raise UserError(f"npm could not fetch {package.replace('@', ' ')}: {result.stderr.strip()}")
-    return folder / result.stdout.strip().splitlines()[-1]
+    archive_name = result.stdout.strip().splitlines()[-1]
+    return folder / archive_name
 
 
 def copy_runtime(pyodide: Path, folder: Path) -> None:
@@ -123,11 +126,16 @@ def pack_source(path: Path) -> None:
         for name, content in contents.items():
             archive.writestr(name, content)
         for package in PACKAGES:
-            with as_file(files(package)) as root:
-                for file in sorted(root.rglob("*")):
-                    if file.is_file() and file.parent.name not in OMITTED_FOLDERS:
-                        archive.write(file, Path(package) / file.relative_to(root))
+            _add_package(archive, package)
     new.replace(path)
+
+
+def _add_package(archive: zipfile.ZipFile, package: str) -> None:
+    """Add the source and data files of an installed package to an archive."""
+    with as_file(files(package)) as root:
+        for file in sorted(root.rglob("*")):
+            if file.is_file() and file.parent.name not in OMITTED_FOLDERS:
+                archive.write(file, Path(package) / file.relative_to(root))
 
 
 def pyyaml_files() -> dict[str, bytes]:
@@ -150,7 +158,10 @@ def write_bundle(folder: Path) -> None:
     """
     with zipfile.ZipFile(folder / SOURCE) as archive:
         contents = {name: archive.read(name) for name in sorted(archive.namelist())}
-    folders = {f"{parent}/" for name in contents for parent in PurePosixPath(name).parents[:-1]}
+    folders: set[str] = set()
+    for name in contents:
+        *parents, _root = PurePosixPath(name).parents
+        folders.update(f"{parent}/" for parent in parents)
     sizes = dict.fromkeys(sorted(folders), 0) | {name: len(data) for name, data in contents.items()}
     body = b"".join(contents.values())
     version = hashlib.sha256(json.dumps(sizes).encode() + body).hexdigest()
@@ -162,7 +173,7 @@ def precompile(node: str, folder: Path) -> None:
     """Add bytecode to the archives. Without it the pages work too, but Python starts later."""
     result = run_program([node, "--input-type=module", "--eval", PRECOMPILE], folder)
     if result.returncode:
-        reason = result.stderr.strip()[-300:]
+        reason = result.stderr.strip()[-300:]  # only the end of what may be a long traceback
         print(f"The pages will start slowly, because node failed: {reason}", file=sys.stderr)
 
 

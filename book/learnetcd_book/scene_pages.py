@@ -69,10 +69,11 @@ WITHOUT_THE_RULE = {
     "one-change-at-a-time": "two-membership-changes",
     "replace-member": "dead-member-counts",
 }
+"""For a scene that follows a rule, the scene that shows what goes wrong without it."""
 
 
 def pages() -> dict[str, str]:
-    """The texts, by the names of their files."""
+    """Return the Markdown of all these pages, by file name."""
     return {
         "lists/files.md": FILES,
         "lists/explore.md": MENU,
@@ -112,7 +113,7 @@ def next_link(name: str) -> str:
     if name not in introductory:
         return "[All scenes](index.md)"
     if name == introductory[-1]:
-        chapter_link = indexes.link(chapters()[0]).replace("](", "](../")
+        chapter_link = indexes.link(chapters()[0]).replace("](", "](../")  # it is outside `scenes/`
         return f"That was the last of the five. Continue with chapter {chapter_link}."
     following = introductory[introductory.index(name) + 1]
     return f"Next: [{title(following)}]({following}.md) {START_HERE[following]}"
@@ -149,7 +150,7 @@ def incident_pages() -> dict[str, str]:
     for name in INCIDENTS:
         if incident := load_scene(name).incident:
             incidents[name] = incident
-    cards = (
+    links = (
         element(
             "a",
             element("strong", f"{number}. {incident.alert_title}"),
@@ -165,7 +166,7 @@ def incident_pages() -> dict[str, str]:
         class_="next-step",
         data_continue="incidents",
     )
-    body = element("p", start) + element("div", *cards, class_="scene-cards alerts")
+    body = element("p", start) + element("div", *links, class_="scene-cards alerts")
     texts = {"on-call.md": f"{ON_CALL}\n{raw_html(body)}\n\n{AFTER_ON_CALL}\n"}
     for name, incident in incidents.items():
         texts[f"scenes/{name}.md"] = incident_page(name, incident)

@@ -25,21 +25,19 @@ PATH = "_static/search-index.js"
 APPENDICES = ("rules", "events", "claims", "api")
 INCLUDE = re.compile(r"^```\{include\} (\S+)\n```$", re.M)
 DIRECTIVE = re.compile(r"^```\{(?:raw|toctree)\}.*?^```$|^\(\S+\)=$|\{[\w:]+\}(?=`)", re.M | re.S)
-"""MyST markup that readers do not see."""
+"""MyST markup that is not searched: raw HTML, menus, `(link-targets)=` and `{role}` prefixes."""
 
 
 def index_script(source: Path, python_names: Iterable[tuple[str, str]]) -> str:
     """Return the script that defines `SEARCH_INDEX`. Python names come with their addresses."""
-    names = [
-        Entry("api", address, ".".join(name.split(".")[-2:]), name, "API reference")
-        for name, address in python_names
-    ]
+    api_entries = [_api_entry(name, address) for name, address in python_names]
     data = {
         "word": words.WORD,
         "negation": words.NEGATION,
         "logNoise": words.LOG_NOISE,
         "logLineLengths": words.LOG_LINE_LENGTHS,
         "stopWords": sorted(words.STOP_WORDS),
+        # In a replacement, JavaScript writes `$1` where Python writes `\1`.
         "endings": [(pattern, new.replace("\\", "$")) for pattern, new in words.ENDINGS],
         "synonyms": list(SYNONYMS.items()),
         "chinese": {"terms": chinese.TERMS, "name": chinese.NAME, "character": chinese.CHARACTER},
@@ -47,12 +45,19 @@ def index_script(source: Path, python_names: Iterable[tuple[str, str]]) -> str:
         "kindWeights": index.KIND_WEIGHTS,
         "maxStems": index.MAX_STEMS,
         "course": [asdict(entry) | course_link(entry, source) for entry in course_index().entries],
+        # In these entries, the name is the address, and the keywords are the title of the page.
         "manual": [
             asdict(entry) | {"address": entry.name, "label": entry.keywords}
-            for entry in (*manual_entries(source), *names)
+            for entry in (*manual_entries(source), *api_entries)
         ],
     }
     return f"const SEARCH_INDEX = {json.dumps(data, separators=(',', ':'))};\n"
+
+
+def _api_entry(full_name: str, address: str) -> Entry:
+    """Return the entry for a Python name. Its title is the last two parts, as in `Cluster.put`."""
+    title = ".".join(full_name.split(".")[-2:])
+    return Entry("api", address, title, text=full_name, keywords="API reference")
 
 
 def course_link(entry: Entry, source: Path) -> dict[str, str]:

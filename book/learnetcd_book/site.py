@@ -26,8 +26,10 @@ def run(args: Namespace) -> int:
     require_optional_dependencies("site", "jupyterlite_core", "jupyterlite_pyodide_kernel")
     command.check_output_folder(out)
     with workspace("site") as work:
-        urls = {name: getattr(args, name, None) or "" for name in ("source_url", "base_url")}
-        html = command.build(work, has_python=True, **urls)
+        # A program that calls this function may omit these two options.
+        source_url = getattr(args, "source_url", None) or ""
+        base_url = getattr(args, "base_url", None) or ""
+        html = command.build(work, has_python=True, source_url=source_url, base_url=base_url)
         add_python(work, html, args.pyodide)
         shutil.copytree(html, out, dirs_exist_ok=True)
     print(f"Built the site in {out}. To view it: python3 -m http.server -d {out}")
@@ -38,7 +40,7 @@ def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
     """Add the Python runtime, the code editor and JupyterLite to the pages."""
     python = html / "_static" / "python"
     runtime_folder = pyodide.resolve() if pyodide else None
-    origin = str(runtime_folder)
+    origin = str(runtime_folder)  # a different Pyodide makes the first two steps run again
     notebooks = {path.name: path.read_text("utf-8") for path in work.folder.glob("notebooks/*")}
     add_lab = partial(
         notebook_lab.install_jupyterlite, html / "lab", "../_static/python", notebooks
@@ -47,7 +49,7 @@ def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
     work.run_once("Adding JupyterLite", origin, add_lab)
     if pyodide is None:  # with a folder, the build needs no npm
         add_editor = partial(code_editor.install_editor, html / "_static" / "editor")
-        work.run_once("Adding the editor", "", add_editor)
+        work.run_once("Adding the editor", inputs="", work=add_editor)
     python_runtime.pack_source(python / python_runtime.SOURCE)  # a chapter may have changed
     python_runtime.write_bundle(python)
     notebook_lab.update(html / "lab", python, notebooks)

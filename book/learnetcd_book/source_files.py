@@ -52,6 +52,10 @@ from learnetcd_lessons.terminal.pages import played
 HERE = Path(__file__).parent
 
 LIBRARY = (*scene_names(), *INCIDENTS)
+"""The names of the built-in scenes, as opposed to those that belong to a chapter."""
+
+_NO_INPUTS = ""
+"""The inputs of a job that runs again only when the workspace has been emptied."""
 
 
 def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
@@ -64,16 +68,17 @@ def write(work: Workspace, *, has_python: bool, source_url: str = "") -> None:
 
     chapter_jobs = _chapter_jobs(has_python)
     write_manual(work, source_url)
-    work.run("Running the chapters", [*chapter_jobs, Job("reference", "", build_reference)])
+    work.run("Running the chapters", [*chapter_jobs, Job("reference", _NO_INPUTS, build_reference)])
     names = LIBRARY if has_python else library_scenes_in_book()
     scene_jobs = [
-        Job(f"scene {name}", "", partial(build_scene, name, has_python)) for name in names
+        Job(f"scene {name}", _NO_INPUTS, partial(build_scene, name, has_python)) for name in names
     ]
-    work.run("Recording the scenes", [Job("start page", "", start_page.files), *scene_jobs])
+    work.run("Recording the scenes", [Job("start page", _NO_INPUTS, start_page.files), *scene_jobs])
     work.write({f"source/{name}": text for name, text in _uncached_files(has_python).items()})
 
 
 def _chapter_jobs(has_python: bool) -> list[Job]:
+    """Return a job for each chapter, one for the v2 appendix and one for the short course."""
     jobs = []
     for chapter in chapters():
         inputs = digest_of(list_package_files(chapter.package))
@@ -82,7 +87,7 @@ def _chapter_jobs(has_python: bool) -> list[Job]:
     for chapter in v2_appendix.owners():
         v2_files += list_package_files(chapter.package)
     jobs.append(Job(v2_appendix.SLUG, digest_of(v2_files), partial(build_v2, has_python)))
-    jobs.append(Job("evening", "", partial(evening_pages.files, has_python)))
+    jobs.append(Job("evening", _NO_INPUTS, partial(evening_pages.files, has_python)))
     return jobs
 
 
@@ -94,6 +99,7 @@ def _uncached_files(has_python: bool) -> Texts:
         texts["playground.md"] = playground_page.page()
         texts |= scene_pages.pages()
     else:
+        # The book's own pages include these files, so they must exist.
         texts |= {"lists/files.md": "", "lists/explore.md": ""}
     return texts | {
         "_static/widget.css": styles.page_style_sheet(),

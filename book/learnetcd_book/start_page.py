@@ -43,6 +43,7 @@ patch(pickle.load(sys.stdin.buffer))
 from learnetcd_book.start_page import BEGINNING, ENDING_WITHOUT_LINE, last_act
 pickle.dump(last_act([*BEGINNING, ENDING_WITHOUT_LINE]), sys.stdout.buffer)
 """
+"""The program that runs the last act. It patches the rule before importing the simulator."""
 
 
 def files() -> Texts:
@@ -67,17 +68,27 @@ def acts() -> list[list[Beat]]:
     parts = [*BEGINNING, ENDING]
     (opening,) = last_act(parts[:1])
     clicks = [last_act(parts[:end]) for end in range(2, len(parts) + 1)]
-    return [[replace(opening, subjects=())], *clicks, _ending_without_line()]
+    first_act = [replace(opening, subjects=())]
+    return [first_act, *clicks, _ending_without_line()]
 
 
 def _ending_without_line() -> list[Beat]:
     """Run the alternative ending in a process whose voting rule lacks the deleted line."""
     line = deleted_line()
-    mutant = Mutant("", "", "", LEADER_COMPLETENESS, "core.raft.rules", old=f"{line}\n", new="")
+    # Only the edit matters. This mutant is never listed, so it needs no name.
+    mutant = Mutant(
+        id="",
+        name="",
+        title="",
+        breaks=LEADER_COMPLETENESS,
+        module="core.raft.rules",
+        old=f"{line}\n",
+        new="",
+    )
     output = subprocess.check_output(
         [sys.executable, "-c", CHILD],
         input=pickle.dumps(mutant),
-        env=os.environ | {"LEARNETCD_COMPILED": "0"},
+        env=os.environ | {"LEARNETCD_COMPILED": "0"},  # only Python source can be patched
     )
     beats: list[Beat] = pickle.loads(output)
     return beats
@@ -89,7 +100,7 @@ def last_act(parts: list[str]) -> list[Beat]:
     mismatches = play(scene).mismatches
     assert not mismatches, "\n".join(map(str, mismatches))
     session = played(scene)
-    caption_count = parts[-1].count('\n" ')
+    caption_count = parts[-1].count('\n" ')  # in a scene, a caption's line starts with a quote
     captions = session.history.storyboard.captions[-caption_count:]
     by_last_step = {beat.last: beat for beat in Stage(session).beats()}
     beats = [by_last_step[caption.last] for caption in captions]
@@ -115,12 +126,13 @@ def simplify(beat: Beat, opening: Frame) -> Beat:
 
 
 def _simplify_flights(beat: Beat, after: Frame) -> Iterator[Flight]:
-    """Yield the flights of the story. An AppendEntries is labeled with the leader's value."""
+    """Yield the messages to animate. An AppendEntries is labeled with the leader's value."""
     labels = {("entry", member.id): member.log[-1].text for member in after.members}
     for flight in beat.flights:
         message = flight.message
         label = labels.get((message.kind, message.sender), message.label)
-        is_shown = flight.fate == "arrives" or (flight.fate == "lost" and beat.kind == "timeout")
+        explains_timeout = flight.fate == "lost" and beat.kind == "timeout"
+        is_shown = flight.fate == "arrives" or explains_timeout
         if is_shown and label and message.kind in MESSAGE_KINDS:
             yield replace(flight, start=0, message=replace(message, label=label))
 
@@ -136,11 +148,13 @@ def nouns(frame: Frame) -> dict[str, Noun]:
     add("shop", "plain", f"client-{frame.clients[-1].id}")
     for member in frame.members:
         tile = member.log[-1]
-        value = f"entry-{member.id}-{tile.index}"
+        tile_id = f"entry-{member.id}-{tile.index}"
         for word in (member.name, member.role):
-            add(word, STATUS_LOOKS.get(member.status, "member"), f"member-{member.id}", value)
-        add(tile.text.partition("=")[2], "committed", value)
-        add(tile.was.partition("=")[2], "fault", value)
+            add(word, STATUS_LOOKS.get(member.status, "member"), f"member-{member.id}", tile_id)
+        _, _, value = tile.text.partition("=")
+        _, _, lost_value = tile.was.partition("=")
+        add(value, "committed", tile_id)
+        add(lost_value, "fault", tile_id)
     return by_word
 
 
@@ -148,12 +162,13 @@ def simplify_frame(frame: Frame, opening: Frame) -> Frame:
     """Reduce a frame to roles and writes, and mark each write that was lost since `opening`."""
 
     def simplify_member(member: Member, earlier: Member) -> Member:
-        old = [tile for tile in earlier.log if "=" in tile.text]
-        new = [tile for tile in member.log if "=" in tile.text]
-        was = old[-1].text if len(old) > len(new) else ""
+        # A tile is the picture of a log entry. That of a write reads `key=value`.
+        earlier_writes = [tile for tile in earlier.log if "=" in tile.text]
+        writes = [tile for tile in member.log if "=" in tile.text]
+        lost_write = earlier_writes[-1].text if len(earlier_writes) > len(writes) else ""
         log = [
-            replace(tile, index=index, state="committed", was=was)
-            for index, tile in enumerate(new, 1)
+            replace(tile, index=index, state="committed", was=lost_write)
+            for index, tile in enumerate(writes, 1)
         ]
         member = replace(member, was_term=0, was_leader=False)
         return replace(member, log=tuple(log), timer=None, timer_ms=None, notes=())

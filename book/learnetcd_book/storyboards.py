@@ -1,4 +1,8 @@
-"""Storyboards as JSON. A share code holds only the run, so a page sends the storyboard with it."""
+"""Convert storyboards to and from JSON.
+
+A *storyboard* says how the stage presents a run: its picture, captions and goals. A share code
+holds only the run, so a page sends the storyboard with it.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +49,7 @@ def storyboard_from_json(fields: dict[str, Any]) -> Storyboard:
 
 
 def _caption_from_json(fields: list[Any]) -> Caption:
+    """Rebuild a caption, restoring the tuples that JSON turned into lists."""
     caption = Caption(*fields)
     labels = tuple((name, text) for name, text in caption.labels)
     return replace(caption, labels=labels, subjects=tuple(caption.subjects))

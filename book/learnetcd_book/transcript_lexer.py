@@ -18,11 +18,13 @@ class TranscriptLexer(RegexLexer):  # type: ignore[misc]
 
     tokens = {  # noqa: RUF012
         "root": [
+            # A prompt (`$`, `Ann$` or `>`), then typed text, which a backslash may continue.
             (
                 rf"((?:{NAME})?\$ |>(?: |$))((?:.* \\\n)*.*\n)",
                 bygroups(Generic.Prompt, Generic.Strong),
             ),
             (r"# .*\n", Comment),
+            # Output of another terminal, as in `Ann: DELETE`. `Error:` names no terminal.
             (r"((?!Error)[A-Z][a-z]+:)(?= |$)(.*\n)", bygroups(Generic.Prompt, Generic.Output)),
             (r".*\n", Generic.Output),
         ]

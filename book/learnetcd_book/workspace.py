@@ -44,7 +44,7 @@ class Job:
 
 @dataclass(frozen=True, slots=True)
 class Workspace:
-    """The files of the last build, and a stamp for each job that it finished."""
+    """The files of the last build. Each finished job leaves a *stamp*: a file with its inputs."""
 
     folder: Path
 
@@ -70,7 +70,7 @@ class Workspace:
         """Write the files that differ, so that Sphinx does not read the others again."""
         for name, text in texts.items():
             path = self.folder / name
-            data = text.encode(errors="surrogateescape")
+            data = text.encode(errors="surrogateescape")  # the manual's pictures may be binary
             if not path.is_file() or path.read_bytes() != data:
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(data)
@@ -104,6 +104,7 @@ def workspace(name: str) -> Iterator[Workspace]:
         with show_elapsed("Waiting for another build"):
             fcntl.flock(lock, fcntl.LOCK_EX)
         common = common_inputs_digest()
+        # Every job depends on these inputs, so a change discards all results.
         if not work.is_up_to_date("learnetcd", common):
             shutil.rmtree(work.folder, ignore_errors=True)
             work.write({"stamps/learnetcd": common})

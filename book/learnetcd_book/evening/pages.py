@@ -1,4 +1,8 @@
-"""The evening's pages and runs, and the lists that its first and last pages include."""
+"""Render "etcd in one evening", the short course that tells of a night on call.
+
+Each part of the story becomes a page with its recorded runs. The first and last pages are written
+by hand, and include lists that this module generates.
+"""
 
 from __future__ import annotations
 
@@ -54,8 +58,10 @@ def part_list() -> Markup:
 
 def part_page(part: Part) -> str:
     """Return the Markdown of a part."""
-    if later := parts()[parts().index(part) + 1 :]:
-        onward = next_link(later[0].title, f"{later[0].name}.html")
+    next_index = parts().index(part) + 1
+    if next_index < len(parts()):
+        next_part = parts()[next_index]
+        onward = next_link(next_part.title, f"{next_part.name}.html")
     else:
         onward = next_link(LAST_TITLE, LAST_PAGE)
     return "\n\n".join(

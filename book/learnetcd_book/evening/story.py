@@ -31,6 +31,7 @@ from learnetcd_lessons.content.transcripts import id_lines
 HERE = Path(__file__).parent
 NAMES = ("failover", "quorum", "stale-read", "conflict", "too-old", "two-leaders", "no-space")
 SHOP = "kubectl S1 create deployment shop replicas=10 image=v1; put S1 orders=50"
+"""The scene commands that create the keys of the story's online shop."""
 FENCE = re.compile(r"^```\{(task|scene|question|handover)\} ?(.*?)\n(.*?)^```$", re.M | re.S)
 OPTION = re.compile(r"^- \[([ x])\] (.+)\n  (.+)", re.M)
 
@@ -66,6 +67,7 @@ class Run:
     def scene(self) -> scene_file.Scene:
         """Read the scene. An incident's cluster gets the shop's keys before it breaks."""
         if self.is_incident:
+            # Insert them into the setup line, just before the command that starts the load.
             text = scene_text(self.id).replace("; load ", f"; {SHOP}; load ", 1)
         else:
             text = (HERE / "scenes" / f"{self.id}.txt").read_text("utf-8")
@@ -102,7 +104,7 @@ Block = str | Task | Run | Question | Handover
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One symptom."""
+    """One page of the story: a symptom that appears during the night, and its investigation."""
 
     name: str
     time: str
@@ -132,10 +134,13 @@ class Part:
 @cache
 def parts() -> tuple[Part, ...]:
     """Return the parts, in order."""
-    return tuple(_read_part(*pair) for pair in zip(NAMES, EVENING.numbers, strict=True))
+    return tuple(
+        _read_part(name, chapter) for name, chapter in zip(NAMES, EVENING.numbers, strict=True)
+    )
 
 
 def _read_part(name: str, chapter: int) -> Part:
+    """Read a part's file: a `# TIME SYMPTOM` heading, then prose that alternates with fences."""
     heading, text = (HERE / "text" / f"{name}.md").read_text("utf-8").split("\n", 1)
     time, symptom = heading.removeprefix("# ").split(" ", 1)
     blocks: list[Block] = []
@@ -174,6 +179,7 @@ def _parse_task(id_: str, title: str, body: str) -> Task:
         commands=[step.line for step in steps],
         earlier=earlier,
         members=3,
+        # For each command, the output lines that contain IDs. Earlier commands show no output.
         id_lines=[() for _ in earlier] + [id_lines(step) for step in steps],
         picture=picture.removeprefix("picture: "),
         header=[line for line in lines if not line.startswith("before: ")],

@@ -30,6 +30,7 @@ WIDTH = 80
 NEEDS_MARKUP = re.compile(
     r"(?P<code>`[^`]+`)|(?<![\w-])(?P<flag>--[a-z][\w-]*)|(?P<punctuation>[][*_<>|\\#])"
 )
+"""Matches code in backticks, a `--flag`, or a character that has a meaning in Markdown."""
 
 
 def reference_pages() -> dict[str, str]:
@@ -77,10 +78,10 @@ def subcommands(
 def parser_blocks(parser: argparse.ArgumentParser) -> Iterator[str]:
     """Yield a command's description, usage, options and examples, and then its subcommands."""
     formatter = argparse.HelpFormatter(parser.prog, width=WIDTH)
-    formatter.add_usage(parser.usage, parser._actions, parser._mutually_exclusive_groups, "")
+    formatter.add_usage(parser.usage, parser._actions, parser._mutually_exclusive_groups, prefix="")
     description = (parser.description or "").strip()
     for paragraph in filter(None, description.split("\n\n")):
-        is_preformatted = re.search(r"^ |\S   ", paragraph, re.M)
+        is_preformatted = re.search(r"^ |\S   ", paragraph, re.M)  # indented, or in columns
         if is_preformatted:
             yield code_block(paragraph)
         else:
@@ -107,6 +108,7 @@ def lesson_blocks() -> Iterator[str]:
 
 def serve_blocks() -> Iterator[str]:
     """Yield the help of `learnetcd serve`, with a section for each group of flags."""
+    # Split at each `Title:` above a flag. The titles are captured, so they alternate with the text.
     overview, *groups = re.split(r"^(\w.*):\n(?=  --)", help_text(), flags=re.M)
     yield code_block(overview)
     for title, flags in zip(groups[::2], groups[1::2], strict=True):
@@ -115,6 +117,7 @@ def serve_blocks() -> Iterator[str]:
 
 def tiny_help() -> str:
     """Return the help of the tiny edition, which builds its parser only when it runs."""
+    # argparse exits after printing the help.
     with redirect_stdout(StringIO()) as printed, suppress(SystemExit):
         tiny.run(["--help"])
     return printed.getvalue()

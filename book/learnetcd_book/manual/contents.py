@@ -122,12 +122,17 @@ def find_root() -> Path:
 
 def page_names(root: Path) -> dict[str, str]:
     """Return the name of each file's page, by the file's path from the root."""
-    docs = [path.relative_to(root / "docs") for path in sorted((root / "docs").rglob("*.md"))]
-    return {f"docs/{path}": "-".join(path.with_suffix("").parts) for path in docs} | OUTSIDE_DOCS
+    names = {}
+    for file in sorted((root / "docs").rglob("*.md")):
+        path = file.relative_to(root / "docs")
+        names[f"docs/{path}"] = "-".join(path.with_suffix("").parts)  # `a/b.md` becomes `a-b`
+    return names | OUTSIDE_DOCS
 
 
 def parts(root: Path) -> tuple[Part, ...]:
     """Return the four parts, and a fifth if some pages belong to none of them."""
     listed = {name for part in PARTS for name in part.summaries}
     others = {name: "" for name in page_names(root).values() if name not in listed}
-    return (*PARTS, Part("more", "More pages", "", others)) if others else PARTS
+    if not others:
+        return PARTS
+    return (*PARTS, Part("more", "More pages", purpose="", summaries=others))

@@ -40,7 +40,8 @@ def manual_pages(root: Path, source_url: str = "") -> dict[str, str]:
         texts[f"manual/{name}.md"] = PLAIN_CODE + text
         for picture in pictures:
             if (root / picture).is_file():  # otherwise, Sphinx reports the page that names it
-                data = (root / picture).read_bytes()  # which need not be text
+                # A picture may be binary. `Workspace.write` restores the escaped bytes.
+                data = (root / picture).read_bytes()
                 texts[f"manual/pictures/{picture}"] = data.decode(errors="surrogateescape")
     menu = toctree([f"manual/{part.name}" for part in parts], ":caption: Manual")
     return texts | {"lists/manual_menu.md": menu}
@@ -49,7 +50,7 @@ def manual_pages(root: Path, source_url: str = "") -> dict[str, str]:
 def adapt_links(
     text: str, path: str, names: dict[str, str], source_url: str
 ) -> tuple[str, list[str]]:
-    """Return a file's text with the links of its page, and the paths of its pictures."""
+    """Rewrite a file's links for the site. Return the new text and the paths of its pictures."""
     pictures = []
 
     def adapt(link: re.Match[str]) -> str:
@@ -69,6 +70,7 @@ def adapt_links(
             return link[0]  # a missing page, which Sphinx reports
         if source_url:
             return f"[{link['text']}]({source_url.rstrip('/')}/{linked}{fragment})"
+        # There is nothing to link to, so name the file, unless the text already names some code.
         return link["text"] if "`" in link["text"] else f"{link['text']} (`{linked}`)"
 
     return LINK.sub(adapt, text), pictures

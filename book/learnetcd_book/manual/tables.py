@@ -33,33 +33,44 @@ def update_tables(text: str) -> str:
 
 def table(header: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
     """Return a Markdown table."""
-    return "".join(
-        "| " + " | ".join(cell.replace("|", "\\|") for cell in row) + " |\n"
-        for row in (header, ("---",) * len(header), *rows)
-    )
+    separator = ("---",) * len(header)
+    lines = []
+    for row in (header, separator, *rows):
+        cells = " | ".join(cell.replace("|", "\\|") for cell in row)
+        lines.append(f"| {cells} |\n")
+    return "".join(lines)
 
 
 def form_tables(groups: Mapping[str, Iterable[CommandForm | conditions.ConditionForm]]) -> str:
     """Return a table for each group of scene commands or conditions."""
-    return "\n".join(
-        table((title, ""), ((f"`{form.example}`", form.meaning) for form in forms))
-        for title, forms in groups.items()
-    )
+    tables = []
+    for title, forms in groups.items():
+        rows = [(f"`{form.example}`", form.meaning) for form in forms]
+        tables.append(table((title, ""), rows))
+    return "\n".join(tables)
 
 
 def key_tables() -> str:
     """Return a table for each group of the TUI's keys."""
-    return "\n".join(
-        table(
-            (title, "", "then type"),
-            (
-                (f"`{key.label}`", key.help, key.prompt.partition(": ")[2])
-                for key in keys.KEYS
-                if key.group == group
-            ),
-        )
-        for group, title in keys.GROUPS.items()
-    )
+    tables = []
+    for group, title in keys.GROUPS.items():
+        rows = [_key_row(key) for key in keys.KEYS if key.group == group]
+        tables.append(table((title, "", "then type"), rows))
+    return "\n".join(tables)
+
+
+def _key_row(key: keys.Key) -> tuple[str, ...]:
+    _, _, examples = key.prompt.partition(": ")
+    return f"`{key.label}`", key.help, examples
+
+
+def _invariant_table() -> str:
+    """Return the table of the invariants that the simulator checks."""
+    rows = [
+        (invariant.id, invariant.title, invariant.sentence, invariant.citation)
+        for invariant in catalogue()
+    ]
+    return table(("", "name", "statement", "source"), rows)
 
 
 def broken_rule_table() -> str:
@@ -76,10 +87,7 @@ TABLES: dict[str, Callable[[], str]] = {
     "conditions": lambda: form_tables(conditions.GROUPS),
     "differences": differences.markdown,
     "keys": key_tables,
-    "invariants": lambda: table(
-        ("", "name", "statement", "source"),
-        ((each.id, each.title, each.sentence, each.citation) for each in catalogue()),
-    ),
+    "invariants": _invariant_table,
     "broken rules": broken_rule_table,
 }
 

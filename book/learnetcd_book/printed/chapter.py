@@ -46,12 +46,13 @@ SANS_FONTS = "Arial, 'Liberation Sans', Helvetica, 'DejaVu Sans', 'Libertinus Se
 
 def repeated_figures(printed: Sequence[Chapter]) -> Iterator[dict[lesson.ScenePart, int]]:
     """For each chapter, map the scenes that an earlier one shows to that chapter's number."""
-    first: dict[lesson.ScenePart, int] = {}
+    first_shown_in: dict[lesson.ScenePart, int] = {}
     for chapter in printed:
         scenes = [part for part in chapter.body() if isinstance(part, lesson.ScenePart)]
         shared = [part for part in scenes if part.scene not in chapter.scene_names()]
-        yield {part: first[part] for part in shared if part in first}
-        first = dict.fromkeys(shared, chapter.number) | first
+        yield {part: first_shown_in[part] for part in shared if part in first_shown_in}
+        for part in shared:
+            first_shown_in.setdefault(part, chapter.number)
 
 
 def chapter_files(
@@ -71,12 +72,18 @@ def chapter_files(
 
 
 class ChapterPrinter:
-    """Converts a chapter's parts, and collects their answers."""
+    """Converts a chapter's parts to Typst, and collects their answers for the appendix.
+
+    Convert the parts in reading order: the printer numbers the quizzes, tracks the current section,
+    and holds back an incident's cause until it reaches the prose that follows.
+    """
 
     def __init__(self, chapter: Chapter, repeats: Mapping[lesson.ScenePart, int]) -> None:
         self.chapter = chapter
         self.repeats = repeats
+        """The scenes that an earlier chapter has drawn, with that chapter's number."""
         self.section = ""
+        """The latest heading."""
         self.open_incident = ""
         """The cause of the incident that was just printed, which the next paragraphs explain."""
         self.answers: list[str] = []
@@ -126,20 +133,26 @@ class ChapterPrinter:
 
     def prose(self, text: str) -> str:
         """Return paragraphs. Those that explain an incident are moved off its page."""
-        cause = self.open_incident
-        self.open_incident = ""
-        lead = ""
-        explanation, heading, rest = f"\n{text}".partition("\n## ")
-        if cause and heading:
-            link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
-            lead = call("aside", f'#"The explanation is on "{link}#"."')
-            text = heading + rest
-        elif cause:  # the rest of the section builds on the explanation
-            lead = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
-            text = f"{cause}\n\n{text}"
+        notice = ""
+        if self.open_incident:
+            notice, text = self._defer_explanation(self.open_incident, text)
+            self.open_incident = ""
         if headings := re.findall("^## (.+)", text, re.M):
             self.section = headings[-1]
-        return lead + blocks(text)
+        return notice + blocks(text)
+
+    def _defer_explanation(self, cause: str, text: str) -> tuple[str, str]:
+        """Move an incident's explanation to the answers, or else to the next page.
+
+        Return a notice that says where it is, and the Markdown that remains to be printed.
+        """
+        explanation, next_heading, rest = f"\n{text}".partition("\n## ")
+        if next_heading:
+            link = self.add_answer(self.section, blocks(f"{cause}\n{explanation}"))
+            return call("aside", f'#"The explanation is on "{link}#"."'), next_heading + rest
+        # The section continues, and builds on the explanation.
+        notice = call("aside", inline("The next page explains it.")) + "#pagebreak(weak: true)\n"
+        return notice, f"{cause}\n\n{text}"
 
     def cell(self, cell: lesson.Cell) -> str:
         """Return a cell and its output, or only the figure if it just draws one."""
@@ -180,7 +193,7 @@ class ChapterPrinter:
         return call("aside", f'{note}{link}#"."')
 
     def scene(self, part: lesson.ScenePart) -> str:
-        """Return a scene's figure: its decisive frame, or its strip."""
+        """Return a scene's figure: one frame, a strip of several, or an incident's alert."""
         scene = self.chapter.scene(part.scene)
         if incident := scene.incident:  # its picture and its name would give the cause away
             self.open_incident = scene.claim
@@ -196,7 +209,7 @@ class ChapterPrinter:
         if part.in_strip:
             svg = cells.picture_of_scene(self.chapter, part).svg
         else:
-            (beat,) = stage_still.select_key_beats(Stage(played(scene)), 1)
+            (beat,) = stage_still.select_key_beats(Stage(played(scene)), count=1)
             svg = stage_still.captioned_frame(beat, FRAME_WIDTH)
         command = self.scene_command(part.scene)
         return call(f"scene.with({key})", image(svg), inline(scene.claim), command)
@@ -210,7 +223,7 @@ class ChapterPrinter:
         self.quiz_count += 1
         options = answer_sheet.shuffled_options(quiz)
         index, right = answer_sheet.right_option(quiz)
-        answer = explanations.correct_answer_text(index, right.text, "")
+        answer = explanations.correct_answer_text(index, right.text, why="")
         link = self.add_answer(f"Quiz {self.quiz_count}", blocks(f"{answer} {right.because}"))
         body = blocks(quiz.question) + call("options", *(inline(option.text) for option in options))
         return call("quiz", inline(f"Quiz {self.quiz_count}"), body, f'#"Answer on "{link}')
@@ -253,13 +266,15 @@ def predictions(exercise: Predict) -> str:
     texts = []
     if has_shared_options:
         texts.append(inline("The options for each question are:") + choices[0])
-    picture = image(next(notebook.static_questions(exercise))["image/svg+xml"].strip("\n"))
+    first_question = next(notebook.static_questions(exercise))
+    picture = image(first_question["image/svg+xml"].strip("\n"))
     tables = [state_table(exercise, round_) for round_ in exercise.rounds]
     for index, round_ in enumerate(exercise.rounds):
         if index == 0:
             body = f"#pad(x: 12%)[{picture}]"
         else:
-            table = "" if tables[index] in tables[:index] else tables[index]
+            is_repeated = tables[index] in tables[:index]
+            table = "" if is_repeated else tables[index]
             commands = summarize_commands(answer_sheet.question_to_scene(round_))
             body = table + call("note", f"#{string(commands)}")
         if not has_shared_options:
@@ -280,7 +295,8 @@ def prediction_answers(exercise: Predict) -> list[str]:
     answers = []
     for round_ in exercise.rounds:
         right = answer_sheet.correct_index(round_)
-        answers.append(inline(explanations.explain_prediction(round_, right, right)))
+        explanation = explanations.explain_prediction(round_, selected=right, right=right)
+        answers.append(inline(explanation))
     return answers
 
 

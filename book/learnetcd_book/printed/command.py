@@ -39,6 +39,7 @@ def run(args: Namespace) -> int:
 def output_file(path: Path) -> Path:
     """Return the file that a path on the command line stands for, if it can be written."""
     if path.suffix.lower() != ".pdf":
+        # The default, `learnetcd-book`, may also be the web book's folder. The PDF goes next to it.
         is_folder = path.is_dir() and f"{path}.pdf" != DEFAULT_NAME
         path = path / DEFAULT_NAME if is_folder else Path(f"{path}.pdf")
     if not path.parent.is_dir():
@@ -50,16 +51,13 @@ def typeset(printed: list[Chapter], paper: str) -> bytes:
     """Convert the chapters that have changed since the last time, and return the PDF."""
     import typst  # needs the `pdf` extra
 
-    from learnetcd_book.printed import chapter, document
+    from learnetcd_book.printed import document
+    from learnetcd_book.printed.chapter import chapter_files, repeated_figures
 
-    jobs = [
-        Job(
-            each.slug,
-            digest_of(list_package_files(each.package), repr(repeats)),
-            partial(chapter.chapter_files, each.number, repeats),
-        )
-        for each, repeats in zip(printed, chapter.repeated_figures(printed), strict=True)
-    ]
+    jobs = []
+    for chapter, repeats in zip(printed, repeated_figures(printed), strict=True):
+        inputs = digest_of(list_package_files(chapter.package), extra=repr(repeats))
+        jobs.append(Job(chapter.slug, inputs, partial(chapter_files, chapter.number, repeats)))
     with workspace("pdf") as work:
         work.run("Drawing the figures", jobs)
         layout = Path(__file__).with_name("layout.typ").read_text(encoding="utf-8")
@@ -67,5 +65,6 @@ def typeset(printed: list[Chapter], paper: str) -> bytes:
         with show_elapsed("Typesetting"):
             pdf, warnings = typst.compile_with_warnings(str(work.folder / "book.typ"), format="pdf")
     if warnings:
-        raise UserError("Typst reported problems:\n" + "\n".join(each.message for each in warnings))
+        problems = "\n".join(warning.message for warning in warnings)
+        raise UserError(f"Typst reported problems:\n{problems}")
     return pdf

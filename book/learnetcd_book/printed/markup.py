@@ -22,8 +22,10 @@ WRAPPERS = {"em": "emph", "strong": "strong", "blockquote": "takeaway"}
 """The function that wraps the children of a node, by the node's type."""
 
 SCREEN_ONLY = re.compile(
+    # A whole sentence. Any space in it may be a line break.
     r"(?:On\s(?:screen|the\ssite)|In\s(?:a\sbrowser|a\snotebook|the\sterminal\sUI))\b.*?\.(?:\s|$)"
-    r"|,\sin\splace\sor(?=\son)|:\spress\sEnter[^.]*",
+    r"|,\sin\splace\sor(?=\son)"  # ", in place or", before "on ..."
+    r"|:\spress\sEnter[^.]*",  # ": press Enter ...", up to the period
     re.S,
 )
 """Sentences such as "On screen, click it.", and offers to run a transcript in place."""
@@ -86,7 +88,8 @@ def render(node: SyntaxTreeNode) -> str:
         case "paragraph":
             return f"{inside}\n\n"
         case "heading":
-            return f"#heading(level: {node.tag[1]})[{inside}]\n\n"
+            level = node.tag.removeprefix("h")
+            return f"#heading(level: {level})[{inside}]\n\n"
         case "fence" | "code_block":
             language = "python" if node.info == "python" else ""
             return listing(node.content, language)
