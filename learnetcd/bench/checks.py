@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import time
 from argparse import Namespace
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from learnetcd.bench.figure import Figure, at_least, print_table
 from learnetcd.garbage_collection import tune_for_search
@@ -29,9 +29,10 @@ from learnetcd.verification.random_runs.swarm import run as run_plan
 from learnetcd.verification.random_runs.swarm_plans import draw_plan
 
 SECONDS = 5.0
-"""The time of each search."""
+"""The CPU time of each search."""
 
 DEPTH = 60
+"""The maximum number of moves in a run of a timed search."""
 
 GOAL = 4_000
 """The target number of transitions per second on one core."""
@@ -57,23 +58,27 @@ def measure_rates(seconds: float = SECONDS) -> Iterator[Figure]:
     starts = start_states(Setup())
     on_files = [start for start in starts if start.setup.disks == FILES]
     in_memory = [start for start in starts if start.setup.disks != FILES]
-    for name, start_set, bounds, goal in (
-        ("breadth first", in_memory, Bounds(), GOAL),
-        ("file-backed disks", on_files, Bounds(), 0),
-        ("random walks", starts, None, GOAL),
-    ):
-        search = Search(depth=DEPTH)
-        began = time.process_time()
-        for _ in search.rounds(start_set, bounds, seed=1):
-            if time.process_time() - began > seconds:
-                break
-        rate = search.transitions / (time.process_time() - began)
-        yield Figure(
-            f"Model checker, {name}: transitions per second",
-            f"{rate:,.0f}",
-            f"{search.transitions:,} transitions, {len(search.keys):,} distinct states",
-            missed_goal=at_least(rate, goal),
-        )
+    yield _measure_search("breadth first", in_memory, seconds, bounds=Bounds(), goal=GOAL)
+    yield _measure_search("file-backed disks", on_files, seconds, bounds=Bounds())
+    yield _measure_search("random walks", starts, seconds, bounds=None, goal=GOAL)
+
+
+def _measure_search(
+    name: str, starts: Sequence[StartState], seconds: float, *, bounds: Bounds | None, goal: int = 0
+) -> Figure:
+    """Time one search: breadth first within `bounds`, or by random walks if there are none."""
+    search = Search(depth=DEPTH)
+    began = time.process_time()
+    for _ in search.rounds(starts, bounds, seed=1):
+        if time.process_time() - began > seconds:
+            break
+    rate = search.transitions / (time.process_time() - began)
+    return Figure(
+        f"Model checker, {name}: transitions per second",
+        f"{rate:,.0f}",
+        f"{search.transitions:,} transitions, {len(search.keys):,} distinct states",
+        missed_goal=at_least(rate, goal),
+    )
 
 
 def measure_swarm_rate(seeds: int = SEEDS) -> Figure:
@@ -91,14 +96,15 @@ def measure_swarm_rate(seeds: int = SEEDS) -> Figure:
 def measure_state_growth(levels: int = GROWTH_DEPTH) -> Iterator[Figure]:
     """Count the states by depth and cluster size. The counts are machine-independent."""
     counts = [count_states(3, depth) for depth in range(1, levels + 1)]
+    growth = counts[-1] / counts[-2]
+    previous_depth = levels - 1
     yield Figure(
         f"States up to depth {levels}, 3 members",
         f"{counts[-1]:,}",
-        f"{counts[-1] / counts[-2]:.1f} times as many as up to depth {levels - 1}: "
-        f"{format_counts(counts)}",
+        f"{growth:.1f} times as many as up to depth {previous_depth}: {format_counts(counts)}",
         is_ratio=True,
     )
-    depth = levels - 2
+    depth = levels - 2  # larger clusters have many more states at each depth
     by_members = [count_states(members, depth) for members in range(1, 6)]
     yield Figure(
         f"States up to depth {depth}, 5 members",

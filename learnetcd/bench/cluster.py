@@ -80,10 +80,11 @@ class Cluster:
 
     def _start(self, member: LocalMember) -> Server:
         process = start_process(member.command, self._folder / f"{member.name}.txt")
-        return Server(self.name, int(member.client_url.rpartition(":")[2]), process, 0.0)
+        _, _, port = member.client_url.rpartition(":")
+        return Server(self.name, int(port), process, startup_seconds=0.0)  # not measured here
 
     def leader(self) -> int:
-        """The position of the member that believes it is the leader."""
+        """Wait until a member believes it is the leader, and return its position in `servers`."""
         deadline = time.monotonic() + TIMEOUT_S
         while time.monotonic() < deadline:
             for position, server in enumerate(self.servers):
@@ -105,9 +106,13 @@ class Cluster:
     def wait_for(self, position: int, key: str) -> None:
         """Wait until a member has a key in its own store."""
         deadline = time.monotonic() + TIMEOUT_S
-        while "node" not in (request_json(self.servers[position].port, f"/v2/keys{key}") or {}):
+        while not self._has_key(position, key):
             assert time.monotonic() < deadline, "it does not get there"
             time.sleep(0.01)
+
+    def _has_key(self, position: int, key: str) -> bool:
+        response = request_json(self.servers[position].port, f"/v2/keys{key}")
+        return response is not None and "node" in response
 
     @property
     def cpu_seconds(self) -> float:
@@ -180,12 +185,12 @@ def measure_puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     details = f"at the leader, median of {ROUNDS} rounds"
     yield compare_throughput(name, details, samples[ours.name], samples[etcd.name], MIN_PUT_RATIO)
     for cluster in (ours, etcd):
-        rates = samples[cluster.name]
+        rate = median(sample.per_second for sample in samples[cluster.name])
+        cpu_us = median(sample.cpu_us for sample in samples[cluster.name])
         yield Figure(
             f"PUT, {CONNECTIONS} connections: {cluster.name}",
-            f"{median(sample.per_second for sample in rates):,.0f}/s",
-            f"{median(sample.cpu_us for sample in rates):.0f} µs of CPU time per write, of all "
-            "members",
+            f"{rate:,.0f}/s",
+            f"{cpu_us:.0f} µs of CPU time per write, of all members",
         )
 
 
@@ -201,10 +206,11 @@ def measure_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     """Measure how long a member takes to catch up after missing many writes."""
     ours_s = seconds_to_catch_up(ours)
     etcd_s = seconds_to_catch_up(etcd)
+    ratio = ours_s / etcd_s
     yield Figure(
         f"Catching up on {MISSED_WRITES:,} missed writes",
         f"{ours_s:.1f} s",
-        f"after a restart; {ours_s / etcd_s:.1f} x etcd's {etcd_s:.1f} s",
+        f"after a restart; {ratio:.1f} x etcd's {etcd_s:.1f} s",
         missed_goal=at_most(ours_s, MAX_CATCH_UP_S, "s"),
     )
 
@@ -234,12 +240,13 @@ def measure_failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figu
             gaps[cluster.name].append(measure_failover(cluster, f"/kill{number}"))
     ours_s = median(gaps[ours.name])
     etcd_s = median(gaps[etcd.name])
+    ratio = ours_s / etcd_s
     yield Figure(
         "Failover until the next write, etcd = 1",
-        f"{ours_s / etcd_s:.2f} x",
+        f"{ratio:.2f} x",
         f"median of {kills} kills each; ours {ours_s:.2f} s, etcd {etcd_s:.2f} s",
         is_ratio=True,
-        missed_goal=at_most(ours_s / etcd_s, MAX_FAILOVER_RATIO, "x"),
+        missed_goal=at_most(ratio, MAX_FAILOVER_RATIO, "x"),
     )
 
 

@@ -123,52 +123,63 @@ def measure_rates() -> Iterator[Figure]:
         events.clear()
         return BusyCluster(checker=InvariantChecker(), tracer=collect)
 
-    kinds: list[Callable[[], BusyCluster]] = [
-        BusyCluster,
-        lambda: BusyCluster(checker=InvariantChecker(local=False)),
-        lambda: BusyCluster(checker=InvariantChecker()),
-        traced_cluster,
-    ]
-    rounds = [[steps / make().run_steps(steps) for make in kinds] for _ in range(ROUNDS)]
-    bare, checked, local, full = map(median, zip(*rounds, strict=True))
+    variants: dict[str, Callable[[], BusyCluster]] = {
+        "unchecked": BusyCluster,
+        "cluster-wide": lambda: BusyCluster(checker=InvariantChecker(local=False)),
+        "all invariants": lambda: BusyCluster(checker=InvariantChecker()),
+        "traced": traced_cluster,
+    }
+    rates = _median_rates(variants, steps)
+    invariant_cost = rates["unchecked"] / rates["cluster-wide"]
+    total_cost = rates["unchecked"] / rates["traced"]
+    trace_events_per_step = len(events) / steps
     details = f"three members, one process; median of {ROUNDS} rounds of {steps:,} events"
     yield Figure(
-        "Cost of the cluster-wide invariants", f"{bare / checked:.2f} x", details, is_ratio=True
+        "Cost of the cluster-wide invariants", f"{invariant_cost:.2f} x", details, is_ratio=True
     )
     yield Figure(
-        "Cost of all invariants and trace events", f"{bare / full:.2f} x", details, is_ratio=True
+        "Cost of all invariants and trace events", f"{total_cost:.2f} x", details, is_ratio=True
     )
-    yield Figure("Events per second, without invariants", f"{bare:,.0f}", details)
+    yield Figure("Events per second, without invariants", f"{rates['unchecked']:,.0f}", details)
     yield Figure(
         "... with the cluster-wide invariants",
-        f"{checked:,.0f}",
+        f"{rates['cluster-wide']:,.0f}",
         "G1 to G9",
-        missed_goal=at_least(checked, 15_000),
+        missed_goal=at_least(rates["cluster-wide"], 15_000),
     )
-    yield Figure("... with all invariants", f"{local:,.0f}", "G1 to L11")
+    yield Figure("... with all invariants", f"{rates['all invariants']:,.0f}", "G1 to L11")
     yield Figure(
         "... and all trace events",
-        f"{full:,.0f}",
-        f"{len(events) / steps:.1f} trace events per event",
-        missed_goal=at_least(full, 7_000),
+        f"{rates['traced']:,.0f}",
+        f"{trace_events_per_step:.1f} trace events per event",
+        missed_goal=at_least(rates["traced"], 7_000),
     )
+
+
+def _median_rates(variants: dict[str, Callable[[], BusyCluster]], steps: int) -> dict[str, float]:
+    """Time each kind of cluster in turn, and return its median number of steps per second."""
+    samples: dict[str, list[float]] = {name: [] for name in variants}
+    for _ in range(ROUNDS):
+        for name, make_cluster in variants.items():
+            seconds = make_cluster().run_steps(steps)
+            samples[name].append(steps / seconds)
+    return {name: median(rates) for name, rates in samples.items()}
 
 
 def measure_long_run_cost() -> Iterator[Figure]:
     """Whether an event costs more in a long run with a long log."""
     short = 20_000
-    block = 500
+    long = 10 * short
+    block = 500  # only the last few blocks of steps in each run are timed
     blocks = 20
     early = BusyCluster(checker=InvariantChecker())
     late = BusyCluster(checker=InvariantChecker())
     early.run_steps(short - block * blocks)
-    late.run_steps(10 * short - block * blocks)
+    late.run_steps(long - block * blocks)
     # Alternate, so that changes in machine load affect both equally.
     ratio = median(late.run_steps(block) / early.run_steps(block) for _ in range(blocks))
     entries = late.world.member(1).raft.log.last_index
-    details = (
-        f"events {short:,} and {10 * short:,}, all invariants; {entries:,} entries in each log"
-    )
+    details = f"events {short:,} and {long:,}, all invariants; {entries:,} entries in each log"
     yield Figure(
         "Cost of an event in a run ten times as long",
         f"{ratio:.2f} x",
@@ -187,7 +198,7 @@ def measure_seek() -> Iterator[Figure]:
     durations: list[float] = []
     for seek in range(seeks):
         began = time.perf_counter()
-        timeline.seek(draw(1, 1, seek, steps))
+        timeline.seek(draw(seed=1, member=1, counter=seek, below=steps))
         durations.append(1000 * (time.perf_counter() - began))
     details = f"{seeks} random steps in a run of {steps:,} events, all invariants"
     yield Figure("Seeking to a step: median", f"{median(durations):.1f} ms", details)
@@ -275,17 +286,20 @@ def compare_with_pysyncobj() -> Iterator[Figure]:
         )
         if is_installed:
             theirs = WRITES / median(time_pysyncobj_writes(batch_size) for _ in range(3))
-            value = f"{ours / theirs:.2f} x"
+            ratio = ours / theirs
             yield Figure(
                 "... with PySyncObj", f"{theirs:,.0f}", f"{details}; loopback sockets, no disk"
             )
             yield Figure(
-                f"Writes per second, {label}, PySyncObj = 1", value, details, is_ratio=True
+                f"Writes per second, {label}, PySyncObj = 1",
+                f"{ratio:.2f} x",
+                details,
+                is_ratio=True,
             )
 
 
 def time_learnetcd_writes(batch_size: int) -> float:
-    """CPU seconds for the writes."""
+    """Return the CPU seconds that a simulated cluster takes to commit `WRITES` writes."""
     world = World(Setup(members=MEMBERS, profile="etcd-3.3", apply_ms=(0, 0)))
     elect(world)
     began = time.process_time()
@@ -304,40 +318,56 @@ def time_learnetcd_writes(batch_size: int) -> float:
 
 def time_pysyncobj_writes(batch_size: int) -> float:
     """The same for PySyncObj, whose members use loopback and store nothing on disk."""
-    pysyncobj: Any = import_module("pysyncobj")
-    counter: Any = import_module("pysyncobj.batteries").ReplCounter
+    counter_class: Any = import_module("pysyncobj.batteries").ReplCounter
+    counters = [counter_class() for _ in MEMBERS]
     # A single write is sent at once; 500 go into one message, as its authors recommend.
-    options = pysyncobj.SyncObjConf(
-        autoTick=False, connectionRetryTime=0.05, appendEntriesUseBatch=batch_size > 1
-    )
-    addresses = [f"127.0.0.1:{port}" for port in free_ports(len(MEMBERS))]
-    counters = [counter() for _ in addresses]
-    members = []
-    for address, consumer in zip(addresses, counters, strict=True):
-        peers = [peer for peer in addresses if peer != address]
-        members.append(pysyncobj.SyncObj(address, peers, conf=options, consumers=[consumer]))
+    members = _start_pysyncobj(counters, use_batches=batch_size > 1)
     try:
         tick_until(members, lambda: any(member._isLeader() for member in members))
         tick_until(members, lambda: all(member.isReady() for member in members))
         leader_index = next(i for i, member in enumerate(members) if member._isLeader())
-        done = 0
-
-        def on_response(result: object, error: object) -> None:
-            nonlocal done
-            done += 1
-
-        began = time.process_time()
-        for batch in range(WRITES // batch_size):
-            for _ in range(batch_size):
-                counters[leader_index].inc(callback=on_response)
-            target = (batch + 1) * batch_size
-            tick_until(members, lambda target=target: done >= target)  # type: ignore[misc]
-        return time.process_time() - began
+        return _time_increments(members, counters[leader_index].inc, batch_size)
     finally:
         for member in members:
             member.destroy()
         for member in members:
             member.doTick(0.001)
+
+
+def _start_pysyncobj(counters: Sequence[object], *, use_batches: bool) -> list[Any]:
+    """Start a member for each replica of a counter. The members run only when they are ticked."""
+    pysyncobj: Any = import_module("pysyncobj")
+    options = pysyncobj.SyncObjConf(
+        autoTick=False, connectionRetryTime=0.05, appendEntriesUseBatch=use_batches
+    )
+    addresses = [f"127.0.0.1:{port}" for port in free_ports(len(counters))]
+    members = []
+    for address, counter in zip(addresses, counters, strict=True):
+        peers = [peer for peer in addresses if peer != address]
+        members.append(pysyncobj.SyncObj(address, peers, conf=options, consumers=[counter]))
+    return members
+
+
+def _time_increments(
+    members: Sequence[Any], increment: Callable[..., object], batch_size: int
+) -> float:
+    """Return the CPU seconds for `WRITES` increments, waiting for the responses to each batch."""
+    pending = 0
+
+    def on_response(result: object, error: object) -> None:
+        nonlocal pending
+        pending -= 1
+
+    def is_batch_done() -> bool:
+        return pending <= 0
+
+    began = time.process_time()
+    for _ in range(WRITES // batch_size):
+        pending += batch_size
+        for _ in range(batch_size):
+            increment(callback=on_response)
+        tick_until(members, is_batch_done)
+    return time.process_time() - began
 
 
 def tick_until(members: Sequence[Any], reached: Callable[[], bool]) -> None:

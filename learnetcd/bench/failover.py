@@ -46,7 +46,7 @@ class WriteProber:
             self._selector.close()
 
     def _wait_for_next_ack(self, since: float) -> float:
-        """The time of the next acknowledgement of a write that was sent since then."""
+        """Keep writing until a write sent after `since` is acknowledged, and return that time."""
         deadline = time.perf_counter() + TIMEOUT_S
         while (now := time.perf_counter()) < deadline:
             self._send(now)
@@ -54,7 +54,8 @@ class WriteProber:
                 connection = key.fileobj
                 assert isinstance(connection, socket.socket), "only sockets are registered"
                 sent_at = self._sent_at.pop(connection)
-                if self._is_acknowledged(connection) and sent_at >= since:
+                succeeded = self._finish_write(connection)
+                if succeeded and sent_at >= since:
                     return time.perf_counter()
             time.sleep(max(0.0, now + PAUSE_S - time.perf_counter()))
         raise AssertionError("the cluster no longer acknowledges writes")
@@ -65,7 +66,8 @@ class WriteProber:
         self._sent_at[connection] = now
         self._selector.register(connection, selectors.EVENT_READ)
 
-    def _is_acknowledged(self, connection: socket.socket) -> bool:
+    def _finish_write(self, connection: socket.socket) -> bool:
+        """Read the response and close the connection. Return whether the write succeeded."""
         self._selector.unregister(connection)
         with connection:
             try:

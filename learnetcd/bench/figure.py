@@ -24,6 +24,7 @@ class Figure:
     value: str
     details: str
     is_ratio: bool = False
+    """Whether the value is independent of the machine, as ratios and counts are."""
     missed_goal: str = ""
     """The goal, if it was not reached."""
 

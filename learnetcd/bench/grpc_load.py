@@ -56,14 +56,16 @@ END_STREAM = ACK = 1
 END_HEADERS = 4
 
 INITIAL_WINDOW_SIZE = 4
+"""The identifier of this setting, not its value."""
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 WINDOW = pack(">I", (1 << 31) - 1 - 65_535)
-"""The flow control window increment, which is large enough for any round."""
+"""The increment from the default flow control window to the largest, which outlasts any round."""
 
 
 def frame(kind: int, flags: int, stream: int, content: bytes = b"") -> bytes:
-    """Write a frame."""
-    return pack(">I", len(content))[1:] + pack(">BBI", kind, flags, stream) + content
+    """Encode a frame. Stream 0 stands for the whole connection."""
+    length = len(content).to_bytes(3, "big")
+    return length + pack(">BBI", kind, flags, stream) + content
 
 
 @cache
@@ -73,7 +75,7 @@ def header_blocks(method: str, has_deadline: bool) -> tuple[bytes, ...]:
     Like Go's client, it sends the remaining time, which differs for each call.
     """
     encoder = Encoder()
-    encoder.header_table_size = 0
+    encoder.header_table_size = 0  # shrinking the table tells the server to empty it
     encoder.header_table_size = TABLE_SIZE
     headers = [
         (":method", "POST"),
@@ -85,24 +87,30 @@ def header_blocks(method: str, has_deadline: bool) -> tuple[bytes, ...]:
     ]
     blocks = []
     for number in range(PREPARED_CALLS):
-        timeout = [("grpc-timeout", f"{59_999_999 - number}u")] if has_deadline else []
+        remaining_us = 59_999_999 - number
+        timeout = [("grpc-timeout", f"{remaining_us}u")] if has_deadline else []
         blocks.append(encoder.encode(headers + timeout))
     return tuple(blocks)
 
 
 class Client:
-    """One connection."""
+    """An HTTP/2 connection that makes the same gRPC call repeatedly."""
 
     def __init__(self, port: int, method: str, key: str, request: Message | None = None) -> None:
         """Connect and encode the call, using `request` or the default request for the key."""
         method, _, deadline = method.partition("+")
         self.socket: socket.socket = connect(port)
-        settings = frame(SETTINGS, 0, 0, pack(">H", INITIAL_WINDOW_SIZE) + WINDOW)
-        self.socket.sendall(PREFACE + settings + frame(WINDOW_UPDATE, 0, 0, WINDOW))
-        message = (request or CALLS[method](key.encode())).encode()
+        window_setting = pack(">H", INITIAL_WINDOW_SIZE) + WINDOW
+        settings = frame(SETTINGS, flags=0, stream=0, content=window_setting)
+        window_update = frame(WINDOW_UPDATE, flags=0, stream=0, content=WINDOW)
+        self.socket.sendall(PREFACE + settings + window_update)
+        if request is None:
+            request = CALLS[method](key.encode())
+        message = request.encode()
+        # gRPC puts a "compressed" flag and a length before each message.
         self._message = b"\0" + pack(">I", len(message)) + message
         self._headers = cycle(header_blocks(method, bool(deadline)))
-        self._stream = -1
+        self._stream = -1  # so that the first call uses stream 1
         self._unread = b""
         server_preface = list(self.frames())
         assert server_preface, "the server greets, too"
@@ -117,7 +125,7 @@ class Client:
         )
 
     def frames(self) -> Iterator[tuple[int, int]]:
-        """Read the available frames, and return the type and flags of each."""
+        """Yield the type and flags of each available frame, acknowledging settings and pings."""
         data = self.socket.recv(1 << 18)
         assert data, "the server has closed the connection"
         data = self._unread + data
@@ -131,7 +139,7 @@ class Client:
                 break
             if kind in (SETTINGS, PING) and not flags & ACK:
                 content = data[end - length : end] if kind == PING else b""
-                self.socket.sendall(frame(kind, ACK, 0, content))
+                self.socket.sendall(frame(kind, ACK, stream=0, content=content))
             yield kind, flags
             start = end
         self._unread = data[start:]
@@ -153,6 +161,7 @@ def send_requests(port: int, method: str, key: str, seconds: float, connections:
                 if kind == DATA:
                     messages += 1
                 elif kind == HEADERS and flags & END_STREAM:
+                    # Trailers end every call, but only a successful one has a message before them.
                     responses += 1
                     assert messages >= responses, "a request was refused"
                     ready.data.call()
@@ -193,7 +202,7 @@ def put(port: int, key: str) -> None:
 
 def read_range(port: int, request: RangeRequest) -> None:
     """Read keys once, however many there are."""
-    client = Client(port, "KV/Range", "", request)
+    client = Client(port, "KV/Range", key="", request=request)
     client.call()
     has_data = False
     is_done = False

@@ -30,7 +30,7 @@ def measure_rates() -> Iterator[Figure]:
 
 
 def relative_rate(event_type: type[events.Event]) -> float:
-    """Time one run through `Cluster`, and then through the simulator."""
+    """Return the speed of a run through `Cluster`, divided by its speed in the bare simulator."""
     cluster = Cluster(3)
     seen: list[events.Event] = []
     cluster.on(event_type, seen.append)

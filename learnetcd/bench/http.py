@@ -57,7 +57,10 @@ WORKLOADS = {
     "Range": ("Range over gRPC", 0.7),
     "Range+deadline": ("Range with a deadline", 0.7),
 }
-"""Each method's label, and its goal for plain Python. Writes come first, to create the key."""
+"""Each method's label, and its goal for plain Python as a fraction of etcd's rate.
+
+Writes come first, to create the key.
+"""
 MAX_START_MS = 500
 MAX_LOG_READ_S = 10
 MAX_MEMORY_GROWTH = 1.1
@@ -95,13 +98,13 @@ def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
 
 def measure_startup(ours: Server, etcd: Server) -> Figure:
     """The time from launch to the first response."""
-    seconds = ours.startup_seconds
+    our_ms = 1000 * ours.startup_seconds
+    etcd_ms = 1000 * etcd.startup_seconds
     return Figure(
         "Start of a new member, until its first response",
-        f"{1000 * seconds:.0f} ms",
-        f"{ours.startup_cpu_seconds:.2f} s of CPU time, mostly imports; etcd: "
-        f"{1000 * etcd.startup_seconds:.0f} ms",
-        missed_goal=at_most(1000 * seconds, MAX_START_MS, "ms"),
+        f"{our_ms:.0f} ms",
+        f"{ours.startup_cpu_seconds:.2f} s of CPU time, mostly imports; etcd: {etcd_ms:.0f} ms",
+        missed_goal=at_most(our_ms, MAX_START_MS, "ms"),
     )
 
 
@@ -124,10 +127,10 @@ def measure_rates(ours: Server, etcd: Server) -> Iterator[Figure]:
             f"{label}: requests per second", details, our_samples, etcd_samples, goal
         )
         for name, results in (("ours", our_samples), ("etcd", etcd_samples)):
+            rate = median(sample.per_second for sample in results)
+            cpu_us = median(sample.cpu_us for sample in results)
             yield Figure(
-                f"{label}: {name}",
-                f"{median(sample.per_second for sample in results):,.0f}/s",
-                f"{median(sample.cpu_us for sample in results):.0f} µs of CPU time per request",
+                f"{label}: {name}", f"{rate:,.0f}/s", f"{cpu_us:.0f} µs of CPU time per request"
             )
 
 
@@ -146,7 +149,7 @@ def measure_tls_cost(folder: Path) -> Figure:
         running_server("learnetcd", folder / "ours3", pki=pki) as ours,
         running_server("etcd", folder / "its3", pki=pki) as etcd,
     ):
-        write(ours.port)
+        write(ours.port)  # create the key that the rounds read
         write(etcd.port)
         rounds = [(measure_tls_round(ours), measure_tls_round(etcd)) for _ in range(TLS_ROUNDS)]
     cost = median(sample.rate / other.rate for sample, other in rounds)
@@ -165,9 +168,10 @@ def measure_tls_cost(folder: Path) -> Figure:
 
 @dataclass(frozen=True, slots=True)
 class TlsCost:
-    """The rate without TLS, divided by the rate with it."""
+    """How much TLS slows down one server."""
 
     rate: float
+    """The rate without TLS, divided by the rate with it."""
     cpu_ratio: float
     """The CPU time per response with TLS, divided by the time without."""
 
@@ -198,18 +202,19 @@ def measure_long_log_startup(folder: Path) -> Figure:
 
 
 def write_long_log(data: Path) -> None:
-    """Write the log of a member that has served this many writes."""
+    """Write the log of a member that has served `ENTRIES` writes."""
     member = ClusterMember(identity.member_id(["http://bench"], ""), "default", ("http://bench",))
     initial = bootstrap.initial_stored_state([member])
     storage = create(RealFiles(), str(data), Metadata(member.id, identity.cluster_id([member.id])))
+    term = 2  # the first term with a leader
     first = len(initial.entries) + 1
     entries = [
-        Entry(index, 2, Command(index, put_request(index)).encode())
+        Entry(index, term, Command(index, put_request(index)).encode())
         for index in range(first, first + ENTRIES)
     ]
     storage.write(initial.entries, initial.hard_state)
     storage.sync()
-    storage.write(entries, HardState(2, member.id, entries[-1].index))
+    storage.write(entries, HardState(term, vote=member.id, commit_index=entries[-1].index))
     storage.sync()
     storage.close()
 
@@ -235,10 +240,11 @@ def measure_memory_growth(folder: Path, writes: int) -> Figure:
     early = max(sizes[:quarter])
     late = max(sizes[-quarter:])
     growth = late / early
+    late_mib = late // 1024
     return Figure(
         f"Memory after {written:,} writes",
         f"{growth:.2f} x",
-        f"the peak of the last quarter ({late // 1024} MiB), relative to the first",
+        f"the peak of the last quarter ({late_mib} MiB), relative to the first",
         is_ratio=True,
         missed_goal=at_most(growth, MAX_MEMORY_GROWTH, "x"),
     )

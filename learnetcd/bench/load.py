@@ -24,6 +24,11 @@ import time
 BODY = b"value=" + b"x" * 64
 TIMEOUT_S = 60
 
+_END_OF_HEAD = b"\r\n\r\n"
+_CONTENT_LENGTH = b"Content-Length: "
+_LAST_CHUNK = b"\r\n0\r\n\r\n"
+_STATUS_OFFSET = len(b"HTTP/1.1 ")
+
 
 def encode_request(method: str, path: str) -> bytes:
     """Encode the request that is sent repeatedly."""
@@ -45,13 +50,15 @@ def connect(port: int, tls: ssl.SSLContext | None = None) -> socket.socket:
 def read_response(connection: socket.socket) -> None:
     """Read a complete response, which must be successful."""
     data = connection.recv(1 << 16)
-    while (end := data.find(b"\r\n\r\n")) < 0:
+    while (head_length := data.find(_END_OF_HEAD)) < 0:
         data += read_more(connection)
-    at = data.index(b"Content-Length: ") + len(b"Content-Length: ")
-    total_length = end + 4 + int(data[at : data.index(b"\r\n", at)])
+    digits_start = data.index(_CONTENT_LENGTH) + len(_CONTENT_LENGTH)
+    digits_end = data.index(b"\r\n", digits_start)
+    body_length = int(data[digits_start:digits_end])
+    total_length = head_length + len(_END_OF_HEAD) + body_length
     while len(data) < total_length:
         data += read_more(connection)
-    assert data[9:10] == b"2", f"this is no success: {data!r}"
+    assert data.startswith(b"2", _STATUS_OFFSET), f"this is no success: {data!r}"
 
 
 def read_more(connection: socket.socket) -> bytes:
@@ -97,7 +104,7 @@ def watch(port: int, path: str, watchers: int) -> None:
     notified = 0
     for connection in waiting:
         data = b""
-        while b"\r\n0\r\n\r\n" not in data:
+        while _LAST_CHUNK not in data:
             data += read_more(connection)
         if b'"action":"set"' in data:
             notified += 1

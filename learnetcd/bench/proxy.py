@@ -35,9 +35,9 @@ class ProxyCost:
 
     rate_ratio: float
     cpu_us: float
-    """The proxy's CPU time per forwarded request ..."""
+    """The proxy's CPU time per forwarded request."""
     cpu_ratio: float
-    """... and the same divided by the member's CPU time for a direct response."""
+    """`cpu_us`, divided by the member's CPU time for a direct response."""
 
 
 def measure_proxy(ours: Server, etcd: Server, folder: Path) -> Figure:

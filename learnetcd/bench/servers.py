@@ -57,21 +57,24 @@ class Server:
     peer_port: int = 0
     """Its port for other members, if it has one."""
     tls_port: int = 0
-    """Its port for TLS, if it has one, and the CA file of its certificate."""
+    """Its port for TLS, if it has one."""
     ca_file: str = ""
+    """The certificate of the CA that signed its own."""
 
     @property
     def memory_kib(self) -> int:
         """The memory that it uses now."""
         status = Path(f"/proc/{self.process.pid}/status").read_text(encoding="ascii")
         (line,) = [line for line in status.splitlines() if line.startswith("VmRSS")]
-        return int(line.split()[1])
+        _label, kib, _unit = line.split()
+        return int(kib)
 
     @property
     def cpu_seconds(self) -> float:
         """Its CPU time so far."""
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii")
-        user, system = fields.rpartition(")")[2].split()[11:13]  # utime and stime; see proc(5)
+        stat = Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii")
+        _, _, after_name = stat.rpartition(")")  # the program's name may contain spaces
+        user, system = after_name.split()[11:13]  # utime and stime, in clock ticks; see proc(5)
         return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
@@ -161,7 +164,7 @@ def running_process(
 def start_process(
     args: Sequence[str], server_log: Path, source: Path | None = None
 ) -> subprocess.Popen[bytes]:
-    """Start a server, sending its log to a file."""
+    """Start a server, sending its log to a file. `source` is a checkout to run uncompiled."""
     variables = dict(environment())
     if source:
         variables[compiled.ENV_VARIABLE] = "0"
@@ -215,7 +218,7 @@ def measure_rate(
 ) -> Throughput:
     """Measure a server for some seconds: GET or PUT of the v2 API, Range or Put of gRPC."""
     port = server.tls_port if tls else server.port
-    is_v2 = method.isupper()
+    is_v2 = method.isupper()  # HTTP's `PUT`, as opposed to gRPC's `Put`
     program = "load" if is_v2 else "grpc_load"
     key = "/v2/keys/bench" if is_v2 else "bench"
     args = ["ask", str(port), method, key, str(seconds), str(connections)]
@@ -228,10 +231,10 @@ def measure_rate(
         before = server.cpu_seconds
         out = process.stdout.read()  # `communicate` would miss what `readline` has buffered
     assert process.returncode == 0, "the client has failed"
-    counted = json.loads(out)
-    used = server.cpu_seconds - before
-    responses = require_responses(counted["answers"], seconds)
-    return Throughput(responses / counted["seconds"], 1e6 * used / responses)
+    report = json.loads(out)
+    cpu_us = 1e6 * (server.cpu_seconds - before)
+    responses = require_responses(report["answers"], seconds)
+    return Throughput(responses / report["seconds"], cpu_us / responses)
 
 
 def compare_throughput(

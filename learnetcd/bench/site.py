@@ -39,6 +39,7 @@ MAX_VISIBLE_S = 2
 MAX_INTERACTIVE_S = 5.5
 MAX_MB = 60
 SLOWDOWN = 4
+"""The frame rate is estimated for a device that is this many times slower than this machine."""
 MIN_FRAME_RATE = 30
 STEP_THROUGH = """async () => {
   const [next, picture] = [".next", ".picture"].map((part) => document.querySelector(part));
@@ -49,6 +50,7 @@ STEP_THROUGH = """async () => {
   }
   return frames;
 }"""
+"""JavaScript that clicks Next repeatedly, and counts the frames of the animations."""
 OFFLINE_FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
 """Chromium flags that stop it from contacting anything but the site's server."""
 
@@ -168,17 +170,18 @@ def measure_frame_rate(tab: Page) -> Figure:
 def page_visit_measurement(name: str, began: float, sent: list[int], max_seconds: float) -> Figure:
     """The time since the beginning of a visit, and what the server has sent since then."""
     seconds = time.monotonic() - began
+    megabytes = sum(sent) / 1e6
     return Figure(
         name,
         f"{seconds:.1f} s",
-        f"{len(sent)} files, {sum(sent) / 1e6:.1f} MB",
+        f"{len(sent)} files, {megabytes:.1f} MB",
         missed_goal=at_most(seconds, max_seconds, "s"),
     )
 
 
 @contextmanager
 def serve_folder(site: Path) -> Iterator[tuple[str, list[int]]]:
-    """Serve a folder on loopback. Yield its address and the sizes of the files sent."""
+    """Serve a folder on loopback. Yield its URL, and a list that gains each sent file's size."""
     sent: list[int] = []
 
     class CountingFileHandler(SimpleHTTPRequestHandler):

@@ -41,8 +41,11 @@ VALUE = b"x" * 1024
 PREFIXES = 100
 PUTS_IN_TXN = 20
 NESTED = 64
+"""The number of operations at each of the two levels of the nested transaction."""
 LEASE = 7
+"""The ID of the lease that all keys are attached to."""
 ALL = b"/", b"0"
+"""The range of all keys. `0` is the character after `/`, so it ends the range of that prefix."""
 GOAL_S = 0.2
 PROBE_PAUSE_S = 0.005
 TIMEOUT_S = 300
@@ -57,34 +60,38 @@ def run(args: Namespace) -> int:
 
 def figures(folder: Path) -> Iterator[Figure]:
     """The stall of each request, and the longest of all, next to etcd's."""
-    results = []
-    for name in ("learnetcd", "etcd"):
-        with running_server(name, folder / name) as server:
-            stalls = {
-                case: longest_stall(server, job) for case, job in cases(LoadClient(server.port))
-            }
-        results.append(stalls | {"Longest stall": max(stalls.values())})
-    ours, etcd = results
+    ours = _measure_stalls("learnetcd", folder)
+    etcd = _measure_stalls("etcd", folder)
     for case, seconds in ours.items():
         goal = at_most(seconds, GOAL_S, "s")
         yield Figure(case, f"{seconds:.2f} s", f"etcd: {etcd[case]:.2f} s", missed_goal=goal)
 
 
+def _measure_stalls(program: str, folder: Path) -> dict[str, float]:
+    """Run all cases against a new server, and return the stall of each in seconds."""
+    with running_server(program, folder / program) as server:
+        client = LoadClient(server.port)
+        stalls = {case: longest_stall(server, job) for case, job in cases(client)}
+    return stalls | {"Longest stall": max(stalls.values())}
+
+
 def cases(load: LoadClient) -> Iterator[tuple[str, Callable[[], object]]]:
-    """The requests. Each leaves the keys that the next one needs."""
+    """Yield each case's name and job. Run each job before taking the next, which needs its keys."""
     yield "Writing the keys", load.fill
     yield "Range of all keys, JSON gateway", partial(load.post, "kv/range", RangeRequest(*ALL))
     yield "Range of all keys, gRPC", partial(grpc_load.read_range, load.port, RangeRequest(*ALL))
     yield "Watch from revision 1", partial(load.watch, [ALL])
     prefixes = [(b"/%02d/" % number, b"/%02d0" % number) for number in range(PREFIXES)]
     yield f"{PREFIXES} prefix watchers resume", partial(load.watch, prefixes)
+    # Each read counts the keys under the first two prefixes.
     read = RequestOp(request_range=RangeRequest(b"/00/", b"/010", count_only=True))
     inner = RequestOp(request_txn=TxnRequest(success=(read,) * NESTED))
     nested = TxnRequest(success=(inner,) * NESTED)
-    yield f"Nested transaction of {NESTED**2:,} ranges", partial(load.post, "kv/txn", nested)
+    range_count = NESTED**2
+    yield f"Nested transaction of {range_count:,} ranges", partial(load.post, "kv/txn", nested)
     yield "Delete of all keys", partial(load.post, "kv/deleterange", DeleteRangeRequest(*ALL))
     yield "Compaction after that", load.compact
-    load.fill()
+    load.fill()  # not measured: it restores the deleted keys for the last case
     revoke = LeaseRevokeRequest(LEASE)
     yield "Revoking a lease with all keys", partial(load.post, "kv/lease/revoke", revoke)
 
@@ -108,6 +115,7 @@ class LoadClient:
     """A JSON gateway client that barely parses its responses."""
 
     def __init__(self, port: int) -> None:
+        """Ask the server for the lease that `fill` uses."""
         self.port = port
         self.post("lease/grant", LeaseGrantRequest(TTL=3600, ID=LEASE))
 

@@ -30,9 +30,10 @@ class StudentPage:
         head = b""
         while b"\r\n\r\n" not in head:
             head += read_more(self.socket)
-        self._inflate = zlib.decompressobj(wbits=16 + zlib.MAX_WBITS)
+        self._inflate = zlib.decompressobj(wbits=16 + zlib.MAX_WBITS)  # adding 16 selects gzip
         self.updates = 0
-        self._count(head.partition(b"\r\n\r\n")[2])
+        _, _, start_of_body = head.partition(b"\r\n\r\n")
+        self._count(start_of_body)
 
     def read(self) -> None:
         """Read what has arrived."""
@@ -52,8 +53,9 @@ def wait_for_updates(pages: list[StudentPage], number: int) -> None:
             ready = selector.select(TIMEOUT_S)
             assert ready, "no news arrive"
             for key, _ in ready:
-                key.data.read()
-                if key.data.updates >= number:
+                page = key.data
+                page.read()
+                if page.updates >= number:
                     selector.unregister(key.fileobj)
 
 
@@ -66,7 +68,7 @@ def vote(port: int, question: int, students: int) -> None:
             f"PUT /votes/{question} HTTP/1.1",
             "Host: 127.0.0.1",
             "Content-Length: 1",
-            f"Cookie: learnetcd-room={number:022}",
+            f"Cookie: learnetcd-room={number:022}",  # tells the students apart
             "",
             option,
         ]

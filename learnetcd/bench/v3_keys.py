@@ -25,23 +25,26 @@ BATCH_SIZE = 10_000
 
 def measure_many_v3_keys(folder: Path, count: int) -> Iterator[Figure]:
     """Start a member with no keys, and one with many."""
-    for name, keys in (("none", 0), ("many", count)):
-        write_keys(folder / name, keys)
+    write_keys(folder / "none", 0)
+    write_keys(folder / "many", count)
     with running_server("learnetcd", folder / "none") as ours:
-        baseline = ours.memory_kib
+        baseline_kib = ours.memory_kib
     with running_server("learnetcd", folder / "many") as ours:
         seconds = ours.startup_seconds
-        memory = ours.memory_kib
+        memory_kib = ours.memory_kib
         cpu_seconds = ours.startup_cpu_seconds
     yield Figure(
         f"Start with {count:,} v3 keys",
         f"{seconds:.1f} s",
         f"{cpu_seconds:.1f} s of CPU time",
     )
+    bytes_per_key = 1024 * (memory_kib - baseline_kib) / count
+    memory_mib = memory_kib // 1024
+    baseline_mib = baseline_kib // 1024
     yield Figure(
         "Memory per v3 key with a 100-byte value",
-        f"{1024 * (memory - baseline) / count:.0f} bytes",
-        f"{memory // 1024} MiB in total; {baseline // 1024} MiB without keys",
+        f"{bytes_per_key:.0f} bytes",
+        f"{memory_mib} MiB in total; {baseline_mib} MiB without keys",
     )
 
 
@@ -51,10 +54,11 @@ def write_keys(data: Path, count: int) -> None:
     initial = bootstrap.initial_stored_state([member])
     metadata = Metadata(member.id, identity.cluster_id([member.id]))
     storage = create(RealFiles(), str(data), metadata, stored=initial)
+    configuration = initial.snapshot.configuration
     store = Mvcc()
     store.advance_index(initial.hard_state.commit_index)
     for first in range(0, count, BATCH_SIZE):
         for number in range(first, min(first + BATCH_SIZE, count)):
             store.put(PutRequest(b"/registry/pods/%07d" % number, b"x" * 100))
-        storage.save_v3(Snapshot(0, 0, initial.snapshot.configuration, v3=store.fork()))
+        storage.save_v3(Snapshot(index=0, term=0, configuration=configuration, v3=store.fork()))
     storage.close()

@@ -54,7 +54,7 @@ def measure_startup(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figure
     """The CPU time and the memory of a new member, up to its first response."""
     times: list[float] = []
     sizes: list[float] = []
-    for number, source in enumerate(sources * STARTS):
+    for number, source in enumerate(sources * STARTS):  # the two versions take turns
         with running_server("learnetcd", folder / f"new{number}", source=source) as server:
             times.append(1000 * server.startup_cpu_seconds)
             sizes.append(server.memory_kib)
@@ -71,7 +71,8 @@ def measure_memory(folder: Path, sources: tuple[Path, Path]) -> Figure:
             connect(server.port) as connection,
         ):
             for write in range(WRITES):
-                connection.send(encode_request("PUT", f"/v2/keys/k{write % 1000}"))
+                key_number = write % 1000
+                connection.send(encode_request("PUT", f"/v2/keys/k{key_number}"))
                 read_response(connection)
             sizes.append(server.memory_kib)
     return ratio_measurement(f"{WRITES:,} writes: memory", sizes, "KiB")
@@ -79,9 +80,10 @@ def measure_memory(folder: Path, sources: tuple[Path, Path]) -> Figure:
 
 def measure_requests(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figure]:
     """The CPU time of reads and of synced writes."""
+    our_source, other_source = sources
     with (
-        running_server("learnetcd", folder / "ours", source=sources[0]) as ours,
-        running_server("learnetcd", folder / "other", source=sources[1]) as other,
+        running_server("learnetcd", folder / "ours", source=our_source) as ours,
+        running_server("learnetcd", folder / "other", source=other_source) as other,
     ):
         for method in ("PUT", "GET"):  # a read needs something to read
             times = [

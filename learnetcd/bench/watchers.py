@@ -24,11 +24,11 @@ MAX_KIB_PER_WATCHER = 20
 
 @dataclass(frozen=True, slots=True)
 class WatchApi:
-    """One of the two APIs."""
+    """How to watch and write a key through one API: v2 over HTTP, or v3 over gRPC."""
 
     name: str
     program: str
-    """The client with the watchers."""
+    """The module of the load generator that opens the watches."""
     key: str
     write: Callable[[int], None]
     """Writes the key at the server with this port."""
@@ -63,7 +63,7 @@ def measure_notifications(api: WatchApi, server: Server, is_ours: bool) -> Itera
     kib_per_watcher = (server.memory_kib - before) / WATCHERS
     began = time.perf_counter()
     api.write(server.port)
-    out, _ = client.communicate(b"\n")
+    out, _ = client.communicate(b"\n")  # the line tells the client to collect the events
     took = time.perf_counter() - began
     count = json.loads(out)["told"]
     memory_goal = at_most(kib_per_watcher, MAX_KIB_PER_WATCHER, "KiB") if is_ours else ""
