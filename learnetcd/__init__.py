@@ -90,7 +90,7 @@ __version__ = "0.4.0"
 
 old_names.install()
 
-if os.environ.get("LEARNETCD_COMPILED") == "1":
+if os.environ.get("LEARNETCD_COMPILED") == "1":  # opts in to the native build of the core
     from learnetcd import compiled
 
     compiled.enable()

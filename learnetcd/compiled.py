@@ -43,7 +43,7 @@ class CompiledLoader(ExtensionFileLoader):
     """Loads a compiled module, which may load others."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Run the module."""
+        """Run the module, then add the aliases for names from earlier releases."""
         super().exec_module(module)
         add_missing_old_names(module)
 
@@ -71,7 +71,9 @@ class CompiledFinder:
 
 def enable() -> None:
     """Use the compiled core if it is installed, enabled, current and can still be loaded."""
-    if os.environ.get(ENV_VARIABLE) == "0" or is_enabled() or "learnetcd.core" in sys.modules:
+    if os.environ.get(ENV_VARIABLE) == "0" or is_enabled():
+        return
+    if "learnetcd.core" in sys.modules:  # too late: a process cannot mix the two forms
         return
     folder = compiled_folder()
     if folder is None:

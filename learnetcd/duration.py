@@ -8,8 +8,10 @@ from __future__ import annotations
 import re
 
 _SECOND_NS = 10**9
+# Go accepts both the micro sign (U+00B5) and the Greek letter mu (U+03BC), which look alike.
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "μs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
 _PIECE = re.compile(rf"(\d+\.?\d*|\.\d+)({'|'.join(_SECONDS)})", re.ASCII)
+"""A decimal number and its unit, such as `3.5s`."""
 
 
 def parse_duration(text: str) -> float | None:
@@ -18,6 +20,7 @@ def parse_duration(text: str) -> float | None:
     if unsigned == "0":
         return 0.0
     pieces = _PIECE.findall(unsigned)
+    # `findall` skips what it cannot match, so check that the pieces make up the whole text.
     if not pieces or "".join(amount + unit for amount, unit in pieces) != unsigned:
         return None
     seconds = sum(float(amount) * _SECONDS[unit] for amount, unit in pieces)
@@ -44,5 +47,5 @@ def _format_decimal(ns: int, unit_ns: int) -> str:
     whole, fraction = divmod(ns, unit_ns)
     if not fraction:
         return str(whole)
-    places = len(str(unit_ns)) - 1
+    places = len(str(unit_ns)) - 1  # the unit is a power of ten
     return f"{whole}.{fraction:0{places}}".rstrip("0")

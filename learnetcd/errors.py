@@ -56,7 +56,8 @@ def did_you_mean(word: str, known_words: Iterable[str]) -> str:
 
 def closest_match(word: str, known_words: Iterable[str]) -> str:
     """Return the known word with the closest spelling, or an empty string if none is close."""
-    return next(iter(get_close_matches(word, sorted(known_words), n=1)), "")
+    matches = get_close_matches(word, sorted(known_words), n=1)
+    return matches[0] if matches else ""
 
 
 def unwrap_exception_group(error: BaseException) -> BaseException:

@@ -117,6 +117,7 @@ class Event:
         }
 
     def _values(self) -> dict[str, object]:
+        """Return the public fields by name. Only `_origin` is excluded from comparisons."""
         return {item.name: getattr(self, item.name) for item in fields(self) if item.compare}
 
     def __str__(self) -> str:
@@ -126,13 +127,14 @@ class Event:
         values = [f"{name}={_plain(value)!r}" for name, value in self._values().items()]
         return f"{self.name}({', '.join(values)})"
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 
         def __getattr__(self, name: str) -> object:
             raise no_attribute_error(self, name)
 
 
 def _plain(value: object) -> object:
+    """Convert a field's value to strings, numbers and lists."""
     match value:
         case Member() | Message():
             return str(value)
@@ -544,4 +546,5 @@ def __dir__() -> list[str]:
 if not TYPE_CHECKING:
 
     def __getattr__(name: str) -> object:
+        # The empty `name` keeps Python from adding a suggestion of its own.
         raise AttributeError(str(unknown_name_error("event", name, __all__)), name="")

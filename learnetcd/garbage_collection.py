@@ -28,6 +28,7 @@ NEVER = 1 << 30
 SERVER_THRESHOLDS = 10_000, 3, 1
 """Collect after 10,000 new objects instead of 700, and fully after about 100,000."""
 MANY_SURVIVORS = 50_000
+"""A server freezes its objects when more than this many survive a full collection."""
 FREEZES_BEFORE_THAW = 200
 OLDEST_GENERATION = 2
 
@@ -69,10 +70,11 @@ def _freeze_survivors(phase: str, info: dict[str, int]) -> None:
     """Freeze the survivors of a full collection, if there are many."""
     is_after_full = phase == "stop" and info["generation"] == OLDEST_GENERATION
     if is_after_full and len(gc.get_objects(OLDEST_GENERATION)) > MANY_SURVIVORS:
-        if next(_freezes) % FREEZES_BEFORE_THAW:
-            gc.freeze()
-        else:
+        freeze_number = next(_freezes)
+        if freeze_number % FREEZES_BEFORE_THAW == 0:
             gc.unfreeze()  # otherwise a frozen cycle, such as a closed connection, would leak
+        else:
+            gc.freeze()
 
 
 def tune_for_search() -> None:

@@ -18,7 +18,10 @@ def exhaustion_message(error: BaseException) -> str:
     """Return the message for a resource exhaustion error, or an empty string for other errors."""
     match error:
         case BaseExceptionGroup():
-            return next(filter(None, map(exhaustion_message, error.exceptions)), "")
+            for inner_error in error.exceptions:
+                if message := exhaustion_message(inner_error):
+                    return message
+            return ""
         case MemoryError():
             return NO_MEMORY
         case OSError():

@@ -31,15 +31,16 @@ def search(query: str, items: Iterable[Item], describe: Callable[[Item], str]) -
     query = query.lower().strip()
     if not query:
         return list(items)
-    phrase = normalize(query) or query
+    phrase = _search_form(query)
 
     def matches(item: Item) -> bool:
         terms = (item.name, *item.keywords)
         text = " ".join([*terms, describe(item), *map(normalize, terms)]).lower()
-        return all(word in text or (normalize(word) or word) in text for word in query.split())
+        return all(word in text or _search_form(word) in text for word in query.split())
 
     def rank(item: Item) -> tuple[bool, ...]:
-        name = normalize(item.name) or item.name
+        # False sorts first, so the order is: the exact name, a keyword, a prefix, a substring.
+        name = _search_form(item.name)
         return (
             name != phrase,
             phrase not in map(normalize, item.keywords),
@@ -53,6 +54,11 @@ def search(query: str, items: Iterable[Item], describe: Callable[[Item], str]) -
 def keywords_of(name: str, index: Mapping[str, Iterable[str]]) -> tuple[str, ...]:
     """The terms under which an index lists this name."""
     return tuple(term for term, names in index.items() if name in names)
+
+
+def _search_form(text: str) -> str:
+    """Normalize text, unless it consists only of symbols and would vanish."""
+    return normalize(text) or text
 
 
 def normalize(text: str) -> str:

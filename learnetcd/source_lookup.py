@@ -36,27 +36,45 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
         lines = find_module_file(module_name).read_text(encoding="utf-8").splitlines()
     except (ImportError, OSError):
         raise UserError(f"There is no {symbol!r} in learnetcd.") from None
+    # Start with the whole module, and narrow it by each part of the name: `Class`, then `method`.
     first = 1
     last = len(lines)
     body: Sequence[ast.stmt] = ast.parse("\n".join(lines)).body if qualified else ()
-    for name in filter(None, current_name(module_name, qualified).split(".")):
-        node = next((statement for statement in body if name in defined_names(statement)), None)
+    names = [name for name in current_name(module_name, qualified).split(".") if name]
+    for name in names:
+        node = _find_definition(name, body)
         if isinstance(node, ast.ImportFrom):  # it has moved
             return source_of(f"{node.module}:{qualified}")
         if node is None:
             raise UserError(f"There is no {symbol!r} in learnetcd.")
-        decorators = getattr(node, "decorator_list", [])
-        first = min([node.lineno, *(decorator.lineno for decorator in decorators)])
+        first = _first_line(node)
         last = node.end_lineno or first
         body = getattr(node, "body", ())
-    return module_name.replace(".", "/") + ".py", first, tuple(lines[first - 1 : last])
+    path = module_name.replace(".", "/") + ".py"
+    return path, first, tuple(lines[first - 1 : last])
+
+
+def _find_definition(name: str, body: Sequence[ast.stmt]) -> ast.stmt | None:
+    """Return the first statement that defines or imports a name."""
+    for statement in body:
+        if name in defined_names(statement):
+            return statement
+    return None
+
+
+def _first_line(definition: ast.stmt) -> int:
+    """Return the line on which a definition starts, including its decorators."""
+    decorators: list[ast.expr] = getattr(definition, "decorator_list", [])
+    return decorators[0].lineno if decorators else definition.lineno
 
 
 def find_module_file(module_name: str) -> Path:
-    """A module's source file. Only an old name needs an import: a browser can't import trio."""
+    """Return a module's source file, if possible without an import, which may fail in a browser."""
     file = _module_path(module_name)
-    is_name = all(part.isidentifier() for part in module_name.split("."))
-    return file if is_name and file.is_file() else source_file_of(import_module(module_name))
+    is_valid_name = all(part.isidentifier() for part in module_name.split("."))
+    if is_valid_name and file.is_file():
+        return file
+    return source_file_of(import_module(module_name))  # the import resolves a module's old name
 
 
 def source_file_of(module: ModuleType) -> Path:

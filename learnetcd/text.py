@@ -68,12 +68,20 @@ def is_binary(data: bytes) -> bool:
         is_big_endian = start.startswith((b"\xfe\xff", b"\0"))
         encoding = "utf-16-be" if is_big_endian else "utf-16-le"
         text = start.decode(encoding, "replace")
+    elif _is_utf_8(data):
+        return False
     else:
-        text = start.decode("latin-1")
-        with suppress(UnicodeDecodeError):
-            data.decode("utf-8")
-            return False
+        text = start.decode("latin-1")  # accepts any byte
+    # Text has no control characters other than white space and the escape that starts a color.
     return any(character < " " and character not in "\t\n\r\f\x1b" for character in text)
+
+
+def _is_utf_8(data: bytes) -> bool:
+    try:
+        data.decode("utf-8")
+    except UnicodeDecodeError:
+        return False
+    return True
 
 
 def is_utf_16(data: bytes) -> bool:
@@ -119,7 +127,13 @@ def count(number: int, noun: str, plural: str = "") -> str:
 def join_with_and(items: Iterable[str]) -> str:
     """Join items as in a sentence: "S1, S2 and S3"."""
     words = list(items)
-    return " and ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
+    if not words:
+        return ""
+    leading = ", ".join(words[:-1])
+    last = words[-1]
+    if leading and last:
+        return f"{leading} and {last}"
+    return leading or last
 
 
 def join_truncated(items: Sequence[Item], limit: int, describe: Callable[[Item], str] = str) -> str:
@@ -171,8 +185,9 @@ def _escape_as_in_go(character: str) -> str:
     code = ord(character)
     if character in GO_ESCAPES:
         return f"\\{GO_ESCAPES[character]}"
-    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
-        return f"\\x{code - 0xDC00:02x}"
+    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8, as `bytes_to_text` represents it
+        (byte,) = text_to_bytes(character)
+        return f"\\x{byte:02x}"
     if character.isprintable():
         return character
     if code < 0x80:

@@ -26,7 +26,11 @@ NAME = r"[A-Za-z][A-Za-z0-9_-]{0,15}"
 COMMAND = re.compile(rf"({NAME})?\$ (.*)", re.S)
 MEMBER_TERMINAL = re.compile(r"m[1-9]")
 """The name of a terminal in which a real member runs."""
-ID = re.compile(r"\b(?!8e9e05c52164694d|cdf818194e3a8c32)(?=\d*[a-f])[0-9a-f]{15,16}\b")
+ID = re.compile(
+    r"\b(?!8e9e05c52164694d|cdf818194e3a8c32)"
+    r"(?=\d*[a-f])"  # at least one letter, so that a long decimal number is not an ID
+    r"[0-9a-f]{15,16}\b"
+)
 """A lease, member or cluster ID, other than the two that every etcd with default settings has."""
 UNORDERED = re.compile(r"\b(member list|endpoint health|lease list)\b")
 """The commands that print their lines in an order that differs from run to run."""
@@ -57,20 +61,21 @@ def parse_steps(text: str, earlier_terminals: Iterable[str] = ()) -> list[Step]:
     steps: list[Step] = []
     terminal = OWN_TERMINAL
     names = {OWN_TERMINAL, *earlier_terminals}
-    for line in re.sub(r" +\\\n *", " ", text).splitlines():
+    unwrapped = re.sub(r" +\\\n *", " ", text)  # a backslash continues a line, as in a shell
+    for line in unwrapped.splitlines():
         label, colon, rest = line.partition(":")
         if command := COMMAND.fullmatch(line):
             terminal = command[1] or OWN_TERMINAL
             names.add(terminal)
             steps.append(Step("command", terminal, command[2]))
-        elif f"{line} ".startswith(INPUT):
+        elif f"{line} ".startswith(INPUT):  # the space lets a bare `>` be an empty input
             steps.append(Step("input", terminal, line[len(INPUT) :]))
         elif line.startswith("# "):
             steps.append(Step("comment", terminal, line))
         elif not steps:
             continue
         elif colon and label in names:
-            steps[-1].output.setdefault(label, []).append(rest[1:])
+            steps[-1].output.setdefault(label, []).append(rest[1:])  # skip the space after `:`
         else:
             steps[-1].output.setdefault(terminal, []).append(line)
     return steps

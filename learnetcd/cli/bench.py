@@ -19,6 +19,6 @@ BENCHMARKS = {
 
 def run(args: Namespace) -> int:
     """Run a benchmark. Each has many imports of its own, so only that one is imported."""
-    if args.against is not None:
+    if args.against is not None:  # the folder given with `--baseline`
         return import_handler("learnetcd.bench.versions:run")(args.against)
     return import_handler(BENCHMARKS[args.what])(args)

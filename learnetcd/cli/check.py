@@ -3,6 +3,10 @@
     B02 second-vote          G1 election safety             seed 1, 812 steps      0.4 s
     B03 any-log-wins         G5 leader completeness         seed 2, 5,031 steps    0.6 s
 
+A *mutant* is the code with one bug planted in it. The *swarm* is a series of random runs with
+faults. In the arguments, `own` is the student's file (`--impl`), and `on` is the address of a Dask
+scheduler (`--scheduler`).
+
 The exit code is 1 if a mutant survives, an invariant is violated, a record is lost, or a scene does
 not demonstrate its claim.
 """
@@ -66,7 +70,8 @@ def run_mutants(args: Namespace) -> int:
         if not result.detected_by:
             survivors.append(mutant.name)
     seconds = time.monotonic() - began
-    print(f"{len(mutants) - len(survivors)} of {len(mutants)} detected in {seconds:.0f} s.")
+    detected = len(mutants) - len(survivors)
+    print(f"{detected} of {len(mutants)} detected in {seconds:.0f} s.")
     if survivors:
         print(f"No check detected {', '.join(survivors)}.")
     return 0 if baseline_passed and not survivors else 1
@@ -126,9 +131,10 @@ def run_swarm(args: Namespace) -> int:
         load_after_trial(Path(args.own))  # a mistake in it is reported here, not by the children
     tally = runner.SwarmStatistics()
     progress = ProgressLine()
-    for tally in runner.run_swarm(
+    tallies = runner.run_swarm(
         first_seed, seconds, count=seed_count, own=args.own or "", on=args.on
-    ):
+    )
+    for tally in tallies:  # running totals, so the last one is the result
         progress.show(tally.elapsed, format_swarm_progress(tally))
     progress.end()
     print(format_swarm_progress(tally))

@@ -16,6 +16,7 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.figures.operations import draw_operations
+from learnetcd.progress import ERASE
 from learnetcd.server.local.local_member import require_compatible_etcd
 from learnetcd.text import count
 from learnetcd.verification.fault_injection.fault_test import (
@@ -60,7 +61,8 @@ def _report_findings(outcome: FaultTestResult, folder: Path) -> None:
     for finding in outcome.findings[:MAX_FINDINGS]:
         print(f"  {finding}")
     for key, operations, verdict in outcome.non_linearizable[:MAX_PICTURES]:
-        path = folder / f"{key.strip('/').replace('/', '-')}.svg"
+        file_stem = key.strip("/").replace("/", "-")
+        path = folder / f"{file_stem}.svg"
         path.write_text(draw_operations(key, operations, verdict).svg + "\n", encoding="utf-8")
         print(f"{path} shows the response about {key} that is not linearizable.")
     print(f"\nThe members' data and server logs are in {folder}.")
@@ -69,7 +71,7 @@ def _report_findings(outcome: FaultTestResult, folder: Path) -> None:
 def show_progress(line: str) -> None:
     """Show a progress line, on a terminal only."""
     if sys.stderr.isatty():
-        print(f"\r{line} \x1b[K", end="\r", file=sys.stderr, flush=True)
+        print(f"\r{line} {ERASE}", end="\r", file=sys.stderr, flush=True)
 
 
 def summary(outcome: FaultTestResult) -> str:
@@ -96,10 +98,11 @@ def summary(outcome: FaultTestResult) -> str:
             "limit"
         )
     if not outcome.findings:
+        linearizable = outcome.keys - outcome.unknown
         lines.append(
             "No acknowledged write was lost, no watcher missed an event or received one twice, no "
             "key expired too early or too late, no two clients held the lock at once, and all "
-            f"stores are equal. {outcome.keys - outcome.unknown} of {outcome.keys} histories are "
+            f"stores are equal. {linearizable} of {outcome.keys} histories are "
             "linearizable, as is the combined history of all v3 keys."
         )
     return "\n".join(lines)

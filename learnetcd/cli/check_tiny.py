@@ -22,7 +22,7 @@ def run(args: Namespace) -> int:
             return search(edition, args.seeds)
         return replay(edition, args.seed)
     except (UserError, BrokenPipeError):
-        raise
+        raise  # not findings: the entry point handles these
     except Exception as error:  # a student's code may raise anything
         print(describe_error(error, folder))
         return 1

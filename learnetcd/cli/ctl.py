@@ -1,4 +1,7 @@
-"""`learnetcd ctl`, `etcdctl` and `etcdutl`: run the client, and return its exit code."""
+"""`learnetcd ctl`, `etcdctl` and `etcdutl`: run the client, and return its exit code.
+
+The v2 and v3 clients are imported on demand, so that a command loads only the one that it uses.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from learnetcd.text import bytes_to_text
 
 def run(args: Sequence[str]) -> int:
     """Run the words after `learnetcd ctl`, and return the exit code."""
-    if os.environ.get("ETCDCTL_API") == "3":
+    if os.environ.get("ETCDCTL_API") == "3":  # how the etcdctl of etcd 3.3 selects the v3 API
         return run_v3("ctl", args)
     from learnetcd.ctl.line import execute
 

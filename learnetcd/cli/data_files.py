@@ -20,8 +20,10 @@ def describe_data_files(paths: DataPaths, args: Namespace) -> int:
     progress = Progress()
     with show_elapsed(progress.describe):
         files = read_data_files(paths, progress)
+    # A program that calls this function may omit these two options.
     shows_values = getattr(args, "show_secrets", False)
-    redaction = Redaction(shows_values or getattr(args, "show_keys", False), shows_values)
+    shows_keys = shows_values or getattr(args, "show_keys", False)
+    redaction = Redaction(shows_keys, shows_values)
     browser = Browser(files, redaction)
     print("\n".join(report_lines(files, redaction, lists_all_events=args.narrate)))
     print()

@@ -41,7 +41,7 @@ FOLDERS = {
 }
 """The sections of the Markdown list."""
 
-_NOTE_START = re.compile(r"(?<!`)\bDiffers: ")
+_NOTE_START = re.compile(r"(?<!`)\bDiffers: ")  # not a mention of the marker in backticks
 _NOTE_END = re.compile(r"\s(?=(?:Source|Left out|Read next|Raises): )")
 
 
@@ -79,7 +79,7 @@ def differences_in_module(module: str, text: str) -> Iterator[Difference]:
 
 
 def read_paragraph(lines: list[str], number: int, start: int) -> str:
-    """Return the text up to the end of the paragraph or comment."""
+    """Return the text from column `start` of line `number` to the end of its paragraph."""
     first = lines[number - 1]
     is_comment = first.lstrip().startswith("#")
     parts = [first[start:]]
@@ -90,7 +90,9 @@ def read_paragraph(lines: list[str], number: int, start: int) -> str:
             break
         parts.append(line)
     text = " ".join(part.strip().lstrip("# ") for part in parts)
-    return _NOTE_END.split(text.partition('"""')[0])[0].strip()
+    paragraph, _, _ = text.partition('"""')
+    note, *_ = _NOTE_END.split(paragraph)
+    return note.strip()
 
 
 def find_enclosing_symbol(tree: ast.Module, line: int) -> str:
@@ -130,7 +132,7 @@ def markdown_item(difference: Difference) -> str:
     path = module.replace(".", "/")
     file = f"{path}.py" if (ROOT / f"{path}.py").exists() else f"{path}/__init__.py"
     sentence = difference.sentence
-    if not sentence.startswith("etcd"):
+    if not sentence.startswith("etcd"):  # the name is never capitalized
         sentence = sentence[0].upper() + sentence[1:]
     return textwrap.fill(
         f"- [`{path}`](../learnetcd/{file}): {sentence}",

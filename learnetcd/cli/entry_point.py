@@ -28,6 +28,9 @@ from learnetcd.text import printable_lines, user_path
 SHOW_TRACEBACKS = "LEARNETCD_TRACEBACK"
 """The environment variable that shows tracebacks, for developers of learnetcd."""
 
+_ETCD_COMMANDS = ("serve", "ctl", "etcdctl", "etcdutl")
+"""The commands that imitate etcd's programs, which do not expand `~/`."""
+
 
 def main(words: Sequence[str] | None = None) -> int:
     """Run a command line, and return its exit code."""
@@ -63,13 +66,18 @@ def main(words: Sequence[str] | None = None) -> int:
 def execute(argv: list[str]) -> int:
     """Parse the arguments, then import and call the function of the command."""
     argv = with_current_names(argv)
-    if argv[:1] not in (["serve"], ["ctl"], ["etcdctl"], ["etcdutl"]):  # etcd expands nothing
+    if argv and argv[0] not in _ETCD_COMMANDS:
         argv = [expand_home(arg) for arg in argv]
     for command in COMMANDS:
         if command.parses_own_args and argv[:1] == [command.name]:
             use_compiled_core(argv, cpu_intensive=command.cpu_intensive)
             handler: Callable[[list[str]], int] = import_handler(command.handler)
             return handler(argv[1:])
+    return _parse_and_run(argv)
+
+
+def _parse_and_run(argv: list[str]) -> int:
+    """Run a command whose options argparse reads. `build_parser` describes the extra fields."""
     # The parsers of all commands take long to build, and are needed only for help and hints.
     named = [command for command in COMMANDS if command.name.split()[:1] == argv[:1]]
     parser = build_parser(named or COMMANDS)
@@ -77,7 +85,7 @@ def execute(argv: list[str]) -> int:
     if unknown_args:
         # The command's own parser reports the error: it knows the possible options.
         args.parser.error(f"unrecognized arguments: {' '.join(unknown_args)}")
-    if "work" not in args:
+    if "work" not in args:  # no command, or only the name of a group
         args.parser.print_help()
         return 2
     use_compiled_core(argv, cpu_intensive=args.computes)
@@ -117,7 +125,7 @@ def import_handler(name: str) -> Callable[..., int]:
 
 
 def print_error(message: str, exit_code: int) -> int:
-    """Print an error on stderr."""
+    """Print an error on stderr, and return the exit code."""
     print(f"learnetcd: {printable_lines(message)}", file=sys.stderr)
     return exit_code
 
@@ -126,8 +134,9 @@ def report_internal_error(error: Exception) -> int:
     """Report an unexpected exception as a bug, unless a resource or package is missing."""
     if os.environ.get(SHOW_TRACEBACKS):
         raise error
-    if shortage := exhaustion_message(error) or installation_advice(error):
-        return print_error(shortage, exit_code=2)
+    explanation = exhaustion_message(error) or installation_advice(error)
+    if explanation:
+        return print_error(explanation, exit_code=2)
     message = (
         f"internal error: {type(error).__name__}: {error}. This is a bug in learnetcd. Set "
         f"{SHOW_TRACEBACKS}=1 to see the traceback, and please report it."

@@ -34,8 +34,9 @@ def run(args: Namespace) -> int:
             "start from."
         )
     path = Path(args.file)
+    # `storms` is the number of random runs (`--runs`).
     if args.scene is not None:
-        divergence = run_trial(path, [args.scene], 0, cases=False)
+        divergence = run_trial(path, [args.scene], storms=0, cases=False)
     else:
         random_runs = DEFAULT_RANDOM_RUNS if args.storms is None else args.storms
         divergence = run_trial(path, storms=random_runs)
@@ -45,7 +46,8 @@ def run(args: Namespace) -> int:
         return 0
     print(divergence.sentence)
     if divergence.setup is not None:
-        print(f"\n{replay_command(path, divergence)}")
+        instructions = replay_command(path, divergence)  # also writes the recording
+        print(f"\n{instructions}")
     return 1
 
 

@@ -8,6 +8,7 @@ Did you mean 'simulate'? See `learnetcd --help`.
 import argparse
 import re
 from collections.abc import Mapping, Sequence
+from itertools import chain
 from textwrap import shorten
 from typing import Any, NoReturn, TypedDict
 
@@ -33,16 +34,20 @@ SECTIONS = {
 
 
 def build_parser(commands: Sequence[Command] = COMMANDS) -> argparse.ArgumentParser:
-    """Build the parser for rows of the table, by default for all of them."""
+    """Build the parser for rows of the table, by default for all of them.
+
+    Besides the options, the parsed arguments have `parser` (that of the chosen command), `work`
+    (its handler, as `module:function`) and `computes` (whether it is CPU-intensive).
+    """
     parser = OverviewParser("learnetcd", "[--version] COMMAND ...", DESCRIPTION, SECTIONS)
     parser.add_argument("--version", action=ShowVersion, nargs=0, help="print the version")
     parser.set_defaults(parser=parser)
-    groups = {"": parser.commands}
+    groups = {"": parser.commands}  # `check swarm` is in the group "check", and `tui` in ""
     for command in commands:
         group, _, name = command.name.rpartition(" ")
         if group not in groups:
-            group_help = help_options(GROUPS[group], "")
-            group_parser = groups[""].add_parser(group, help=GROUPS[group], **group_help)
+            group_help = help_options(GROUPS[group], epilog="")
+            group_parser = parser.commands.add_parser(group, help=GROUPS[group], **group_help)
             group_parser.set_defaults(parser=group_parser)
             groups[group] = group_parser.add_subparsers(title="commands", metavar="COMMAND")
         command_parser = groups[group].add_parser(
@@ -114,7 +119,7 @@ class OverviewParser(HintingParser):
         self, prog: str, usage: str, description: str, sections: Mapping[str, Sequence[str]]
     ) -> None:
         """Create a parser without commands. Add them with `commands.add_parser`."""
-        super().__init__(prog, f"{prog} {usage}", **help_options(description, ""))
+        super().__init__(prog, f"{prog} {usage}", **help_options(description, epilog=""))
         self.sections = sections
         self.add_argument("--help-all", action=ShowAllCommands, nargs=0)
         self.commands = self.add_subparsers(
@@ -129,18 +134,25 @@ class OverviewParser(HintingParser):
         if not complete:
             titles = titles[: self.SECTIONS_ON_FIRST_SCREEN]
         parts = [f"usage: {self.usage}", self.description]
+        shown = []
         for title in titles:
             names = [name for name in self.sections[title] if name in summaries]
-            lines = [f"  {name:<13}{summaries.pop(name)}" for name in names]
+            shown += names
+            lines = [f"  {name:<13}{summaries[name]}" for name in names]
             parts.append("\n".join([f"{title}:", *lines]))
         footer = f"`{self.prog} COMMAND --help` explains a command.\n"
         if complete:
             parts.append(self.epilog)
         else:
-            rest = [name for names in self.sections.values() for name in names if name in summaries]
-            more = f"`{self.prog} --help-all` lists {len(rest)} more: {', '.join(rest)}"
-            footer += f"{shorten(more, 79, placeholder=' ...')}\n"
-        return "\n\n".join(filter(None, [*parts, footer]))
+            footer += self._more_commands_line(summaries.keys() - shown)
+        parts.append(footer)
+        return "\n\n".join(part for part in parts if part)
+
+    def _more_commands_line(self, omitted: set[str]) -> str:
+        """Return a line that names as many of the omitted commands as fit in 80 columns."""
+        names = [name for name in chain.from_iterable(self.sections.values()) if name in omitted]
+        line = f"`{self.prog} --help-all` lists {len(names)} more: {', '.join(names)}"
+        return shorten(line, width=79, placeholder=" ...") + "\n"
 
 
 class ShowAllCommands(argparse.Action):

@@ -61,15 +61,15 @@ def run(args: Sequence[str]) -> int:
 
 
 def read_file(path: str) -> str:
-    """The text of a file."""
+    """Read a configuration file."""
     return read_text(Path(path), "configuration file")
 
 
 def load_overrides(settings: Settings) -> Overrides:
     """Load the student's functions for this member, once a trial shows that they return."""
-    if not settings.own:
+    if not settings.own:  # the file given with `--impl`
         return NO_OVERRIDES
-    from learnetcd.student_code.adapters import build_overrides  # only learners load it
+    from learnetcd.student_code.adapters import build_overrides  # only students need it
     from learnetcd.student_code.trial import load_after_trial
 
     own = load_after_trial(Path(settings.own))
@@ -103,9 +103,8 @@ def serve_until_stopped(
             server_log.error(shortage)
             return 1
         if overrides.names:
-            server_log.error(
-                f"stopped by an error in {settings.own}: {str(error) or type(error).__name__}"
-            )
+            reason = str(error) or type(error).__name__
+            server_log.error(f"stopped by an error in {settings.own}: {reason}")
             return 1
         # Either a bug, or data that contradicts the leader's, in which case etcd panics. The entry
         # point prints the error, but it also belongs in the server log.
@@ -118,7 +117,10 @@ def serve_until_stopped(
 
 
 def serve_unwrapping_errors(settings: Settings, overrides: Overrides) -> int:
-    """Serve; if a task fails, raise its own exception instead of a group of exceptions."""
+    """Serve, and return the number of the signal that stopped the server.
+
+    If a task fails, raise its own exception instead of a group of exceptions.
+    """
     try:
         return serve_member_or_proxy(settings, overrides)
     except ExceptionGroup as group:

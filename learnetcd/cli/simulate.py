@@ -18,6 +18,7 @@ from __future__ import annotations
 import shlex
 import sys
 from argparse import Namespace
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from time import monotonic
@@ -109,7 +110,7 @@ def _replay_steps(recording: Recording, runner: SceneRunner, printer: RunPrinter
                 printer.print_events(runner)
             elif world.step % 1_000 == 0:
                 progress.show(monotonic() - began, f"step {world.step:,} of {length:,}")
-            runner.moments = []
+            runner.moments = []  # so that the next step prints only its own events
             print_class_votes(recording, world)
     except UserError as error:
         difference = str(error)
@@ -172,9 +173,19 @@ def with_member_count(setup: Setup, count: int) -> Setup:
         setup,
         members=members,
         learners=tuple(learner for learner in setup.learners if learner > count),
-        member_knobs=tuple(setting for setting in setup.member_knobs if setting[0] in members),
-        first_timers=tuple(timer for timer in setup.first_timers if timer[0] in members),
-        link_ms=tuple(link for link in setup.link_ms if {link[0], link[1]} <= set(members)),
+        member_knobs=tuple(
+            (member, setting, value)
+            for member, setting, value in setup.member_knobs
+            if member in members
+        ),
+        first_timers=tuple(
+            (member, ticks) for member, ticks in setup.first_timers if member in members
+        ),
+        link_ms=tuple(
+            (sender, receiver, min_ms, max_ms)
+            for sender, receiver, min_ms, max_ms in setup.link_ms
+            if sender in members and receiver in members
+        ),
     )
 
 
@@ -219,7 +230,9 @@ class RunPrinter:
         """Print every event if `narrate` is set, and otherwise only the changed state lines."""
         self.narrate = narrate
         self.runner: SceneRunner | None = None
+        """The runner that last called `watch`."""
         self._printed: dict[str, str] = {}
+        """The latest line about each member, client and invariant."""
 
     def progress(self) -> str:
         """Describe a long command's progress."""
@@ -227,9 +240,9 @@ class RunPrinter:
         return f"Simulating, now at {now:,} ms"
 
     def watch(self, runner: SceneRunner, line: SceneLine | None, error: str) -> None:
-        """Print the initial state, a note or a command."""
+        """Print a line that the runner has just played, or the initial state if `line` is None."""
         self.runner = runner
-        draw("")
+        draw("")  # erase the progress line
         if line is None:
             print()
         elif line.command is None:
@@ -254,17 +267,23 @@ class RunPrinter:
 
     def print_changes(self, runner: SceneRunner, everything: bool) -> None:
         """Print what has changed: members, clients, broken invariants."""
-        lines = [(line.split(" ")[0], line) for line in state_lines(runner.world)]
-        records = [client_line(record) for record in runner.world.clients.values()]
-        lines += [(text.split(" ")[0], f"client {text}") for text in records]
-        lines += [
-            (violation.invariant, f"VIOLATED: {violation.title}: {violation}.")
-            for violation in runner.judge.violations
-        ]
-        for name, line in lines:
-            if everything or self._printed.get(name) != line:
+        for subject, line in _status_lines(runner):
+            if everything or self._printed.get(subject) != line:
                 print(f"{MARGIN}{escape_terminal_codes(line)}")
-            self._printed[name] = line
+            self._printed[subject] = line
+
+
+def _status_lines(runner: SceneRunner) -> Iterator[tuple[str, str]]:
+    """Yield the name of each member, client and violated invariant, with a line about it."""
+    for line in state_lines(runner.world):
+        member, _, _ = line.partition(" ")
+        yield member, line
+    for request in runner.world.clients.values():
+        line = client_line(request)
+        client, _, _ = line.partition(" ")
+        yield client, f"client {line}"
+    for violation in runner.judge.violations:
+        yield violation.invariant, f"VIOLATED: {violation.title}: {violation}."
 
 
 def print_state_without_values(world: World) -> None:

@@ -149,7 +149,10 @@ class Client:
     async def _request(
         self, method: str, key: str, query: Mapping[str, object], **form: object
     ) -> Change:
-        path = f"{key_path(key)}?{encode_form(query, omit_false=method != 'PUT')}"
+        """Send a request with `query` in its URL and `form` in its body."""
+        # False is every flag's default, except in a PUT, where `prevExist=false` is a condition.
+        query_string = encode_form(query, omit_false=method != "PUT")
+        path = f"{key_path(key)}?{query_string}"
         return await self._members.request(method, path, encode_form(form).encode())
 
 

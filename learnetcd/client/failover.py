@@ -109,9 +109,8 @@ class Members:
         return await self.try_members(send_to, self.timeout_s, idempotent=method == "GET")
 
     async def _request_change(self, method: str, path: str, body: bytes, url: str) -> Change:
-        return parse_response(
-            url, await self.transport.request(url, method, path, FORM_HEADERS, body)
-        )
+        response = await self.transport.request(url, method, path, FORM_HEADERS, body)
+        return parse_response(url, response)
 
     async def try_members(
         self, send_to: Callable[[str], Awaitable[ResultT]], timeout_s: float, *, idempotent: bool
@@ -136,12 +135,17 @@ class Members:
                     last_error: ClientError = error
                     if isinstance(error, OutcomeUnknownError) and not idempotent:
                         raise
-                    cause = error.__cause__ or error
-                    if not isinstance(cause, HandshakeError | NotEtcdError):
+                    if _may_be_temporary(error):
                         should_retry = True
             if trio.current_time() >= give_up_at or not should_retry:
                 raise last_error
             await trio.sleep(RETRY_DELAY_S)
+
+
+def _may_be_temporary(error: ClientError) -> bool:
+    """Whether waiting might help. It can't fix a TLS handshake, or a server that is not etcd."""
+    cause = error.__cause__ or error  # `try_member` wraps the transport's errors
+    return not isinstance(cause, HandshakeError | NotEtcdError)
 
 
 def require_trio() -> None:
@@ -170,9 +174,8 @@ def parse_response(url: str, response: HttpResponse) -> Change:
     Raise `RequestRejectedError` for an etcd error, or `OutcomeUnknownError` for a 5xx status.
     """
     if response.status >= 500:
-        raise OutcomeUnknownError(
-            f"{response.status}: {response.body.decode(errors='replace').strip()}"
-        )
+        text = response.body.decode(errors="replace").strip()
+        raise OutcomeUnknownError(f"{response.status}: {text}")
     try:
         return parse_change(response.body, etcd_index(response))
     except (ValueError, KeyError, TypeError):

@@ -78,7 +78,7 @@ async def diagnose_wrong_scheme(url: str) -> AsyncIterator[None]:
             ) from error
         raise
     except NotConnectedError:
-        raise
+        raise  # a kind of `NoResponseError`, but there is no server to probe
     except NoResponseError as error:
         is_quick = trio.current_time() < began + PROBE_TIMEOUT_S
         if scheme == "http" and is_quick and await speaks_tls(url):

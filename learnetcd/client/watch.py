@@ -30,6 +30,7 @@ import trio
 
 from learnetcd.client.failover import Members, etcd_index, parse_response
 from learnetcd.client.results import Change
+from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.net.http_client import NoResponseError
 
 POLL_TIMEOUT_S = 10.0
@@ -43,10 +44,10 @@ class Watch:
     """
 
     def __init__(self, members: Members, address: str, after: int, recursive: bool) -> None:
-        """Watch for changes after the etcd index `after`."""
+        """Watch for changes after the etcd index `after`. `address` is the key's URL path."""
         self.after = after
         self._members = members
-        self._address = address
+        self._key_path = address
         self._recursive = "true" if recursive else "false"
 
     def __aiter__(self) -> Self:
@@ -63,8 +64,9 @@ class Watch:
 
     async def _receive_from(self, url: str) -> Change | None:
         """Wait for an event from one member. Return None if none arrives in `POLL_TIMEOUT_S`."""
-        query = f"wait=true&waitIndex={self.after + 1}&recursive={self._recursive}"
-        path = f"{self._address}?{query}"
+        wait_index = self.after + 1
+        query = f"wait=true&waitIndex={wait_index}&recursive={self._recursive}"
+        path = f"{self._key_path}?{query}"
         async with self._members.transport.stream(url, path, {}) as (head, body):
             chunks = []
             with trio.move_on_after(POLL_TIMEOUT_S) as poll_scope:
@@ -76,8 +78,9 @@ class Watch:
             self._members.fail_over(url)
             return None
         content = b"".join(chunks)
-        if head.status == 200 and not content.strip() and etcd_index(head):
+        ended_without_event = head.status == 200 and not content.strip()
+        if ended_without_event and etcd_index(head):  # other web servers send no index
             raise NoResponseError(
                 "the member is shutting down, and closed the watch without an event"
             )
-        return parse_response(url, type(head)(head.status, head.headers, content))
+        return parse_response(url, HttpResponse(head.status, head.headers, content))

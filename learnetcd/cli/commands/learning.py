@@ -74,6 +74,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
         metavar="S1,S2",
         help="--impl: run your code only in these members (default: all)",
     )
+    # The TUI loads these functions by name, so that it need not import the lessons itself.
     parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
     parser.set_defaults(search="learnetcd_lessons.terminal.menu:search")
     parser.set_defaults(exercise_picture="learnetcd_lessons.terminal.menu:exercise_picture")
@@ -182,12 +183,17 @@ def add_book_options(parser: ArgumentParser) -> None:
 
 def chapter_numbers(text: str) -> list[int]:
     """Parse a list of numbers and ranges."""
-    numbers = set[int]()
+    error = ArgumentTypeError(f"expected chapter numbers such as 3,5-7, not {text!r}")
+    numbers: set[int] = set()
     for item in text.split(","):
-        found = re.fullmatch(r" *(\d{1,3})(?:-(\d{1,3}))? *", item)
-        if not found or int(found[1]) > int(found[2] or found[1]):
-            raise ArgumentTypeError(f"expected chapter numbers such as 3,5-7, not {text!r}")
-        numbers.update(range(int(found[1]), int(found[2] or found[1]) + 1))
+        match = re.fullmatch(r" *(?P<first>\d{1,3})(?:-(?P<last>\d{1,3}))? *", item)
+        if not match:
+            raise error
+        first = int(match["first"])
+        last = int(match["last"]) if match["last"] else first
+        if first > last:
+            raise error
+        numbers.update(range(first, last + 1))
     return sorted(numbers)
 
 

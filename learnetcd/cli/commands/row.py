@@ -71,12 +71,13 @@ def add_own_code_option(parser: ArgumentParser) -> None:
 
 def add_credentials_options(parser: ArgumentParser, help_prefix: str) -> None:
     """Add the options for certificates and a user name, named as in `learnetcd ctl`."""
-    for name, file in {
+    descriptions = {
         "ca-file": "the certificate authority (CA) that signed the servers' certificates",
         "cert-file": "the client certificate, if the servers require one",
         "key-file": "the client certificate's private key",
-    }.items():
-        parser.add_argument(f"--{name}", metavar="FILE", help=f"{help_prefix}: {file}")
+    }
+    for name, description in descriptions.items():
+        parser.add_argument(f"--{name}", metavar="FILE", help=f"{help_prefix}: {description}")
     parser.add_argument(
         "--username",
         "-u",
