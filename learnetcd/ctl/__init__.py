@@ -3,7 +3,7 @@
     $ learnetcd ctl set /msg hello           a verb becomes a request      keys
     hello                                    the response is printed       output
     $ learnetcd ctl --debug get /msg         which member is contacted?    client, endpoints
-    $ learnetcd ctl watch --forever /msg     a long-polling request        watching
+    $ learnetcd ctl watch --forever /msg     a long-polling request        watch_commands
 
 The client works with any etcd that serves the v2 API. It uses only HTTP and does not import Raft,
 the store or trio, so a command takes little longer than starting Python. (`backup` and `restore`

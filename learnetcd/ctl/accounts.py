@@ -127,7 +127,7 @@ def role_add(call: Call) -> None:
     (name,) = call.arguments
     try:
         send_request(call, "GET", f"{ROLES}/{name}")
-    except CommandEnded:
+    except CommandEnded:  # probably no such role; any other problem will fail the PUT too
         no_permissions: dict[str, dict[str, list[str]]] = {"kv": {"read": [], "write": []}}
         send_request(call, "PUT", f"{ROLES}/{name}", {"role": name, "permissions": no_permissions})
         print(f"Role {name} created")
@@ -159,7 +159,8 @@ def change_patterns(call: Call, verb: str) -> None:
         raise plain_error("No path specified; please use `--path`")
     if canonical_pattern(pattern) != pattern:
         raise plain_error(f"Not canonical path; please use `--path={canonical_pattern(pattern)}`")
-    if sum(map(call.bool_flag, ("read", "write", "readwrite"))) != 1:
+    access_flags = [flag for flag in ("read", "write", "readwrite") if call.bool_flag(flag)]
+    if len(access_flags) != 1:
         raise plain_error("Please specify exactly one of --read, --write or --readwrite")
     name = require_single_argument(call, "Please provide a role name")
     patterns: dict[str, list[str]] = {"read": [], "write": []}

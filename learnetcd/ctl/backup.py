@@ -94,10 +94,8 @@ def read_when_committed(files: Files, source: Directory, *, with_v3: bool) -> Re
 
     def read_disk() -> RecoveredState:
         recovered = recover(files, source, with_v3=with_v3)
-        return replace(
-            recovered,
-            stored=commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id),
-        )
+        stored = commit_sole_voter_entries(recovered.stored, recovered.metadata.node_id)
+        return replace(recovered, stored=stored)
 
     recovered = read_disk()
     last = recovered.stored.snapshot.index + len(recovered.stored.entries)
@@ -127,6 +125,7 @@ def require_empty_target(files: Files, target: Directory) -> None:
 
 def write(files: Files, target: Directory, stored: StoredState, database: bytes) -> None:
     """Write the data of a member under new ids."""
+    # Setting the lowest bit rules out the ID 0, which means "none".
     new_identity = Metadata(secrets.randbits(63) | 1, secrets.randbits(63) | 1)
     storage = create(files, target.root, new_identity, wal_dir=target.wal_dir)
     try:
@@ -135,6 +134,7 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
             # A snapshot is valid only if the commit index reaches it; entries come after that.
             storage.write([], replace(stored.hard_state, commit_index=stored.snapshot.index))
         kept = list(entries_without_membership(stored.entries))
+        # Renumbering lowers the commit index by one for each committed entry that is left out.
         commit = stored.hard_state.commit_index
         committed = [entry for entry in stored.entries if entry.index <= commit]
         kept_committed = [entry for entry in kept if entry.index <= commit]
@@ -142,7 +142,7 @@ def write(files: Files, target: Directory, stored: StoredState, database: bytes)
         state = replace(stored.hard_state, commit_index=commit - left_out)
         storage.write(renumber(kept, stored.snapshot.index + 1), state)
         storage.sync()
-        if database:
+        if database:  # bring it up to date, because the new log has no v3 requests
             v3 = storage.backend.hold_received_database(state.commit_index, database).fork()
             v3_recovery.apply(v3, committed)
             v3.consistent_index = state.commit_index

@@ -35,7 +35,7 @@ class Call:
     arguments: Sequence[str]
     client: EndpointClient
     global_flags: Mapping[str, Value]
-    """The global flags."""
+    """The flags that precede a v2 verb. For a v3 verb, this and `flags` both hold all flags."""
     program: str = "ctl"
     """The word after `learnetcd`: `ctl`, `etcdctl` or `etcdutl`."""
 

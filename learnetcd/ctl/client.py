@@ -64,29 +64,30 @@ class EndpointClient:
         """Called for each response."""
         self.headers: dict[str, str] = {}
         """Headers for each request."""
-        self._first = 0
+        self._preferred = 0
+        """The index of the endpoint to try first."""
 
     def send_request(self, request: Request) -> Response:
         """Try endpoints until one responds; raise `RequestError` if none does in time."""
         deadline = self._deadline(request)
         errors: list[RequestError] = []
-        for number in self._candidates(request):
-            endpoint = self.endpoints[number]
+        for index in self._candidates(request):
+            endpoint = self.endpoints[index]
             self._print_curl(request, endpoint)
-            self._first = (number + 1) % len(self.endpoints)  # unless this one responds
+            self._preferred = (index + 1) % len(self.endpoints)  # unless this one responds
             try:
                 response = self._send_to(endpoint, request, deadline)
             except DeadlineExceededError:
                 raise
-            except RequestError as error:
-                if error.may_have_been_received and is_create_or_delete(request):
+            except RequestError as failure:
+                if failure.may_have_been_received and is_create_or_delete(request):
                     raise
-                errors.append(error)
+                errors.append(failure)
                 is_safe_to_retry = request.method == "GET" or request.is_repeatable
-                if error.may_have_been_received and not is_safe_to_retry:
+                if failure.may_have_been_received and not is_safe_to_retry:
                     break
             else:
-                self._first = number
+                self._preferred = index
                 self.on_response(request, response)
                 is_missing = is_v2_endpoint_missing(request, response)
                 if is_missing and self._is_etcd_without_v2(endpoint, deadline):
@@ -97,7 +98,8 @@ class EndpointClient:
     def probe(self, endpoint: Endpoint, request: Request) -> Response:
         """Send a request to one endpoint, without a user, and return a response of any status."""
         deadline = self._deadline(request)
-        return exchange(endpoint, request, 0, deadline, certificates=self.settings.certificates)
+        certificates = self.settings.certificates
+        return exchange(endpoint, request, timeout=0, deadline=deadline, certificates=certificates)
 
     def _is_etcd_without_v2(self, endpoint: Endpoint, deadline: float | None) -> bool:
         """Whether this is an etcd without the v2 API, rather than another kind of server."""
@@ -109,6 +111,7 @@ class EndpointClient:
         return members.status == 404 and b'"etcdserver"' in version.body
 
     def _deadline(self, request: Request) -> float | None:
+        """Return when a request times out, or None for a watch without a limit."""
         if request.waits and not request.limit_s:
             return None
         return time.monotonic() + (request.limit_s or self.settings.total_timeout)
@@ -128,18 +131,18 @@ class EndpointClient:
         """
         deadline = self._deadline(replace(request, waits=True))
         errors: list[RequestError] = []
-        for number in self._candidates(request):
-            endpoint = self.endpoints[number]
+        for index in self._candidates(request):
+            endpoint = self.endpoints[index]
             self._print_curl(request, endpoint)
             try:
                 with self._open_exchange(endpoint, request, deadline) as response:
-                    self._first = number
+                    self._preferred = index
                     yield from response.chunks
                     return
-            except RequestError as error:
-                if error.may_have_been_received:
+            except RequestError as failure:
+                if failure.may_have_been_received:
                     raise
-                errors.append(error)
+                errors.append(failure)
         raise AllEndpointsFailedError(errors)
 
     def _open_exchange(
@@ -163,13 +166,13 @@ class EndpointClient:
             print_debug(request.quoted_curl_command(endpoint, self.settings.curl_options))
 
     def _candidates(self, request: Request) -> Iterator[int]:
-        """Yield the index of each endpoint to which the request may be sent."""
+        """Yield the index of each endpoint to try. A subclass may choose them by the request."""
         yield from self._endpoint_order()
 
     def _endpoint_order(self) -> list[int]:
         """Return the endpoint indexes in the order to try, starting with the preferred one."""
         count = len(self.endpoints)
-        return [(self._first + turn) % count for turn in range(count)]
+        return [(self._preferred + turn) % count for turn in range(count)]
 
     def add_credentials(self) -> None:
         """Send the user name and the password, if there are any, with each request."""
@@ -206,9 +209,9 @@ class EndpointClient:
             return  # keep preferring the endpoint that responded
         try:
             self.endpoints = tuple(endpoints.parse(url) for url in sorted(urls))
-        except InvalidUrlError as error:
-            raise RequestError(str(error)) from None
-        self._first = 0
+        except InvalidUrlError as failure:
+            raise RequestError(str(failure)) from None
+        self._preferred = 0
 
     def show_endpoints(self) -> None:
         """Print the endpoints, with `--debug`."""
@@ -237,10 +240,10 @@ def server_error(response: Response) -> RequestError:
         problem = "has no leader"
     else:
         problem = f"returns server error [{http.client.responses.get(response.status, '')}]"
-    error = RequestError(f"client: etcd member {response.endpoint} {problem}")
-    error.may_have_been_received = True
-    error.body = response.body
-    return error
+    failure = RequestError(f"client: etcd member {response.endpoint} {problem}")
+    failure.may_have_been_received = True
+    failure.body = response.body
+    return failure
 
 
 def parse_client_urls(response: Response) -> list[str]:

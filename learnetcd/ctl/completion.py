@@ -98,6 +98,7 @@ def run_completion(call: Call, find: FindCandidates) -> None:
                 script = ALIAS_SCRIPTS[shell].replace("NAME", call.program)
             print(script, end="")
         case ["candidates", line]:
+            # Keep what follows the program's name, which under an alias is the first word.
             _, _, partial_line = f" {line}".partition(f" {call.program} ")
             for candidate in find(partial_line, call.global_flags):
                 print(candidate)
@@ -120,10 +121,12 @@ def candidates(line: str, global_flags: Mapping[str, Value]) -> list[str]:
     if args[0] in GROUPS:
         if len(args) > 1:
             return []
-        names = [verb.name.rpartition(" ")[2] for verb in verbs_in_group(args[0])]
+        names = [verb.last_word for verb in verbs_in_group(args[0])]
         return sorted(name for name in names if name.startswith(last))
     verb = find(args[0])
-    return complete_key({**global_flags, **flags}, last) if verb and "key" in verb.arguments else []
+    if verb is None or "key" not in verb.arguments:
+        return []
+    return complete_key({**global_flags, **flags}, last)
 
 
 def flag_candidates(args: Sequence[str]) -> list[str]:
@@ -139,6 +142,7 @@ def flag_candidates(args: Sequence[str]) -> list[str]:
 
 def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
     """Return the keys in one directory that begin with `start`; directories end in a slash."""
+    # Every key begins with a slash. If the user left it out, so do the candidates.
     slash = "" if start.startswith("/") else "/"
     directory = f"{slash}{start}".rpartition("/")[0] or "/"
     overrides = {"timeout": TIMEOUT_S, "total-timeout": TIMEOUT_S, "curl": False}

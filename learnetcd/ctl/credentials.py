@@ -71,7 +71,7 @@ class Certificates:
                 "KeyFile and CertFile must both be present"
                 f"[key: {self.key_file}, cert: {self.cert_file}]"
             )
-        file_name = self.ca_file
+        file_name = self.ca_file  # the one to blame if loading fails
         try:
             context = ssl.create_default_context(cafile=self.ca_file or None)
             context.minimum_version = ssl.TLSVersion.TLSv1_2
@@ -88,12 +88,17 @@ class Certificates:
                 raise plain_error(f"tls: failed to find any PEM data in {file_name}") from None
             reason = humanize_constant(error.reason)
             raise plain_error(f"tls: cannot use {file_name}: {reason}") from None
-        except OSError as missing:
-            file_name = next(
-                filter(is_unreadable, (self.ca_file, self.cert_file, self.key_file)), ""
-            )
-            raise plain_error(f"open {file_name}: {str(missing.strerror).lower()}") from None
+        except OSError as error:
+            reason = str(error.strerror).lower()
+            raise plain_error(f"open {self._find_unreadable_file()}: {reason}") from None
         return context
+
+    def _find_unreadable_file(self) -> str:
+        """Return the first file that can't be opened, because `ssl` does not say which it was."""
+        for file in (self.ca_file, self.cert_file, self.key_file):
+            if is_unreadable(file):
+                return file
+        return ""
 
     def wrap_socket(self, connection: socket.socket, host: str) -> socket.socket:
         """Perform the TLS handshake and verify that the certificate matches the host."""
@@ -134,7 +139,8 @@ def tls_error_text(error: Exception) -> RequestError | None:
         case ssl.SSLEOFError() | ssl.SSLZeroReturnError():
             return RequestError("EOF")
         case ssl.SSLError(reason=str(reason)):
-            alert = humanize_constant(reason.partition("_ALERT_")[2] or reason)
+            _, _, alert_constant = reason.partition("_ALERT_")  # as in TLSV1_ALERT_UNKNOWN_CA
+            alert = humanize_constant(alert_constant or reason)
             return RequestError(f"remote error: tls: {GO_ALERT_NAMES.get(alert, alert)}")
     return None
 
@@ -177,7 +183,7 @@ def credential_env_vars(overrides: Mapping[str, str], environ: Mapping[str, str]
     merged = {**environ, **overrides}
     ca, cert, key, username = (merged.get(env_var_for_flag(name), "") for name in FLAGS)
     try:
-        _ = Certificates(ca, cert, key).context
+        _ = Certificates(ca, cert, key).context  # loading the files checks them
     except CommandEnded as ended:
         raise UserError(f"{ended.text.strip()}.") from None
     if username and ":" not in username:

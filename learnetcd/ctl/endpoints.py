@@ -28,6 +28,7 @@ PORTS = {"http": 80, "https": 443}
 
 _SCHEME = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*):(.*)", re.DOTALL)
 _BAD_ESCAPE = re.compile(r"%(?![0-9A-Fa-f]{2}).{0,2}", re.DOTALL)
+"""A `%` without two hexadecimal digits, and the characters that stand in their place."""
 _NOT_IN_HOST = re.compile(r"[\s<>\"^`{|}\\]")
 
 
@@ -77,26 +78,28 @@ def parse(text: str) -> Endpoint:
             raise invalid_url_error(text, "first path segment in URL cannot contain colon")
         rest = f"//{rest}"
     scheme = scheme or "http"
-    authority, slash, path = rest[2:].partition("/")
-    host, port = split_host_port(text, authority.rpartition("@")[2])
+    authority, slash, path = rest.removeprefix("//").partition("/")
+    _userinfo, _, host_and_port = authority.rpartition("@")
+    host, port = split_host_port(text, host_and_port)
     return Endpoint(scheme, host, port, slash + path, f"{scheme}:{rest}")
 
 
 def split_host_port(text: str, authority: str) -> tuple[str, int | None]:
     """Split `[::1]:2379` or `host:2379`; `text` is the whole URL, for the error."""
-    if letter := _NOT_IN_HOST.search(authority):
-        raise invalid_url_error(text, f"invalid character {go_quote(letter[0])} in host name")
-    host, colon, port = authority.rpartition(":")
-    if authority.startswith("["):
-        host, bracket, port = authority[1:].rpartition("]")
+    if forbidden := _NOT_IN_HOST.search(authority):
+        raise invalid_url_error(text, f"invalid character {go_quote(forbidden[0])} in host name")
+    if authority.startswith("["):  # an IPv6 address, which has colons of its own
+        host, bracket, after_host = authority[1:].rpartition("]")
         if not bracket:
             raise invalid_url_error(text, "missing ']' in host")
-        colon = port[:1]
-        port = port[1:]
-    elif not colon:
+    elif ":" in authority:
+        host, _, _ = authority.rpartition(":")
+        after_host = authority.removeprefix(host)
+    else:
         return authority, None
-    if (port and not port.isdecimal()) or colon not in ("", ":"):
-        raise invalid_url_error(text, f"invalid port {go_quote(colon + port)} after host")
+    if after_host and not re.fullmatch(r":\d*", after_host):
+        raise invalid_url_error(text, f"invalid port {go_quote(after_host)} after host")
+    port = after_host.removeprefix(":")
     if not port:
         return host, None
     return host, int(port)

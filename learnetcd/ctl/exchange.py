@@ -145,20 +145,24 @@ def open_exchange(
     certificates: Certificates = NO_CERTIFICATES,
     connect_timeout: float = 0,
 ) -> Iterator[StreamedResponse]:
-    """Send a request, and yield the response as soon as its headers have arrived."""
+    """Send a request, and yield the response as soon as its headers have arrived.
+
+    `connect_timeout` and `timeout` are the seconds allowed for connecting and for the headers, or 0
+    for no limit. `deadline` is the time on the monotonic clock by which the body must be complete.
+    """
     if endpoint.scheme not in ("http", "https"):
         raise RequestError(f"unsupported protocol scheme {go_quote(endpoint.scheme)}")
     if not endpoint.host:
         raise RequestError("http: no Host in request URL")
     header_timeout = request.idle_s if request.waits else timeout
-    limit = earliest_deadline(header_timeout, deadline)
-    connect_limit = earliest_deadline(connect_timeout, limit)
+    header_deadline = earliest_deadline(header_timeout, deadline)
+    connect_deadline = earliest_deadline(connect_timeout, header_deadline)
     connection = http.client.HTTPConnection(*endpoint.address)
     is_connected = False
     try:
-        connection.sock = sock = connect(endpoint, connect_limit)
+        connection.sock = sock = connect(endpoint, connect_deadline)
         if endpoint.scheme == "https":
-            sock.settimeout(time_left(connect_limit))
+            sock.settimeout(time_left(connect_deadline))
             connection.sock = sock = certificates.wrap_socket(sock, endpoint.host)
         is_connected = True
         try:
@@ -167,7 +171,7 @@ def open_exchange(
             if endpoint.scheme == "https":
                 sock.recv(1)  # read the TLS alert: in TLS 1.3 it comes after our handshake
             raise
-        sock.settimeout(time_left(limit))
+        sock.settimeout(time_left(header_deadline))
         # A response that is left open is closed by its finalizer, which would discard a Ctrl+C.
         with connection.getresponse() as response:
             response_headers = {name.lower(): value for name, value in response.getheaders()}
@@ -176,16 +180,28 @@ def open_exchange(
             abort = partial(socket.socket.shutdown, sock, socket.SHUT_RDWR)
             yield StreamedResponse(response.status, response_headers, chunks, endpoint, abort)
     except (OSError, http.client.HTTPException) as failure:
-        is_late = isinstance(failure, TimeoutError)
-        if is_late and deadline is not None and time.monotonic() >= deadline:
-            raise DeadlineExceededError from None
-        error = describe_failure(endpoint, failure)
-        if is_late and is_connected and request.idle_s:
-            error = RequestError(f"{endpoint} has sent nothing for {request.idle_s:g} s")
-        error.may_have_been_received = is_connected
-        raise error from None
+        raise _exchange_error(failure, endpoint, request, deadline, is_connected) from None
     finally:
         connection.close()
+
+
+def _exchange_error(
+    failure: Exception,
+    endpoint: Endpoint,
+    request: Request,
+    deadline: float | None,
+    is_connected: bool,
+) -> RequestError:
+    """Return the error for a failed exchange. A timeout's error depends on which limit expired."""
+    is_late = isinstance(failure, TimeoutError)
+    if is_late and deadline is not None and time.monotonic() >= deadline:
+        return DeadlineExceededError()
+    if is_late and is_connected and request.idle_s:
+        error = RequestError(f"{endpoint} has sent nothing for {request.idle_s:g} s")
+    else:
+        error = describe_failure(endpoint, failure)
+    error.may_have_been_received = is_connected
+    return error
 
 
 def earliest_deadline(seconds: float, deadline: float | None) -> float | None:
@@ -213,7 +229,7 @@ def send(
 
 
 def connect(endpoint: Endpoint, limit: float | None) -> socket.socket:
-    """Open a connection; `ConnectionFailedError` if that fails."""
+    """Open a connection by the deadline `limit`; raise `ConnectionFailedError` if that fails."""
     host, port = endpoint.address
     if port > 65535:
         raise ConnectionFailedError(f"dial tcp: address {port}: invalid port")
@@ -241,7 +257,7 @@ def read_chunks(
         sock.settimeout(time_left(earliest_deadline(idle_s, deadline)))
         if chunk := response.read1(65536):
             yield chunk
-        elif response.length:
+        elif response.length:  # the bytes that Content-Length promised, but that never came
             raise http.client.IncompleteRead(b"")
         else:
             return

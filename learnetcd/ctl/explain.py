@@ -66,14 +66,18 @@ def record_exchanges(client: EndpointClient) -> list[tuple[Request, Response]]:
     return exchanges
 
 
-def explain_exchanges(
-    exchanges: list[tuple[Request, Response]], client: EndpointClient
-) -> Iterator[str]:
-    """Yield the explanation: a numbered line for each request, followed by its outcome."""
+def _stop_recording(client: EndpointClient) -> None:
     client.on_response = lambda request, response: None
     client.headers = {
         name: text for name, text in client.headers.items() if name not in TRACE_REQUEST_HEADERS
     }
+
+
+def explain_exchanges(
+    exchanges: list[tuple[Request, Response]], client: EndpointClient
+) -> Iterator[str]:
+    """Yield the explanation: a numbered line for each request, followed by its outcome."""
+    _stop_recording(client)  # explaining a write sends further requests
     for number, (request, response) in enumerate(exchanges, 1):
         yield f"{number}. Request to {response.endpoint}: {request.method} {request.target()}."
         for sentence in explain_request(request, response, client):
@@ -148,17 +152,18 @@ def explain_rejection(request: Request, rejection: StoreError) -> Iterator[str]:
 
 def explain_read(request: Request, response: Response) -> Iterator[str]:
     """Explain a read or a watch."""
-    log = response.headers.get("x-raft-index")
-    change = response.headers.get("x-etcd-index")
+    raft_index = response.headers.get("x-raft-index")
+    etcd_index = response.headers.get("x-etcd-index")
     if request.waits:
-        yield f"The watch started at etcd index {change}, and then received the event."
+        yield f"The watch started at etcd index {etcd_index}, and then received the event."
     elif request.query.get("quorum") == "true":
         yield "The read went through the Raft log like a write, so it is linearizable:"
-        yield f"the log was at entry {log}, and the store at etcd index {change}."
+        yield f"the log was at entry {raft_index}, and the store at etcd index {etcd_index}."
     else:
         yield "This was a local read: the member served it from its own store, with no log entry."
         yield (
-            f"Its log was at entry {log}, and its store at etcd index {change}. If it was lagging,"
+            f"Its log was at entry {raft_index}, and its store at etcd index {etcd_index}. "
+            "If it was lagging,"
         )
         yield "the result is stale. Use `--quorum` for a linearizable read."
 
@@ -166,10 +171,10 @@ def explain_read(request: Request, response: Response) -> Iterator[str]:
 def explain_write(response: Response, result: Result, client: EndpointClient) -> Iterator[str]:
     """Explain a write."""
     term = response.headers.get("x-raft-term")
-    log = response.headers.get("x-raft-index")
+    raft_index = response.headers.get("x-raft-index")
     if "x-learnetcd-trace" not in response.headers:
         yield explain_path_to_leader(response, client, term)
-        yield f"The request became a Raft log entry, at index {log} or earlier. A majority"
+        yield f"The request became a Raft log entry, at index {raft_index} or earlier. A majority"
         yield "has it on disk, so it survives the failure of any minority."
     node = result.node
     yield (
@@ -198,7 +203,7 @@ def explain_path_to_leader(response: Response, client: EndpointClient, term: str
 
 
 def explain_watch_event(node: keys.Node, client: EndpointClient) -> str:
-    """Return the event of a change, from the history of the store."""
+    """Say which watchers a change notified, by fetching its event from the store's history."""
     request = keys.watch(node.key, wait_index=node.modified_index, recursive=True)
     try:
         # No wait: the event is in the history.

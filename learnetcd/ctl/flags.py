@@ -25,7 +25,10 @@ from enum import Enum
 from learnetcd.duration import parse_duration
 
 DECLARED_NAMES: set[str] = set()
-"""The names of all flags. Verbs share code, which may read a flag that only some of them have."""
+"""The name of every `Flag` that has been created, so that `Call` can detect a misspelled one.
+
+There is one set for all verbs, because their shared code reads flags that only some of them have.
+"""
 
 
 class FlagKind(Enum):
@@ -79,7 +82,7 @@ def duration(name: str, usage: str, default: str) -> Flag:
 
 
 Value = bool | str | int | float
-"""A duration is a number of seconds."""
+"""A flag's parsed value. A duration is a number of seconds."""
 
 
 class UsageError(Exception):
@@ -101,19 +104,19 @@ def parse(flags: Sequence[Flag], args: Sequence[str]) -> tuple[dict[str, Value],
         arg = rest.pop(0)
         if arg == "--":
             break
-        name, equals, text = arg.removeprefix("-").removeprefix("-").partition("=")
+        name, equals, raw_value = arg.removeprefix("-").removeprefix("-").partition("=")
         if not name or name.startswith("-"):
             raise UsageError(f"bad flag syntax: {arg}")
         if name not in by_name:
             raise UsageError(f"flag provided but not defined: -{name}")
         flag = by_name[name]
         if not equals and flag.kind is FlagKind.SWITCH:
-            text = "true"
+            raw_value = "true"
         elif not equals:
             if not rest:
                 raise UsageError(f"flag needs an argument: -{name}")
-            text = rest.pop(0)
-        values[flag.name] = parse_value(flag, name, text)
+            raw_value = rest.pop(0)
+        values[flag.name] = parse_value(flag, name, raw_value)
         used.add(name)
     for flag in flags:
         if used.issuperset(flag.names) and len(flag.names) > 1:
@@ -149,7 +152,8 @@ def matches_flag(arg: str, names: Iterable[str]) -> bool:
     """Whether a word is one of these flags: `--ttl`, `-ttl`, `--ttl=5`."""
     if not arg.startswith("-"):
         return False
-    return arg.removeprefix("-").removeprefix("-").partition("=")[0] in names
+    name, _, _ = arg.removeprefix("-").removeprefix("-").partition("=")
+    return name in names
 
 
 # --- values -------------------------------------------------------------------------------------
@@ -157,6 +161,7 @@ def matches_flag(arg: str, names: Iterable[str]) -> bool:
 _YES = {"1", "t", "T", "TRUE", "true", "True"}
 _NO = {"0", "f", "F", "FALSE", "false", "False"}
 _NUMBER = re.compile(r"([+-]?)(?:0[xX]([\da-fA-F]+)|0[bB]([01]+)|0[oO]?([0-7]+)|(0|[1-9]\d*))")
+"""A sign, then hexadecimal, binary, octal or decimal digits, each kind in its own group."""
 _INT64_LIMIT = 2**63
 
 

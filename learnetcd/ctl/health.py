@@ -36,20 +36,27 @@ def cluster_health(call: Call) -> None:
     except RequestError as failure:
         print_line("cluster may be unhealthy: failed to list members")
         raise error(failure) from None
+    if call.bool_flag("forever"):
+        _report_until_interrupted(call, members)
+    elif not _report_health(call, members):
+        raise CommandEnded(UNHEALTHY)
+
+
+def _report_until_interrupted(call: Call, members: list[Member]) -> None:
     try:
         while True:
-            healthy_count = sum([is_healthy(call, member) for member in members])
-            print_line(f"cluster is {cluster_state(healthy_count, len(members))}")
-            if not call.bool_flag("forever"):
-                break
+            _report_health(call, members)
             print_line(f"\nnext check after {PAUSE_S} second...\n")
             host().sleep(PAUSE_S)
     except KeyboardInterrupt:
-        if call.bool_flag("forever"):
-            raise CommandEnded(0) from None
-        raise
-    if healthy_count < len(members):
-        raise CommandEnded(UNHEALTHY)
+        raise CommandEnded(0) from None
+
+
+def _report_health(call: Call, members: list[Member]) -> bool:
+    """Print the health of each member and of the cluster. Return whether all are healthy."""
+    healthy = [member for member in members if is_healthy(call, member)]
+    print_line(f"cluster is {cluster_state(len(healthy), len(members))}")
+    return len(healthy) == len(members)
 
 
 def cluster_state(healthy_count: int, members: int) -> str:
@@ -67,16 +74,15 @@ def is_healthy(call: Call, member: Member) -> bool:
     for url in member.client_urls:
         try:
             healthy = check_health(call, url)
-        except RequestError as error:
+        except RequestError as failure:
             where = f"member {member.id} on {url}"
-            print_line(f'failed to check the health of {where}: Get "{url}/health": {error}')
+            print_line(f'failed to check the health of {where}: Get "{url}/health": {failure}')
             continue
         state = "healthy" if healthy else "unhealthy"
         print_line(f"member {member.id} is {state}: got {state} result from {url}")
         return healthy
-    print_line(
-        f"member {member.id} is unreachable: [{' '.join(member.client_urls)}] are all unreachable"
-    )
+    urls = " ".join(member.client_urls)
+    print_line(f"member {member.id} is unreachable: [{urls}] are all unreachable")
     return False
 
 
@@ -85,7 +91,7 @@ def check_health(call: Call, url: str) -> bool:
     try:
         response = call.client.probe(endpoints.parse(url), Request("GET", "/health"))
         return json.loads(response.body)["health"] in ("true", True)
-    except InvalidUrlError as error:
-        raise RequestError(str(error)) from None
+    except InvalidUrlError as failure:
+        raise RequestError(str(failure)) from None
     except (ValueError, LookupError, TypeError):
         raise RequestError("not an etcd response") from None

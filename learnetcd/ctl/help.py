@@ -48,7 +48,7 @@ def program_help() -> str:
 
 def group_help(group: str) -> str:
     """Return a group's help, which lists its verbs."""
-    commands = [(verb.name.rpartition(" ")[2], verb.usage) for verb in verbs_in_group(group)]
+    commands = [(verb.last_word, verb.usage) for verb in verbs_in_group(group)]
     return format_sections(
         ("NAME", f"{PROGRAM} {group} - {GROUPS[group]}"),
         ("USAGE", f"{PROGRAM} {group} command [command options] [arguments...]"),
@@ -59,10 +59,10 @@ def group_help(group: str) -> str:
 
 def verb_help(verb: Verb, program: str = PROGRAM) -> str:
     """Return a verb's help, which lists its flags and arguments."""
-    may_have_flags = " [command options]" if verb.flags else ""
+    options = " [command options]" if verb.flags else ""
     texts = [
         ("NAME", f"{program} {verb.name} - {verb.usage}"),
-        ("USAGE", f"{program} {verb.name}{may_have_flags} {verb.arguments}"),
+        ("USAGE", f"{program} {verb.name}{options} {verb.arguments}"),
     ]
     if verb.description:
         texts.append(("DESCRIPTION", verb.description))
@@ -92,11 +92,12 @@ def format_options(flags: Sequence[Flag]) -> str:
 
 def format_flag_names(flag: Flag) -> str:
     """Return the names of a flag with its value: `--output simple, -o simple`."""
-    value = ""
-    if flag.kind is not FlagKind.SWITCH:
-        named = flag.usage.split("`")
-        value = f" {named[1]}" if len(named) > 1 else " value"
-    return ", ".join(with_dashes(name) + value for name in flag.names)
+    if flag.kind is FlagKind.SWITCH:
+        return ", ".join(map(with_dashes, flag.names))
+    placeholder = "value"
+    if "`" in flag.usage:  # a word in backquotes names the value
+        placeholder = flag.usage.split("`")[1]
+    return ", ".join(f"{with_dashes(name)} {placeholder}" for name in flag.names)
 
 
 def describe_flag(flag: Flag) -> str:

@@ -47,7 +47,7 @@ HARMLESS_FLAGS = {
     "key",
     "user",
 }
-"""Without one of these, a command either fails or reads and writes the same data."""
+"""Flags that are safe to ignore: the command then either fails, or uses the same data anyway."""
 HARMLESS_FOR_VERB = {
     "get": ("recursive", "r", "print-value-only"),
     "ls": ("keys-only",),
@@ -62,12 +62,12 @@ def verb_hint(name: str) -> str:
     from learnetcd.ctl.v3.programs import ETCDCTL
 
     if (name,) in HINTS:
-        return f"{HINTS[name,]}\n"
-    in_v3, _ = split_verb(ETCDCTL, name.split())
-    if not (ETCDCTL.find(in_v3) or ETCDCTL.is_group(in_v3)):
+        return f"{HINTS[(name,)]}\n"
+    v3_name, _ = split_verb(ETCDCTL, name.split())
+    if not (ETCDCTL.find(v3_name) or ETCDCTL.is_group(v3_name)):
         return ""
     alternative = f", or type `{V2_EQUIVALENTS[name]}`" if name in V2_EQUIVALENTS else ""
-    return f"`{in_v3}` {USE_V3}{alternative}.\n"
+    return f"`{v3_name}` {USE_V3}{alternative}.\n"
 
 
 def flag_hint(verb: str, name: str) -> str:
@@ -116,18 +116,26 @@ def check_ignored_flags(verb: Verb, arguments: Sequence[str], in_use: Sequence[E
             continue
         name = match["name"]
         value = following if match["value"] is None else match["value"]
-        is_harmless = name in HARMLESS_FLAGS or name in HARMLESS_FOR_VERB.get(verb.name, ())
-        if name in ENDPOINT_FLAGS:
-            is_harmless = names_same_member(value, in_use)
         hint = flag_hint(verb.name, name)
-        if not is_harmless or position < count_arguments(verb):  # or it would become the value
+        is_taken_as_argument = position < count_arguments(verb)
+        if is_taken_as_argument or not _is_safe_to_ignore(verb, name, value, in_use):
             raise CommandEnded(BAD_USAGE, f"flag provided but not defined: -{name}\n{hint}")
-        warnings += f"Warning: {word.partition('=')[0]} is ignored. {hint}".rstrip() + "\n"
+        spelling, _, _ = word.partition("=")
+        warnings += f"Warning: {spelling} is ignored. {hint}".rstrip() + "\n"
     print_error(warnings)
+
+
+def _is_safe_to_ignore(verb: Verb, flag: str, value: str, in_use: Sequence[Endpoint]) -> bool:
+    if flag in ENDPOINT_FLAGS:
+        return names_same_member(value, in_use)
+    return flag in HARMLESS_FLAGS or flag in HARMLESS_FOR_VERB.get(verb.name, ())
 
 
 def names_same_member(urls: str, in_use: Sequence[Endpoint]) -> bool:
     """Whether a list of URLs includes the endpoint that the command tries first."""
-    first = in_use[0].text.rstrip("/").replace("//localhost:", "//127.0.0.1:")
-    given = urls.replace("//localhost:", "//127.0.0.1:").split(",")
-    return first in (url.rstrip("/") for url in given)
+    given = [_normalize_url(url) for url in urls.split(",")]
+    return _normalize_url(in_use[0].text) in given
+
+
+def _normalize_url(url: str) -> str:
+    return url.rstrip("/").replace("//localhost:", "//127.0.0.1:")

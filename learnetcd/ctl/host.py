@@ -36,7 +36,8 @@ class Host:
 
     def now(self) -> float:
         """Read a clock that keeps running while this machine is suspended, like the cluster's."""
-        return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
+        clock = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)  # macOS lacks the former
+        return time.clock_gettime(clock)
 
     def sleep(self, seconds: float) -> None:
         """Let time pass."""
@@ -75,11 +76,11 @@ class Host:
         return None
 
     def simulated_verb(self, name: str) -> Callable[[Call], None] | None:
-        """The function that replaces a verb that writes real files, if this host has none."""
+        """The stand-in for a verb that writes files, or None if the verb itself should run."""
         return None
 
     def connect(self, settings: Settings) -> EndpointClient:
-        """Return a client for the endpoints in `settings`."""
+        """Return a client for the v3 API of the endpoints in `settings`."""
         from learnetcd.ctl.v3.balancer import BalancingClient
 
         return BalancingClient(settings)

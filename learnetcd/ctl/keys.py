@@ -68,10 +68,9 @@ class StoreError(RequestError):
 
 def get(key: str, *, sort: bool = False, quorum: bool = False, recursive: bool = False) -> Request:
     """Read a key, or list a directory."""
-    choices = {"recursive": recursive, "sorted": sort, "quorum": quorum}
-    return Request(
-        "GET", path_of(key), {name: format_bool(value) for name, value in choices.items()}
-    )
+    switches = {"recursive": recursive, "sorted": sort, "quorum": quorum}
+    query = {name: format_bool(value) for name, value in switches.items()}
+    return Request("GET", path_of(key), query)
 
 
 def put(
@@ -90,15 +89,15 @@ def put(
         conditions["prevExist"] = format_bool(prev_exist)
     if is_dir:
         conditions["dir"] = "true"
+    # An update leaves its own condition true. Any other could fail a retry after a success.
     is_repeatable = prev_exist or not conditions
-    return Request(
-        "PUT", path_of(key), conditions, form_body(value, ttl), is_repeatable=is_repeatable
-    )
+    body = form_body(value, ttl)
+    return Request("PUT", path_of(key), conditions, body, is_repeatable=is_repeatable)
 
 
 def post(directory: str, value: str, *, ttl: int = 0) -> Request:
     """Create a key in a directory, named by its index."""
-    return Request("POST", path_of(directory), {}, form_body(value, ttl))
+    return Request("POST", path_of(directory), body=form_body(value, ttl))
 
 
 def delete(

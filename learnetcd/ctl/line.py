@@ -28,7 +28,8 @@ def execute(args: Sequence[str], inherited_flags: Mapping[str, Value] | None = N
 
     `inherited_flags` holds the shell's global flags.
     """
-    given_flags, rest = parse_flags((*GLOBAL_FLAGS, HELP, VERSION), args, helps.program_help, ".")
+    accepted_flags = (*GLOBAL_FLAGS, HELP, VERSION)
+    given_flags, rest = parse_flags(accepted_flags, args, helps.program_help, punctuation=".")
     global_flags = {**(inherited_flags or {}), **given_flags}
     if global_flags.get("help"):
         print_line(helps.program_help())
@@ -45,7 +46,7 @@ def execute(args: Sequence[str], inherited_flags: Mapping[str, Value] | None = N
 def execute_in_group(group: str, args: Sequence[str], global_flags: dict[str, Value]) -> None:
     """Run a verb of a group, such as `member list`."""
     get_help = partial(helps.group_help, group)
-    flags, rest = parse_flags((HELP,), args, get_help, ".")
+    flags, rest = parse_flags((HELP,), args, get_help, punctuation=".")
     if flags.get("help") or not rest or rest[0] in ("help", "h"):
         print_line(get_help())
     else:
@@ -62,7 +63,11 @@ def execute_verb(
     accepted_flags = (*verb.flags, HELP)
     get_help = partial(helps.verb_help, verb)
     flags, arguments = parse_flags(
-        accepted_flags, move_flags_first(accepted_flags, args), get_help, ":", verb.name
+        accepted_flags,
+        move_flags_first(accepted_flags, args),
+        get_help,
+        punctuation=":",
+        verb=verb.name,
     )
     if flags.get("help"):
         print_line(get_help())
@@ -70,7 +75,7 @@ def execute_verb(
     if verb.argument_count not in (None, len(arguments)):
         raise CommandEnded(BAD_USAGE, f"{verb.argument_error}\n")
     call_settings = settings(global_flags, host().environment)
-    if "--" not in args:
+    if "--" not in args:  # with it, words that look like flags are meant as arguments
         check_ignored_flags(verb, arguments, call_settings.endpoints)
     call = Call(call_settings, flags, arguments, host().connect_v2(call_settings), global_flags)
     if call_settings.explain:
@@ -100,7 +105,10 @@ def parse_flags(
     punctuation: str,
     verb: str = "",
 ) -> tuple[dict[str, Value], list[str]]:
-    """Parse flags; if that fails, print the error and the help of the verb."""
+    """Parse flags; if that fails, print the error and the help.
+
+    etcdctl's `punctuation` after "Incorrect Usage" is a colon for a verb, and otherwise a period.
+    """
     try:
         return parse(flags, args)
     except UsageError as error:

@@ -21,6 +21,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Any
 
 from learnetcd.ctl import endpoints
@@ -45,7 +46,7 @@ HELP_WITH_REMOVAL = (
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """One member."""
+    """A member of the cluster, as the members API describes it."""
 
     id: str
     """In hexadecimal."""
@@ -85,7 +86,9 @@ def member_add(call: Call) -> None:
     try:
         body = peer_urls_json([check_peer_url(url)])
         request = Request("POST", MEMBERS, body=body, content_type="application/json")
-        new = parse_member(parse_response(call.client.send_request(request), 201, rejected=(409,)))
+        response = call.client.send_request(request)
+        message = parse_response(response, HTTPStatus.CREATED, rejected=(HTTPStatus.CONFLICT,))
+        new = parse_member(message)
         print_line(f"Added member named {name} with ID {new.id} to cluster")
         members = list_members(call.client)
     except RequestError as error:
@@ -116,9 +119,8 @@ def member_remove(call: Call) -> None:
     if member_id not in [member.id for member in members]:
         raise plain_error(f"Couldn't find a member in the cluster with an ID of {member_id}.")
     try:
-        parse_response(
-            call.client.send_request(Request("DELETE", f"{MEMBERS}/{member_id}")), 204, 410
-        )
+        response = call.client.send_request(Request("DELETE", f"{MEMBERS}/{member_id}"))
+        parse_response(response, HTTPStatus.NO_CONTENT, HTTPStatus.GONE)
     except RequestError as error:
         message = f"Received an error trying to remove member {member_id}: {error}"
         raise plain_error(f"{message}{no_leader_hint(call, error)}") from None
@@ -132,7 +134,9 @@ def member_update(call: Call) -> None:
     path = f"{MEMBERS}/{member_id}"
     request = Request("PUT", path, body=body, content_type="application/json", is_repeatable=True)
     try:
-        parse_response(call.client.send_request(request), 204, rejected=(404, 409))
+        response = call.client.send_request(request)
+        rejections = (HTTPStatus.NOT_FOUND, HTTPStatus.CONFLICT)
+        parse_response(response, HTTPStatus.NO_CONTENT, rejected=rejections)
     except RequestError as error:
         raise plain_error(error) from None
     print_line(f"Updated member with ID {member_id} in cluster")
@@ -164,7 +168,7 @@ def no_leader_hint(call: Call, error: RequestError) -> str:
 
 def list_members(client: EndpointClient) -> list[Member]:
     """Read the list of members."""
-    message = parse_response(client.send_request(Request("GET", MEMBERS)), 200)
+    message = parse_response(client.send_request(Request("GET", MEMBERS)), HTTPStatus.OK)
     try:
         return [parse_member(member) for member in message["members"] or []]
     except (LookupError, TypeError):
@@ -174,13 +178,16 @@ def list_members(client: EndpointClient) -> list[Member]:
 def fetch_leader(client: EndpointClient) -> Member:
     """Ask a member for the current leader."""
     response = client.send_request(Request("GET", f"{MEMBERS}/leader"))
-    return parse_member(parse_response(response, 200))
+    return parse_member(parse_response(response, HTTPStatus.OK))
 
 
 def parse_response(
     response: Response, *expected: int, rejected: Sequence[int] = ()
 ) -> Mapping[str, Any]:  # Any: it is JSON
-    """Parse a response with an `expected` status; raise `RequestError` for any other."""
+    """Parse a response with an `expected` status; raise `RequestError` for any other.
+
+    For a `rejected` status, the error has the message from the body.
+    """
     if response.status not in (*expected, *rejected):
         raise RequestError(f"unexpected status code {response.status}")
     try:

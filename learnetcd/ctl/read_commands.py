@@ -22,10 +22,8 @@ from learnetcd.ctl.host import print_line
 
 def get(call: Call) -> None:
     """Show the value of a key."""
-    key = call.key()
-    result = call.send_request(
-        keys.get(key, sort=call.bool_flag("sort"), quorum=call.bool_flag("quorum"))
-    )
+    request = keys.get(call.key(), sort=call.bool_flag("sort"), quorum=call.bool_flag("quorum"))
+    result = call.send_request(request)
     if result.node.is_dir:
         raise plain_error(f"{result.node.key}: is a directory")
     output.show(result, call.output_format)
@@ -34,8 +32,13 @@ def get(call: Call) -> None:
 def ls(call: Call) -> None:
     """List a directory."""
     key = call.arguments[0] if call.arguments else "/"
-    sort, quorum, recursive = (call.bool_flag(name) for name in ("sort", "quorum", "recursive"))
-    result = call.send_request(keys.get(key, sort=sort, quorum=quorum, recursive=recursive))
+    request = keys.get(
+        key,
+        sort=call.bool_flag("sort"),
+        quorum=call.bool_flag("quorum"),
+        recursive=call.bool_flag("recursive"),
+    )
+    result = call.send_request(request)
     if call.output_format != "simple":
         output.show(result, call.output_format)
         return

@@ -49,6 +49,7 @@ from learnetcd.etcd.disk.real_files import ReadOnlyFiles, RealFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.storage import create
 
+# etcd's defaults for a new member.
 NAME = "default"
 PEER_URL = "http://localhost:2380"
 TOKEN = "etcd-cluster"
@@ -61,8 +62,8 @@ def restore(call: Call) -> None:
     target = call.text("data-dir") or f"{name}.etcd"
     token = call.text("initial-cluster-token") or TOKEN
     members = parse_initial_cluster(call.text("initial-cluster") or f"{name}={PEER_URL}", token)
-    local_members = [member for member in members if member.name == name]
-    if not local_members:
+    local_member = next((member for member in members if member.name == name), None)
+    if local_member is None:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
     files = ReadOnlyFiles()
     recovered = recover(files, Directory(source))
@@ -72,11 +73,11 @@ def restore(call: Call) -> None:
     if not is_new(files, Directory(target)):
         raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     with staged(Directory(target)) as draft:
-        keys = write(RealFiles(), draft, local_members[0], members, stored, database)
+        node_count = write(RealFiles(), draft, local_member, members, stored, database)
     as_of = f"as of entry {stored.hard_state.commit_index} of the backup"
-    noun = "node" if keys == 1 else "nodes"
-    print(f"Restored {keys} {noun}, {as_of}.")
-    _print_start_command(target, local_members[0], members)
+    noun = "node" if node_count == 1 else "nodes"
+    print(f"Restored {node_count} {noun}, {as_of}.")
+    _print_start_command(target, local_member, members)
 
 
 def _print_start_command(
@@ -110,13 +111,13 @@ def write(
             v3 = storage.backend.hold_received_database(last, database).fork()
             v3.consistent_index = last  # the database may come from a longer log
             stored = replace(stored, snapshot=replace(stored.snapshot, v3=v3))
-        member = replay_log(stored, time.time_ns() // 1_000_000)
-        store = member.store
+        now_ms = time.time_ns() // 1_000_000
+        replayed = replay_log(stored, now_ms)
+        store = replayed.store
         replace_members(store, members)
-        storage.save_snapshot(
-            Snapshot(last, term, Configuration(ids), store, member.v3.fork_for_snapshot(last))
-        )
-        storage.write([], HardState(term, 0, last))
+        v3_store = replayed.v3.fork_for_snapshot(last)
+        storage.save_snapshot(Snapshot(last, term, Configuration(ids), store, v3_store))
+        storage.write([], HardState(term, commit_index=last))
         storage.sync()
     finally:
         storage.close()
@@ -144,7 +145,7 @@ def parse_initial_cluster(text: str, token: str) -> list[ClusterMember]:
                 f"--initial-cluster: expected NAME=URL, as in {NAME}={PEER_URL}, not {pair!r}."
             )
         try:
-            endpoints.parse(url)
+            endpoints.parse(url)  # checks the syntax, with Go's error messages
             url = validate_url(url)
         except (InvalidUrlError, BadRequestError) as error:
             raise UserError(f"--initial-cluster: {error}.") from None

@@ -88,7 +88,7 @@ class Settings:
     debug: bool
     explain: bool
     curl: bool
-    """Whether to show each request as a curl line."""
+    """Whether to show each request as a curl line. The shell sets this; users have no such flag."""
     username: str
     """The user: `alice:secret`, or `alice`; "" for no user."""
     certificates: Certificates
@@ -143,7 +143,7 @@ def settings(flags: Mapping[str, Value], environment: Mapping[str, str]) -> Sett
 def parse_endpoints(
     flags: Mapping[str, Value], environment: Mapping[str, str]
 ) -> tuple[Endpoint, ...]:
-    """Parse the given endpoints; `CommandEnded` if one is not a URL."""
+    """Parse the given endpoints; raise `CommandEnded` if one is not a URL."""
     for flag, variable in ENDPOINT_SOURCES:
         if urls := str(flags.get(flag, "")) or environment.get(variable, ""):
             break

@@ -38,7 +38,8 @@ EXIT_COMMANDS = ("exit", "quit")
 
 def shell(call: Call) -> None:
     """Run each line, continuing after failures."""
-    # The shell reads the member list and the password only once, at startup.
+    # The shell reads the member list and the password only once, at startup, and passes them to
+    # each command as flags. A password that was typed at the prompt is kept only in the header.
     endpoints = ",".join(map(str, call.client.endpoints))
     global_flags = {**call.global_flags, "endpoints": endpoints, "no-sync": True, "curl": True}
     if "Authorization" in call.client.headers:
@@ -113,8 +114,8 @@ def make_completer(call: Call, find: FindCandidates = completion.candidates) -> 
         ) -> Iterator[Completion]:
             """Return the candidates for the last word."""
             line = document.text_before_cursor
-            last = line.rpartition(" ")[2]
+            _, _, last_word = line.rpartition(" ")
             for candidate in find(line, call.global_flags):
-                yield Completion(candidate, start_position=-len(last))
+                yield Completion(candidate, start_position=-len(last_word))
 
     return VerbAndKeyCompleter()

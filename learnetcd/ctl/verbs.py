@@ -19,7 +19,7 @@ from learnetcd.ctl.flags import Flag, integer, switch, text
 
 @dataclass(frozen=True, slots=True)
 class Verb:
-    """One verb."""
+    """A subcommand of `ctl`, such as `get`."""
 
     name: str
     """`get`, or `member list` for a verb of a group."""
@@ -37,6 +37,11 @@ class Verb:
     """Its endpoints: `synced` (the URLs that members advertise), `given` (by flags) or `none`."""
 
     @property
+    def last_word(self) -> str:
+        """The name without its group: `list` for `member list`."""
+        return self.name.split()[-1]
+
+    @property
     def argument_count(self) -> int | None:
         """One for each `<name>` in `arguments`, or None if the handler checks them itself."""
         return self.arguments.count("<") if self.argument_error else None
@@ -47,6 +52,9 @@ class Verb:
         function: Callable[[Call], None] = getattr(import_module(f"learnetcd.ctl.{module}"), name)
         return function
 
+
+NO_ARGUMENTS = " "
+"""etcdctl's help prints a space in place of the arguments of a verb that has none."""
 
 TTL = integer("ttl", "key time-to-live in seconds", "0")
 SORT = switch("sort", "returns result in sorted order")
@@ -75,7 +83,7 @@ NEW_CLUSTER = (
 ROLES = (text("roles", "List of roles to grant or revoke"),)
 
 
-def account_verb(name: str, usage: str, arguments: str = " ") -> Verb:
+def account_verb(name: str, usage: str, arguments: str = NO_ARGUMENTS) -> Verb:
     """Return a verb about accounts, whose only argument, if any, is a user or a role."""
     errors = {"<user>": "Please provide a username", "<role>": "Please provide a role name"}
     argument_error = errors.get(arguments, "No arguments accepted")
@@ -87,7 +95,7 @@ VERBS = (
     Verb(
         "backup",
         "backup an etcd directory",
-        " ",
+        NO_ARGUMENTS,
         "backup:backup",
         (
             text("data-dir", "Path to the etcd data dir"),
@@ -101,7 +109,7 @@ VERBS = (
     Verb(
         "restore",
         "create a new member's data directory from a backup",
-        " ",
+        NO_ARGUMENTS,
         "restore:restore",
         (
             text("backup-dir", "Path to the backup dir"),
@@ -113,7 +121,7 @@ VERBS = (
     Verb(
         "cluster-health",
         "check the health of the etcd cluster",
-        " ",
+        NO_ARGUMENTS,
         "health:cluster_health",
         (switch("forever, f", "forever check the health every 10 second until CTRL+C"),),
         endpoint_mode="given",
@@ -217,7 +225,7 @@ $ set -- <key> <value>""",
     Verb(
         "shell",
         "an interactive shell with completion, which shows each request as a curl command",
-        " ",
+        NO_ARGUMENTS,
         "shell:shell",
     ),
     Verb(
@@ -230,7 +238,7 @@ $ set -- <key> <value>""",
     Verb(
         "member list",
         "enumerate existing cluster members",
-        " ",
+        NO_ARGUMENTS,
         "members:member_list",
         argument_error="No arguments accepted",
     ),

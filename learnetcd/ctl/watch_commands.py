@@ -59,10 +59,9 @@ def watch_events(call: Call, key: str, after: int, recursive: bool) -> Iterator[
     """Iterate over the events; each step sends one request."""
     wait_index = keys.to_uint64(after + 1) if after else 0
     while True:
+        request = keys.watch(key, wait_index=wait_index, recursive=recursive)
         try:
-            response = call.client.send_request(
-                keys.watch(key, wait_index=wait_index, recursive=recursive),
-            )
+            response = call.client.send_request(request)
             if not response.body:
                 continue  # a server that stops ends its watches without an event
             event = keys.parse_result(response)
@@ -78,10 +77,9 @@ def watch_events(call: Call, key: str, after: int, recursive: bool) -> Iterator[
 def exec_watch(call: Call) -> None:
     """Start a command for each event, without waiting for it to finish."""
     key, command = split_key_and_command(call.arguments)
+    events = watch_events(call, key, call.number("after-index"), call.bool_flag("recursive"))
     try:
-        for event in watch_events(
-            call, key, call.number("after-index"), call.bool_flag("recursive")
-        ):
+        for event in events:
             if event.node.is_dir:
                 print_error(f"Ignored dir {event.node.key} change\n")
             else:
@@ -92,6 +90,7 @@ def exec_watch(call: Call) -> None:
 
 def split_key_and_command(arguments: Sequence[str]) -> tuple[str, Sequence[str]]:
     """Split the arguments into the key and the command."""
+    # Either `KEY -- COMMAND...` or, by etcdctl's quirk, `COMMAND... KEY`.
     has_separator = "--" in arguments[1:]
     command = arguments[2:] if has_separator else arguments[:-1]
     if not command:
@@ -111,7 +110,7 @@ def run(command: Sequence[str], event: keys.Result) -> None:
     args = [text_to_bytes(word) for word in command]
     try:
         process = subprocess.Popen(args, env={**os.environ, **variables})
-    except (OSError, IndexError, ValueError) as error:
-        reason = getattr(error, "strerror", None) or str(error)
+    except (OSError, IndexError, ValueError) as failure:
+        reason = getattr(failure, "strerror", None) or str(failure)
         raise CommandEnded(BAD_USAGE, f"{' '.join(command)}: {reason}\n") from None
     Thread(target=process.wait, daemon=True).start()  # collects the exit code

@@ -44,11 +44,7 @@ MAGIC_OFFSETS = (16, PAGE_BYTES + 16)
 def open_database(path: str) -> Iterator[Readable]:
     """Yield a file that begins like a database. Errors in reading it become `UserError`s."""
     try:
-        data = host().simulated_file(path)
-        if data is None and Path(path).is_dir():
-            raise UserError(f"{path} is a directory. A member's database is its member/snap/db.")
-        if data is None and Path(path).is_fifo():  # as in `<(gunzip -c backup.db.gz)`
-            data = Path(path).read_bytes()
+        data = _read_unless_seekable(path)
         if data is not None:
             with report_corrupt_records(path):
                 yield _check_format(MemoryDatabase(data, path))
@@ -57,6 +53,18 @@ def open_database(path: str) -> Iterator[Readable]:
                 yield _check_format(file)
     except OSError as failure:
         raise UserError(f"open {path}: {str(failure.strerror).lower()}") from None
+
+
+def _read_unless_seekable(path: str) -> bytes | None:
+    """Return all of a simulated file or a pipe, or None for a file that can be read in place."""
+    data = host().simulated_file(path)
+    if data is not None:
+        return data
+    if Path(path).is_dir():
+        raise UserError(f"{path} is a directory. A member's database is its member/snap/db.")
+    if Path(path).is_fifo():  # as in `<(gunzip -c backup.db.gz)`
+        return Path(path).read_bytes()
+    return None
 
 
 @contextmanager
@@ -69,6 +77,7 @@ def report_corrupt_records(path: str) -> Iterator[None]:
 
 
 def _check_format(file: Readable) -> Readable:
+    """Return the file if it has bbolt's magic number; otherwise raise `UserError`."""
     start = file.read(0, BLOCK_BYTES)
     if not start:
         raise UserError(f"{file.path} is empty. If it is a copy or a backup, make it again.")
@@ -83,7 +92,7 @@ def _check_format(file: Readable) -> Readable:
 def check_structure(file: Readable) -> ReadTransaction:
     """Check that no page is missing or used twice, and return a view of the database."""
     reader = ReadTransaction(file, file.path, newest_meta(file))
-    find_free_pages(reader)
+    find_free_pages(reader)  # walks all trees, and raises if a page is missing or used twice
     if buckets.META not in dict(reader.root.buckets()):
         raise UserError(f"{file.path} is a bbolt file, but not an etcd database.")
     return reader

@@ -37,20 +37,29 @@ def staged(target: Directory) -> Iterator[Directory]:
         with clean_up_on_sigterm(), ExitStack() as undo:
             for folder in (root, Path(target.member), wal.parent):
                 _make_folder(folder, undo)
-            for path in filter(None, (draft.root, draft.wal_dir)):
-                os.mkdir(path, PRIVATE_FOLDER)  # fails if another command is writing here
-                undo.callback(shutil.rmtree, path, ignore_errors=True)
-            undo.callback(shutil.rmtree, draft.temporary_wal, ignore_errors=True)
+            _create_draft(draft, undo)
             yield draft
-            for old, new in ((draft.snap, target.snap), (draft.wal, target.wal)):
-                os.rename(old, new)
-                undo.callback(shutil.rmtree, new, ignore_errors=True)
-                RealFiles().sync_folder(str(Path(new).parent))
-            shutil.rmtree(draft.root)
-            undo.pop_all()
+            _move_into_place(draft, target, undo)
+            undo.pop_all()  # success: keep everything
     except OSError as error:
-        path = error.filename2 or error.filename or target.root
+        path = error.filename2 or error.filename or target.root  # filename2 is a rename's target
         raise UserError(f"cannot create {path}: {str(error.strerror).lower()}") from None
+
+
+def _create_draft(draft: Directory, undo: ExitStack) -> None:
+    for path in (draft.root, draft.wal_dir):
+        if path:
+            os.mkdir(path, PRIVATE_FOLDER)  # fails if another command is writing here
+            undo.callback(shutil.rmtree, path, ignore_errors=True)
+    undo.callback(shutil.rmtree, draft.temporary_wal, ignore_errors=True)
+
+
+def _move_into_place(draft: Directory, target: Directory, undo: ExitStack) -> None:
+    for old, new in ((draft.snap, target.snap), (draft.wal, target.wal)):
+        os.rename(old, new)
+        undo.callback(shutil.rmtree, new, ignore_errors=True)
+        RealFiles().sync_folder(str(Path(new).parent))
+    shutil.rmtree(draft.root)
 
 
 def _make_folder(folder: Path, undo: ExitStack) -> None:
@@ -80,6 +89,7 @@ def clean_up_on_sigterm() -> Iterator[None]:
     """Let SIGTERM, with which schedulers end an overdue job, unwind the stack like an error."""
     with ExitStack() as restore:
         with suppress(ValueError):  # only the main thread receives signals
+            # By the convention of shells, a process that signal N ends has exit code 128 + N.
             previous = signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
             restore.callback(signal.signal, signal.SIGTERM, previous)
         yield

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.ctl.flags import Flag, switch, text
-from learnetcd.ctl.verbs import Verb
+from learnetcd.ctl.verbs import NO_ARGUMENTS, Verb
 
 PREFIX = switch("prefix", "all keys with the prefix <key>")
 FROM_KEY = switch("from-key", "all keys greater than or equal to <key>, in byte order")
@@ -19,25 +19,27 @@ def account_verb(verb: str, usage: str, arguments: str, argument_error: str, *fl
 
 USER_NAME_REQUIRED = "command requires user name as its argument"
 ROLE_NAME_REQUIRED = "command requires role name as its argument"
+CHECKED_BY_HANDLER = ""
+"""The `argument_error` of a verb whose number of arguments varies."""
 INTERACTIVE = switch("interactive", "prompt for the password; =false reads it from stdin")
 
 ACCOUNTS = (
     account_verb(
         "auth enable",
         "enable authentication",
-        " ",
+        NO_ARGUMENTS,
         "auth enable command does not accept any arguments",
     ),
     account_verb(
         "auth disable",
         "disable authentication",
-        " ",
+        NO_ARGUMENTS,
         "auth disable command does not accept any arguments",
     ),
     account_verb(
         "auth status",
         "show whether authentication is enabled",
-        " ",
+        NO_ARGUMENTS,
         "auth status command does not accept any arguments",
     ),
     account_verb(
@@ -61,7 +63,9 @@ ACCOUNTS = (
         f"user get {USER_NAME_REQUIRED}",
         switch("detail", "also show each role's permissions"),
     ),
-    account_verb("user list", "list all users", " ", "user list command requires no arguments"),
+    account_verb(
+        "user list", "list all users", NO_ARGUMENTS, "user list command requires no arguments"
+    ),
     account_verb(
         "user passwd",
         "change a user's password",
@@ -88,12 +92,14 @@ ACCOUNTS = (
     account_verb(
         "role get", "show a role's permissions", "<role name>", f"role get {ROLE_NAME_REQUIRED}"
     ),
-    account_verb("role list", "list all roles", " ", "role list command requires no arguments"),
+    account_verb(
+        "role list", "list all roles", NO_ARGUMENTS, "role list command requires no arguments"
+    ),
     account_verb(
         "role grant-permission",
         "grant a role read, write or readwrite permission on keys",
         "<role name> <permission type> <key> [endkey]",
-        "",
+        CHECKED_BY_HANDLER,
         PREFIX,
         FROM_KEY,
     ),
@@ -101,7 +107,7 @@ ACCOUNTS = (
         "role revoke-permission",
         "revoke a permission from a role",
         "<role name> <key> [endkey]",
-        "",
+        CHECKED_BY_HANDLER,
         PREFIX,
         FROM_KEY,
     ),

@@ -46,12 +46,15 @@ WRITES = (
     "auth/user/grant",
     "auth/role/grant",
 )
-"""Sent at most once, like `gateway.NOT_IDEMPOTENT`. A simulated cluster retries these unless it
-has `strict_reconfig_check`, because recordings contain the retries."""
+"""More writes that are sent at most once, in addition to `gateway.NOT_IDEMPOTENT`.
+
+They are listed separately because a simulated cluster without `strict_reconfig_check` must retry
+them: its recordings contain the retries.
+"""
 
 
 def without_retries(request: Request) -> Request:
-    """Mark a write as not repeatable, except a session's, which has its own time limit."""
+    """Mark a write as not repeatable, unless it has its own time limit, as those of a lock do."""
     is_write = request.path.removeprefix("/v3/") in WRITES and not request.limit_s
     return replace(request, is_repeatable=False) if is_write else request
 
@@ -69,20 +72,21 @@ class BalancingClient(EndpointClient):
         return super().send_request(without_retries(request))
 
     def _candidates(self, request: Request) -> Iterator[int]:
+        """Yield the index of each endpoint, probing it first. Those that time out come last."""
         order = self._endpoint_order()
         total_s = self.settings.total_timeout
-        if 0 < request.limit_s < total_s:  # a session moves on quickly by itself
+        if 0 < request.limit_s < total_s:  # a lock's short timeout already skips a frozen member
             yield from order
             return
         # Even if all members are slow, time remains for the request itself.
         limit_s = min(self.settings.connect_timeout or inf, total_s / (len(order) + 1))
         silent: list[int] = []
-        for number in order:
-            is_only_choice = number == order[-1] and not silent
-            if is_only_choice or not self._is_silent(self.endpoints[number], limit_s):
-                yield number
+        for index in order:
+            is_only_choice = index == order[-1] and not silent
+            if is_only_choice or not self._is_silent(self.endpoints[index], limit_s):
+                yield index
             else:
-                silent.append(number)
+                silent.append(index)
         yield from silent
 
     def _is_silent(self, endpoint: Endpoint, limit_s: float) -> bool:
@@ -90,22 +94,24 @@ class BalancingClient(EndpointClient):
         if time.monotonic() - self._responded_at.get(endpoint, -inf) < TRUSTED_S:
             return False
         try:
-            self._version(endpoint, limit_s)
+            self._fetch_version(endpoint, limit_s)
         except RequestError as error:
             return isinstance(error, DeadlineExceededError)
         return False
 
-    def _version(self, endpoint: Endpoint, limit_s: float) -> bytes:
+    def _fetch_version(self, endpoint: Endpoint, limit_s: float) -> bytes:
         request = Request("GET", "/version")
-        deadline = earliest_deadline(limit_s, None)
-        return exchange(
-            endpoint, request, 0, deadline, certificates=self.settings.certificates
-        ).body
+        deadline = earliest_deadline(limit_s, deadline=None)
+        response = exchange(
+            endpoint, request, timeout=0, deadline=deadline, certificates=self.settings.certificates
+        )
+        return response.body
 
     @contextmanager
     def _open_exchange(
         self, endpoint: Endpoint, request: Request, deadline: float | None
     ) -> Iterator[StreamedResponse]:
+        """Open an exchange. If it has no deadline, as for a watch, keep pinging the member."""
         is_done = Event()
         with super()._open_exchange(endpoint, request, deadline) as response:
             self._responded_at[endpoint] = time.monotonic()
@@ -113,7 +119,7 @@ class BalancingClient(EndpointClient):
                 body = response.read_all().body
                 if body.startswith(b"404 page not found"):  # the gateway says `Not Found`
                     self._reject_if_etcd(endpoint)
-                response = replace(response, chunks=iter([body]))
+                response = replace(response, chunks=iter([body]))  # let the caller read it too
             if deadline is None and len(self.endpoints) > 1:
                 Thread(target=self._ping, args=(response, is_done), daemon=True).start()
             try:
@@ -129,7 +135,9 @@ class BalancingClient(EndpointClient):
                     response.abort()
 
     def _reject_if_etcd(self, endpoint: Endpoint) -> None:
-        if b'"etcdserver"' in self._version(endpoint, self.settings.total_timeout or TRUSTED_S):
+        """Raise `RequestError` if this server, which has no gateway, is nevertheless an etcd."""
+        version = self._fetch_version(endpoint, self.settings.total_timeout or TRUSTED_S)
+        if b'"etcdserver"' in version:
             raise RequestError(
                 f"the etcd at {endpoint} does not serve the JSON gateway at /v3/, which this "
                 "client needs. Start it with --enable-grpc-gateway=true (etcd 3.4 or later), or "

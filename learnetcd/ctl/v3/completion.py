@@ -52,26 +52,27 @@ def candidates(
     except UsageError:
         return []
     group = args[0] if args and program.is_group(args[0]) else ""
-    name_length = 2 if group else 1
-    verb = program.find(" ".join(args[:name_length]))
+    words_in_name = 2 if group else 1
+    verb = program.find(" ".join(args[:words_in_name]))
     if last.startswith("-"):
         names = (f"--{flag.name}" for flag in (verb or program).flags)
         return sorted(name for name in names if name.startswith(last))
     if verb is None:
-        if len(args) >= name_length:
+        if len(args) >= words_in_name:
             return []
         return [name for name in program.subcommands(group) if name.startswith(last)]
+    if verb.name not in KEY_VERBS:
+        return []
     find_keys = find_keys or complete_key
-    return find_keys({**global_flags, **flags}, last) if verb.name in KEY_VERBS else []
+    return find_keys({**global_flags, **flags}, last)
 
 
 def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
     """Return the keys that begin with `start`, truncated after the next slash."""
     prefix = text_to_bytes(start)
+    overrides = {"command-timeout": v2_completion.TIMEOUT_S, "curl": False}
     try:
-        client = EndpointClient(
-            settings({**flags, "command-timeout": v2_completion.TIMEOUT_S, "curl": False})
-        )
+        client = EndpointClient(settings({**flags, **overrides}))
         request = RangeRequest(
             prefix or keys.FIRST_KEY,
             keys.end_of_prefix(prefix),
@@ -87,6 +88,6 @@ def complete_key(flags: Mapping[str, Value], start: str) -> list[str]:
 
 
 def truncate_after_slash(name: str, start: int) -> str:
-    """Return `/maps/` for `/maps/one`, if the slash comes after what is typed."""
-    slash = name.find("/", max(start, 1))
+    """Cut a key after its first slash from offset `start` on: `/maps/one` becomes `/maps/`."""
+    slash = name.find("/", max(start, 1))  # a leading slash does not count
     return name if slash < 0 else name[: slash + 1]

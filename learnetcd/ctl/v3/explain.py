@@ -66,11 +66,7 @@ def explain_request(request: Request, response: Response, *, is_traced: bool) ->
     if response.status != HTTPStatus.OK:
         yield f"The member rejected it: {parse_error(response.body)}. Nothing changed."
         return
-    explanation = EXPLANATIONS.get(request.path.removeprefix("/v3/"), LOGGED_WRITE)
-    if explanation is LINEARIZABLE_READ and json.loads(request.body or "{}").get("serializable"):
-        explanation = SERIALIZABLE_READ
-    if request.path == "/v3/kv/txn":
-        explanation = explain_txn(from_json(TxnRequest, (request.body or "{}").encode()))
+    explanation = _choose_explanation(request)
     if explanation is not LOGGED_WRITE or not is_traced:
         yield explanation
     header = header_of(response)
@@ -81,6 +77,16 @@ def explain_request(request: Request, response: Response, *, is_traced: bool) ->
         yield f"{sentence}."
 
 
+def _choose_explanation(request: Request) -> str:
+    path = request.path.removeprefix("/v3/")
+    body = request.body or "{}"
+    if path == "kv/txn":
+        return explain_txn(from_json(TxnRequest, body.encode()))
+    if path == "kv/range" and json.loads(body).get("serializable"):
+        return SERIALIZABLE_READ
+    return EXPLANATIONS.get(path, LOGGED_WRITE)
+
+
 def explain_txn(txn: TxnRequest) -> str:
     """Explain a transaction, which may be read-only or may join a lock's queue."""
     if is_read_only(txn):
@@ -88,17 +94,24 @@ def explain_txn(txn: TxnRequest) -> str:
         if all(read and read.serializable for read in reads):
             return SERIALIZABLE_READ
         return LINEARIZABLE_READ
+    return LOCK_QUEUE if _joins_lock_queue(txn) else LOGGED_WRITE
+
+
+def _joins_lock_queue(txn: TxnRequest) -> bool:
+    """Whether this is exactly the transaction with which a client would queue for a lock."""
     put = txn.success[0].request_put if txn.success else None
-    if put and txn == lock_queue.join(put.key.rpartition(b"/")[0], put.lease, put.value):
-        return LOCK_QUEUE
-    return LOGGED_WRITE
+    if not put:
+        return False
+    lock_name, _, _ = put.key.rpartition(b"/")
+    return txn == lock_queue.join(lock_name, put.lease, put.value)
 
 
 def header_of(response: Response) -> dict[str, str]:
     """Return a response's header, or the first response's header for a stream."""
+    first_line, _, _ = response.body.partition(b"\n")
     try:
-        message = json.loads(response.body.partition(b"\n")[0])
-        header = message.get("result", message).get("header", {})
+        message = json.loads(first_line)
+        header = message.get("result", message).get("header", {})  # a stream wraps each response
     except (ValueError, AttributeError):
         return {}
     return header if isinstance(header, dict) else {}

@@ -38,13 +38,13 @@ def parse(flags: Sequence[Flag], args: Sequence[str]) -> tuple[dict[str, Value],
         if arg == "-" or not arg.startswith("-"):
             others.append(arg)
             continue
-        spelling, equals, text = split(arg)
+        spelling, has_value, text = split(arg)
         flag = by_name.get(spelling.lstrip("-"))
         if flag is None:
             raise UsageError(unknown_flag_message(spelling, arg))
-        if not equals and flag.kind is FlagKind.SWITCH:
+        if not has_value and flag.kind is FlagKind.SWITCH:
             text = "true"
-        elif not equals:
+        elif not has_value:
             if not rest:
                 raise UsageError(f"flag needs an argument: {spelling}")
             text = rest.pop(0)
@@ -55,11 +55,12 @@ def parse(flags: Sequence[Flag], args: Sequence[str]) -> tuple[dict[str, Value],
 
 
 def split(arg: str) -> tuple[str, bool, str]:
-    """Split `--limit=5`, `-w=json` or `-wjson` into the name and the value."""
-    if arg.startswith("--") or arg[2:3] in ("", "="):
+    """Split `--limit=5`, `-w=json` or `-wjson` into `(spelling, has_value, value)`."""
+    short_flag, attached = arg[:2], arg[2:]
+    if arg.startswith("--") or not attached or attached.startswith("="):
         name, equals, text = arg.partition("=")
         return name, bool(equals), text
-    return arg[:2], True, arg[2:]
+    return short_flag, True, attached
 
 
 def unknown_flag_message(spelling: str, arg: str) -> str:
@@ -85,6 +86,6 @@ def parse_value(flag: Flag, text: str) -> Value:
             value = parse_duration(text)
             reason = f"time: invalid duration {go_quote(text)}"
     if value is None:
-        name = ", ".join(with_dashes(name) for name in reversed(flag.names))
-        raise UsageError(f"invalid argument {go_quote(text)} for {go_quote(name)} flag: {reason}")
+        names = ", ".join(with_dashes(name) for name in reversed(flag.names))
+        raise UsageError(f"invalid argument {go_quote(text)} for {go_quote(names)} flag: {reason}")
     return value

@@ -63,7 +63,7 @@ def send_request(
 ) -> MessageT:
     """Send a request and return the response; raise `RequestError` if it is rejected or unanswered.
 
-    `limit_s` overrides the command's timeout.
+    `response` is the type of message to expect. `limit_s` overrides the command's timeout.
     """
     body = fetch_body(client, path, request, limit_s=limit_s)
     try:
@@ -91,9 +91,9 @@ def fetch_body(client: EndpointClient, path: str, request: Message, *, limit_s: 
         response = client.send_request(http_request(path, request, limit_s=limit_s))
     except AllEndpointsFailedError as failure:
         raise error_to_report(failure) from None
+    if response.status == 404 and path == "auth/status":
+        raise RequestError("this server is too old for `auth status`, which came with etcd 3.5")
     if response.status != 200:
-        if response.status == 404 and path == "auth/status":
-            raise RequestError("this server is too old for `auth status`, which came with etcd 3.5")
         raise parse_error(response.body)
     return response.body
 
@@ -137,7 +137,7 @@ def check_size(message: Message, limit: int, action: str) -> None:
 
 
 def http_request(path: str, message: Message, *, limit_s: float = 0) -> Request:
-    """Return the request for any member."""
+    """Wrap a message in an HTTP request to the gateway."""
     return Request(
         "POST",
         f"/v3/{path}",
@@ -149,7 +149,7 @@ def http_request(path: str, message: Message, *, limit_s: float = 0) -> Request:
 
 
 def parse_stream_line(client: EndpointClient, line: bytes, response: type[MessageT]) -> MessageT:
-    """Read a line of a stream; `RequestError` if it is an error."""
+    """Parse a line of a stream; raise `RequestError` if it is an error."""
     try:
         message = read_message(response, json.loads(line)["result"], response.__name__)
     except (ValueError, LookupError, TypeError):  # an InvalidJsonError is a ValueError

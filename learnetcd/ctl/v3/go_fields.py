@@ -44,6 +44,7 @@ from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.text import bytes_to_text, go_quote
 
 Field = tuple[str, object]
+"""A name and its value. For the value None, only the name is printed."""
 EMPTY_LINE: Field = ("", None)
 
 

@@ -38,6 +38,7 @@ from learnetcd.etcd.v3.services import path_of
 
 MessageT = TypeVar("MessageT", bound=Message)
 
+STATUS_OK = "0"
 STREAM_ID = 1
 """The first stream that a client opens."""
 
@@ -49,39 +50,46 @@ def send_request(
     endpoint = client.endpoints[0]
     settings = client.settings
     deadline = time.monotonic() + settings.total_timeout
+    headers = _request_headers(client, endpoint, name)
+    frame = frame_message(request.encode())
     try:
         with closing(open_connection(client, endpoint, deadline)) as sock:
-            headers = [
-                (":method", "POST"),
-                (":scheme", endpoint.scheme),
-                (":authority", endpoint.host),
-                (":path", path_of(name)),
-                ("content-type", "application/grpc"),
-                ("te", "trailers"),
-            ]
-            if token := client.headers.get("Authorization"):
-                headers.append(("token", token))
-            response_headers, body = exchange(
-                sock, headers, frame_message(request.encode()), deadline
-            )
+            response_headers, body = exchange(sock, headers, frame, deadline)
     except TimeoutError:
         raise DeadlineExceededError from None
     except OSError as failure:
         raise describe_failure(endpoint, failure) from None
     except ProtocolError:
         raise NotEtcdServerError from None
-    if response_headers.get("grpc-status") != "0":
+    if response_headers.get("grpc-status") != STATUS_OK:
         raise RequestError(unquote(response_headers.get("grpc-message", "")) or "EOF")
     reader = FrameReader()
     reader.feed(body)
     return response.decode(reader.next() or b"")
 
 
+def _request_headers(
+    client: EndpointClient, endpoint: Endpoint, method: str
+) -> list[tuple[str, str]]:
+    headers = [
+        (":method", "POST"),
+        (":scheme", endpoint.scheme),
+        (":authority", endpoint.host),
+        (":path", path_of(method)),
+        ("content-type", "application/grpc"),
+        ("te", "trailers"),
+    ]
+    if token := client.headers.get("Authorization"):
+        headers.append(("token", token))
+    return headers
+
+
 def open_connection(client: EndpointClient, endpoint: Endpoint, deadline: float) -> socket:
     """Open a connection, negotiating HTTP/2 if it uses TLS."""
     sock = connect(endpoint, earliest_deadline(client.settings.connect_timeout, deadline))
     if endpoint.scheme == "https":
-        certificates = replace(client.settings.certificates)  # other requests speak HTTP/1.1
+        # A copy gets its own TLS context, so that other requests keep using HTTP/1.1.
+        certificates = replace(client.settings.certificates)
         certificates.context.set_alpn_protocols(["h2"])
         sock = certificates.wrap_socket(sock, endpoint.host)
     return sock

@@ -18,7 +18,7 @@ from learnetcd.text import printable
 
 
 def format_decoded(pair: KeyValue, *, with_key: bool) -> Iterator[str]:
-    """Format a key and its value. Any other value is printed with its control codes escaped."""
+    """Format a key and its Kubernetes object. Any other value just has control codes escaped."""
     if with_key:
         yield escaped(pair.key)
     decoded = decode(pair.value)
@@ -30,7 +30,8 @@ def format_decoded(pair: KeyValue, *, with_key: bool) -> Iterator[str]:
         f"resourceVersion {pair.mod_revision}",
     ]
     if isinstance(decoded, Encrypted):
-        yield ", ".join(filter(None, [*heading, str(decoded)]))
+        heading.append(str(decoded))
+        yield ", ".join(part for part in heading if part)
         return
     if writer := objects.writer_name(pair.value):
         heading.append(f"written by {writer}")

@@ -61,18 +61,20 @@ def execute(
 def execute_verb(
     verb: Verb, flag_values: dict[str, Value], arguments: Sequence[str], program: Program = CTL
 ) -> None:
-    """Call the function of a verb."""
+    """Build the settings and the client for a verb, then run it."""
     if verb.argument_count not in (None, len(arguments)):
         raise bad_arguments_error(verb.argument_error)
     flag_values = fill_flags_from_environment(flag_values, host().environment, program.flags)
     if needs_server(verb, flag_values):
         flag_values = prompt_for_missing_password(flag_values)
         call_settings = settings(flag_values)
-    else:  # operators keep their certificates and endpoints in variables and aliases
+    else:
+        # Ignore endpoints and certificates: an alias or a variable may set them for every command.
         call_settings = settings({"write-out": flag_values.get("write-out", "simple")})
     if program is not CTL:
         report_unsupported_flags(flag_values, needs_server=needs_server(verb, flag_values))
     client = host().connect(call_settings)
+    # In v3, global flags and the verb's flags are parsed together, so one mapping serves as both.
     call = Call(call_settings, flag_values, arguments, client, flag_values, program.name)
     if flag_values.get("explain"):
         run_and_explain(call.client, partial(run_verb, verb, call))
@@ -82,7 +84,9 @@ def execute_verb(
 
 def needs_server(verb: Verb, flags: Mapping[str, Value]) -> bool:
     """Whether a command connects to a member, as opposed to working on files."""
-    return verb.endpoint_mode != "none" and not (flags.get("snapshot") or flags.get("data-dir"))
+    if flags.get("snapshot") or flags.get("data-dir"):
+        return False
+    return verb.endpoint_mode != "none"
 
 
 def prompt_for_missing_password(flag_values: dict[str, Value]) -> dict[str, Value]:
@@ -107,7 +111,7 @@ def run_verb(verb: Verb, call: Call) -> None:
 
 
 def log_in(call: Call) -> None:
-    """Authenticate, or end the command."""
+    """Authenticate, or end the command. A cluster without authentication accepts any user."""
     try:
         authenticate(call)
     except RequestError as failure:
@@ -147,9 +151,8 @@ def parse_flags(
         return parse(flags, args)
     except UsageError as failure:
         help_command = " ".join([str(program), *name.split(), "--help"])
-        raise CommandEnded(
-            REJECTED, f"Error: {failure}\nRun '{help_command}' for usage.\n"
-        ) from None
+        message = f"Error: {failure}\nRun '{help_command}' for usage.\n"
+        raise CommandEnded(REJECTED, message) from None
 
 
 def help_without_verb(program: Program, name: str, args: Sequence[str]) -> str:
@@ -157,9 +160,10 @@ def help_without_verb(program: Program, name: str, args: Sequence[str]) -> str:
     first = name.partition(" ")[0]
     group = first if program.is_group(first) else ""
     # etcdctl 3.4 prints a group's help even if an unknown verb follows.
-    if name != group and not (group and program is CTL):
+    ignores_unknown_verb = group != "" and program is CTL
+    if name != group and not ignores_unknown_verb:
         raise unknown_verb_error(program, name)
-    parse_flags(program, (*program.flags, HELP), args, group)
+    parse_flags(program, (*program.flags, HELP), args, group)  # only to reject invalid flags
     return format_help(program, group)
 
 

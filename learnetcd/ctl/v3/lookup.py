@@ -26,7 +26,8 @@ def split_verb(program: Program, args: Sequence[str]) -> tuple[str, list[str]]:
             switches.update(flag.names)
         else:
             value_flags.update(flag.names)
-    # `--prefix` is a switch for `get`, but takes a value for `make-mirror`.
+    # `--prefix` is a switch for `get`, but takes a value for `make-mirror`. The verb is not known
+    # yet, so try both readings of such flags.
     attempts = [scan(program, args, value_flags - switches), scan(program, args, value_flags)]
     for name, rest in attempts:
         if program.find(name):

@@ -14,11 +14,10 @@ Source: etcd 3.4 etcdctl/ctlv3/command/printer*.go; Go's encoding/json.
 
 from __future__ import annotations
 
+import dataclasses
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import fields
 from enum import IntEnum
-from itertools import pairwise
 from typing import Any
 
 from learnetcd.core.wire.proto3 import Message
@@ -28,7 +27,7 @@ from learnetcd.ctl.failures import CommandEnded
 from learnetcd.ctl.host import host
 from learnetcd.ctl.output import format_go_json
 from learnetcd.ctl.v3.failures import BAD_FEATURE, error
-from learnetcd.ctl.v3.go_fields import EMPTY_LINE, Field, Unquoted, fields_of, format_fields
+from learnetcd.ctl.v3.go_fields import Field, Unquoted, fields_of, format_fields
 from learnetcd.text import bytes_to_text
 
 HEX_FORMATS = {
@@ -44,7 +43,10 @@ HEX_FORMATS = {
 def show(
     call: Call, response: Message, simple: Iterable[str], json: dict[str, Any] | None = None
 ) -> None:
-    """Print a response. `simple` holds its lines in that format; `json` overrides its JSON."""
+    """Print a response.
+
+    `simple` holds its lines in the simple format. `json`, if given, replaces its usual JSON form.
+    """
     match call.output_format:
         case "simple":
             print_lines(simple)
@@ -93,8 +95,10 @@ def print_fields(call: Call, fields: Iterable[Field], hex_formats: Mapping[str, 
 
 
 def _as_in_etcdctl_3_6(fields: Iterable[Field], formats: Mapping[str, str]) -> Iterator[Field]:
-    for (previous_name, _), (name, value) in pairwise([EMPTY_LINE, *fields]):
+    previous_name = ""
+    for name, value in fields:
         is_header_revision = previous_name == "MemberID" and name == "Revision"
+        previous_name = name
         if is_header_revision and value == 0:
             continue
         if name in formats:
@@ -130,7 +134,7 @@ def as_json(message: Message) -> dict[str, Any]:  # Any: it will be JSON
     """Return the fields that are not zero. Unlike in the gateway's JSON, numbers are numbers."""
     json = {
         field.name: to_json_value(value)
-        for field in fields(message)  # type: ignore[arg-type]  # each message is a dataclass
+        for field in dataclasses.fields(message)  # type: ignore[arg-type]  # it is a dataclass
         if (value := getattr(message, field.name))
     }
     if isinstance(message, ResponseOp):  # Go wraps the union, and each variant, in a type
@@ -163,12 +167,15 @@ def to_go_field_name(name: str) -> str:
 def table(header: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterable[str]:
     """Yield the lines of a table in etcdctl's style."""
     widths = [max(map(len, column)) for column in zip(header, *rows, strict=True)]
-    border = "+".join(["", *("-" * (width + 2) for width in widths), ""])
-    titles = (f" {title:^{width}} " for title, width in zip(header, widths, strict=True))
+
+    def format_row(cells: Sequence[str], alignment: str) -> str:
+        padded = [f"{cell:{alignment}{width}}" for cell, width in zip(cells, widths, strict=True)]
+        return "| " + " | ".join(padded) + " |"
+
+    border = "+-" + "-+-".join("-" * width for width in widths) + "-+"
     yield border
-    yield "|".join(["", *titles, ""])
+    yield format_row(header, alignment="^")
     yield border
     for row in rows:
-        cells = (f" {cell:>{width}} " for cell, width in zip(row, widths, strict=True))
-        yield "|".join(["", *cells, ""])
+        yield format_row(row, alignment=">")
     yield border

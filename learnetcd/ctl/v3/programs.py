@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from learnetcd.ctl.flags import Flag, integer, switch, text
 from learnetcd.ctl.v3.settings import GLOBAL_FLAGS
 from learnetcd.ctl.v3.verbs import REV, VERBS
-from learnetcd.ctl.verbs import Verb
+from learnetcd.ctl.verbs import NO_ARGUMENTS, Verb
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +82,7 @@ ETCDUTL = Program(
         Verb(
             "defrag",
             "defragment a stopped member's database to release free space",
-            " ",
+            NO_ARGUMENTS,
             "v3.commands.maintenance:defragment_offline",
             (text("data-dir", "the member's data directory (required)"),),
             argument_error="defrag takes no arguments: name the directory with --data-dir",

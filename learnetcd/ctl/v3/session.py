@@ -44,6 +44,7 @@ from learnetcd.ctl.v3.gateway import RequestRejectedError, send_request, send_st
 from learnetcd.ctl.v3.line import authenticate
 
 MessageT = TypeVar("MessageT", bound=Message)
+Result = TypeVar("Result")
 
 RETRY_S = 0.1
 FIRST_LIMIT_S = 1.0
@@ -103,12 +104,16 @@ class Session:
             self.valid_until = requested_at + renewed.TTL
             self.has_ended = renewed.TTL <= 0
 
-        while not (self.has_ended or is_done.wait(self.seconds_until_renewal(now()))):
+        # Even with a short TTL, leave time to try several members.
+        first_limit_s = min(FIRST_LIMIT_S, self.ttl_s / 5)
+        while not self.has_ended:
+            if is_done.wait(self.seconds_until_renewal(now())):
+                return
             with suppress(RequestError):
-                retry(call, renew, self.ttl_s, min(FIRST_LIMIT_S, self.ttl_s / 5))
+                retry(call, renew, seconds=self.ttl_s, limit_s=first_limit_s)
 
     def seconds_until_renewal(self, at: float) -> float:
-        """How long after the time `at` the next renewal is due."""
+        """How long after the time `at` the next renewal is due: when 2/3 of the TTL remain."""
         return max(self.valid_until - at - self.ttl_s * 2 / 3, RETRY_S)
 
 
@@ -158,9 +163,6 @@ def send_until_response(
     )
 
 
-Result = TypeVar("Result")
-
-
 def retry(
     call: Call, attempt: Callable[[float], Result], seconds: float, limit_s: float = FIRST_LIMIT_S
 ) -> Result:
@@ -185,5 +187,6 @@ def retry(
             if now() >= give_up_at:
                 raise
             if isinstance(error, DeadlineExceededError):
-                limit_s = min(limit_s * 1.5, max(call.settings.total_timeout, limit_s))
+                longest_s = max(call.settings.total_timeout, limit_s)
+                limit_s = min(limit_s * 1.5, longest_s)
         host().sleep(RETRY_S)

@@ -127,7 +127,7 @@ def check_certificates(files: Certificates) -> Certificates:
     """
     if files.ca_file or files.cert_file or files.key_file:
         try:
-            _ = files.context
+            _ = files.context  # loading the files checks them
         except CommandEnded as ended:
             raise bad_arguments_error(ended.text.strip()) from None
     return files
@@ -140,4 +140,4 @@ def parse_endpoint(url: str, *, is_secure: bool) -> Endpoint:
     address = f"127.0.0.1{url}" if url.startswith(":") else url  # `:2379` is this machine
     if is_secure:
         return endpoints.parse(f"https://{address}")
-    return replace(endpoints.parse(f"http://{address}"), text=url)
+    return replace(endpoints.parse(f"http://{address}"), text=url)  # output shows it as typed

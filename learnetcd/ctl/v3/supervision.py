@@ -45,9 +45,9 @@ def run_command(
 def supervise(process: subprocess.Popen[bytes], session: Session) -> bool:
     """Wait for a command to exit; return False if it had to be stopped."""
     # The command decides what Ctrl+C means. The lock must outlive it in any case.
-    handlers = {
-        number: signal.signal(number, signal.SIG_IGN) for number in (signal.SIGINT, signal.SIGTERM)
-    }
+    previous_handlers = {}
+    for number in (signal.SIGINT, signal.SIGTERM):
+        previous_handlers[number] = signal.signal(number, signal.SIG_IGN)
     try:
         while process.poll() is None:
             if not has_lease_time_left(session):
@@ -57,19 +57,20 @@ def supervise(process: subprocess.Popen[bytes], session: Session) -> bool:
                 process.wait(CHECK_S)
         return True
     finally:
-        for number, handler in handlers.items():
+        for number, handler in previous_handlers.items():
             signal.signal(number, handler)
 
 
 def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
     """Terminate a command, and kill any processes that remain after `grace_s` seconds."""
-    family = list_process_tree(process.pid)
-    send(family, signal.SIGTERM)
+    # List the descendants now, because they cannot be found once the command has exited.
+    parent, *descendants = list_process_tree(process.pid)
+    send([parent, *descendants], signal.SIGTERM)
     try:
         process.wait(grace_s)
     except subprocess.TimeoutExpired:
         send(list_process_tree(process.pid), signal.SIGKILL)
-    send(family[1:], signal.SIGKILL)
+    send(descendants, signal.SIGKILL)
     process.wait()
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from learnetcd.ctl.flags import Flag, integer, switch, text
 from learnetcd.ctl.v3.account_verbs import ACCOUNTS, FROM_KEY, PREFIX
-from learnetcd.ctl.verbs import NEW_CLUSTER, Verb
+from learnetcd.ctl.verbs import NEW_CLUSTER, NO_ARGUMENTS, Verb
 
 PREV_KV = switch("prev-kv", "also show the previous key-value pair")
 CLUSTER = switch("cluster", "use all endpoints from the cluster member list")
@@ -36,9 +36,8 @@ def member_verb(verb: str, usage: str, *flags: Flag) -> Verb:
 def alarm_verb(verb: str, usage: str, function: str) -> Verb:
     """Return a verb without arguments."""
     error = f"alarm {verb} command accepts no arguments"
-    return Verb(
-        f"alarm {verb}", usage, " ", f"v3.commands.maintenance:{function}", argument_error=error
-    )
+    handler = f"v3.commands.maintenance:{function}"
+    return Verb(f"alarm {verb}", usage, NO_ARGUMENTS, handler, argument_error=error)
 
 
 def make_check_verb(verb: str, usage: str) -> Verb:
@@ -49,7 +48,7 @@ def make_check_verb(verb: str, usage: str) -> Verb:
         switch("auto-compact", "compact afterward"),
         switch("auto-defrag", "defragment afterward"),
     )
-    return Verb(f"check {verb}", usage, " ", f"v3.commands.check:{verb}", flags)
+    return Verb(f"check {verb}", usage, NO_ARGUMENTS, f"v3.commands.check:{verb}", flags)
 
 
 VERBS = (
@@ -109,7 +108,7 @@ $ put <key> -- <value>""",
     Verb(
         "txn",
         "run several requests as one atomic transaction",
-        " ",
+        NO_ARGUMENTS,
         "v3.commands.txn:txn",
         (switch("interactive, i", "prompt for each part"),),
         description="""\
@@ -145,7 +144,7 @@ del b""",
         "lease ID as argument",
         switch("keys", "also show its keys"),
     ),
-    Verb("lease list", "list all leases", " ", "v3.commands.leases:list_leases"),
+    Verb("lease list", "list all leases", NO_ARGUMENTS, "v3.commands.leases:list_leases"),
     lease_verb(
         "keep-alive",
         "renew a lease until Ctrl+C",
@@ -172,7 +171,11 @@ $ lock <lockname> -- make -j 4""",
         (switch("listen, l", "observe the election instead"),),
     ),
     Verb(
-        "member list", "list the members", " ", "v3.commands.members:show_members", (CONSISTENCY,)
+        "member list",
+        "list the members",
+        NO_ARGUMENTS,
+        "v3.commands.members:show_members",
+        (CONSISTENCY,),
     ),
     Verb(
         "member add",
@@ -194,21 +197,21 @@ $ lock <lockname> -- make -j 4""",
     Verb(
         "endpoint health",
         "check each endpoint's health",
-        " ",
+        NO_ARGUMENTS,
         "v3.commands.cluster:health",
         (CLUSTER,),
     ),
     Verb(
         "endpoint hashkv",
         "show a hash of each endpoint's key history",
-        " ",
+        NO_ARGUMENTS,
         "v3.commands.cluster:hash_keys",
         (CLUSTER, integer("rev", "hash the keys up to this revision", "all")),
     ),
     Verb(
         "endpoint status",
         "show each endpoint's status",
-        " ",
+        NO_ARGUMENTS,
         "v3.commands.cluster:status",
         (CLUSTER,),
     ),
@@ -223,7 +226,7 @@ $ lock <lockname> -- make -j 4""",
     Verb(
         "defrag",
         "defragment the members' databases to release free space",
-        " ",
+        NO_ARGUMENTS,
         "v3.commands.maintenance:defragment",
         (CLUSTER, text("data-dir", "defragment this stopped member's data directory")),
     ),
@@ -297,7 +300,7 @@ $ lock <lockname> -- make -j 4""",
     Verb(
         "shell",
         "an interactive shell with completion, which shows each request as a curl command",
-        " ",
+        NO_ARGUMENTS,
         "v3.shell:shell",
     ),
     Verb(
@@ -307,7 +310,7 @@ $ lock <lockname> -- make -j 4""",
         "v3.completion:completion",
         endpoint_mode="none",
     ),
-    Verb("version", "print the version", " ", "v3.line:version", endpoint_mode="none"),
+    Verb("version", "print the version", NO_ARGUMENTS, "v3.line:version", endpoint_mode="none"),
 )
 
 

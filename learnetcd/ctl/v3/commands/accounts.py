@@ -35,7 +35,7 @@ ROOT = "root"
 def send_and_show(
     call: Call, path: str, request: Message, response: type[Message], *simple: str
 ) -> None:
-    """Send a request and print the response. `simple` holds its lines in that format."""
+    """Send a request and print the response. `simple` holds its lines in the simple format."""
     show(call, send_request(call.client, f"auth/{path}", request, response), simple)
 
 
@@ -82,19 +82,19 @@ def disable(call: Call) -> None:
 
 def user_add(call: Call) -> None:
     """Add a user from `alice:secret`, or from `alice` after prompting for the password."""
-    name, colon, password = call.arguments[0].partition(":")
-    has_password = not call.bool_flag("no-password")
-    if not has_password:
-        name = call.arguments[0]
+    name = call.arguments[0]
+    no_password = call.bool_flag("no-password")
+    if no_password:
         password = ""
     elif call.text("new-user-password"):
-        name = call.arguments[0]
         password = call.text("new-user-password")
-    elif not colon:
+    elif ":" in name:
+        name, _, password = name.partition(":")
+    else:
         password = prompt_new_password(call, name)
     if not name:
         raise bad_arguments_error("empty user name is not allowed")
-    request = auth.AuthUserAddRequest(name, password, auth.UserAddOptions(not has_password))
+    request = auth.AuthUserAddRequest(name, password, auth.UserAddOptions(no_password))
     send_and_show(call, "user/add", request, auth.AuthUserAddResponse, f"User {name} created")
 
 
@@ -102,8 +102,8 @@ def user_passwd(call: Call) -> None:
     """Change the password of a user."""
     (name,) = call.arguments
     request = auth.AuthUserChangePasswordRequest(name, prompt_new_password(call, name))
-    response = auth.AuthUserChangePasswordResponse
-    send_and_show(call, "user/changepw", request, response, "Password updated")
+    response_type = auth.AuthUserChangePasswordResponse
+    send_and_show(call, "user/changepw", request, response_type, "Password updated")
 
 
 def prompt_new_password(call: Call, name: str) -> str:
@@ -227,6 +227,7 @@ def format_range(call: Call, key: bytes, end: bytes) -> str:
     if not end:
         return key_text
     text = format_interval(key_text, end)
+    # etcdctl 3.6 does not mention an empty prefix.
     if end_of_prefix(key) == end and (key or not call.emulates_etcd_3_6):
         text += f" (prefix {key_text})"
     return text
@@ -247,8 +248,8 @@ def role_grant_permission(call: Call) -> None:
         raise bad_arguments_error(f"invalid permission type: {kind}")
     permission = Permission(PermissionType[kind.upper()], *key_range(call, keys))
     request = auth.AuthRoleGrantPermissionRequest(name, permission)
-    response = auth.AuthRoleGrantPermissionResponse
-    send_and_show(call, "role/grant", request, response, f"Role {name} updated")
+    response_type = auth.AuthRoleGrantPermissionResponse
+    send_and_show(call, "role/grant", request, response_type, f"Role {name} updated")
 
 
 def role_revoke_permission(call: Call) -> None:
@@ -262,9 +263,9 @@ def role_revoke_permission(call: Call) -> None:
     key, end = key_range(call, keys)
     target = f"key {keys[0]}" if not end else f"range {format_interval(keys[0], end)}"
     request = auth.AuthRoleRevokePermissionRequest(name, key, end)
-    response = auth.AuthRoleRevokePermissionResponse
+    response_type = auth.AuthRoleRevokePermissionResponse
     confirmation = f"Permission of {target} is revoked from role {name}"
-    send_and_show(call, "role/revoke", request, response, confirmation)
+    send_and_show(call, "role/revoke", request, response_type, confirmation)
 
 
 def key_range(call: Call, args: list[str]) -> tuple[bytes, bytes]:

@@ -27,6 +27,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from itertools import repeat
 from statistics import pstdev
 
 from learnetcd.core.wire.rpcpb.kv import (
@@ -61,6 +62,7 @@ MAX_DEVIATION_S = 0.1
 MIN_THROUGHPUT_RATIO = 0.9
 
 PAIRS = {"s": 10_000, "m": 100_000, "l": 1_000_000, "xl": 3_000_000}
+"""How many keys `check datascale` writes for each load."""
 MEMORY = re.compile(rb"^process_resident_memory_bytes (\S+)$", re.MULTILINE)
 MIB = 1 << 20
 
@@ -112,7 +114,7 @@ def datascale(call: Call) -> None:
     text = f"{pairs} key-value pairs, 1024 bytes per key-value, {CLIENTS} concurrent clients"
     print_lines([f"Start data scale check for work load [{text}]."])
     with temporary_keys(call, prefix):
-        write(call, prefix, length=512, due=(0 for _ in range(pairs)))
+        write(call, prefix, length=512, due=repeat(0, pairs))  # all are due at once
         used = (server_memory(call.client) - before) / MIB
         print_lines([f"PASS: Approximate system memory used : {used:.2f} MB."])
 
@@ -149,7 +151,7 @@ def require_unused_prefix(call: Call, default: str) -> bytes:
 
 
 def write(call: Call, prefix: bytes, length: int, due: Iterator[float]) -> list[float]:
-    """Write a key at each of these moments, and return how long each write took."""
+    """Write `length` bytes to a new key at each time in `due`, and return the latencies."""
     value = bytes(length)
 
     def put(client: EndpointClient) -> float:
@@ -158,15 +160,15 @@ def write(call: Call, prefix: bytes, length: int, due: Iterator[float]) -> list[
         send_request(client, "kv/put", PutRequest(key, value), PutResponse)
         return time.monotonic() - began
 
-    with ThreadPoolExecutor(CLIENTS) as clients:
+    with ThreadPoolExecutor(CLIENTS) as threads:
         try:
             writes = []
             for moment in due:
                 time.sleep(max(moment - time.monotonic(), 0))
-                writes.append(clients.submit(put, call.client))
-            return [write.result() for write in writes]
-        except BaseException:
-            clients.shutdown(cancel_futures=True)
+                writes.append(threads.submit(put, call.client))
+            return [future.result() for future in writes]
+        except BaseException:  # including Ctrl+C, which should not wait for the queued writes
+            threads.shutdown(cancel_futures=True)
             raise
 
 

@@ -89,6 +89,7 @@ def health(call: Call) -> None:
         partial(check_health, endpoint, client, checks_alarms=call.emulates_etcd_3_6)
         for endpoint, client in selected_endpoints(call)
     ]
+    # `--explain` lists the responses as they arrive, so it needs the checks to run in order.
     results = [check() for check in checks] if call.settings.explain else host().run_all(checks)
     _show_health(call, results)
     if any(result.error for result in results):
@@ -98,6 +99,7 @@ def health(call: Call) -> None:
 def _show_health(call: Call, results: Sequence[Health]) -> None:
     if call.output_format == "simple":
         for result in results:
+            # etcdctl 3.4 prints even a healthy result on stderr.
             if call.emulates_etcd_3_6 and not result.error:
                 print_lines([f"{result.endpoint} is {format_health(result)}"])
             else:
@@ -119,9 +121,9 @@ def check_health(
     reason = ""
     try:
         send_request(client, "kv/range", RangeRequest(b"health"), RangeResponse)
-    except RequestError as error:
-        if str(error) != "etcdserver: permission denied":  # a majority agreed on that, too
-            reason = str(error)
+    except RequestError as failure:
+        if str(failure) != "etcdserver: permission denied":  # a majority agreed on that, too
+            reason = str(failure)
     took = format_elapsed_time(began)
     if checks_alarms and not reason:
         reason = describe_active_alarms(client)
@@ -140,7 +142,8 @@ def describe_active_alarms(client: EndpointClient) -> str:
 
 def format_elapsed_time(began: float) -> str:
     """Format the time that has passed on the monotonic clock."""
-    return format_duration(round((host().now() - began) * 1e9))
+    elapsed_ns = round((host().now() - began) * 1e9)
+    return format_duration(elapsed_ns)
 
 
 def format_health(result: Health) -> str:
@@ -196,7 +199,7 @@ def fields_for_version(call: Call, fields: Iterable[tuple[str, Value]]) -> list[
 
 
 def null_if_empty(call: Call, results: Sequence[object]) -> Sequence[object] | None:
-    """If no endpoint has responded, etcdctl 3.6 prints `null` as JSON, and 3.4 prints `[]`."""
+    """Return the results for JSON. If there are none, etcdctl 3.6 prints `null`, and 3.4 `[]`."""
     return None if call.emulates_etcd_3_6 and not results else results
 
 
@@ -208,8 +211,8 @@ def status(call: Call) -> None:
         try:
             response = send_request(client, "maintenance/status", StatusRequest(), StatusResponse)
             results.append((str(endpoint), response))
-        except RequestError as error:
-            print_error(f"Failed to get the status of endpoint {endpoint} ({error})\n")
+        except RequestError as failure:
+            print_error(f"Failed to get the status of endpoint {endpoint} ({failure})\n")
             has_failed = True
     _show_statuses(call, results)
     if has_failed:
@@ -217,7 +220,9 @@ def status(call: Call) -> None:
 
 
 def _show_statuses(call: Call, results: Sequence[tuple[str, StatusResponse]]) -> None:
-    titles = [title for title, _ in fields_for_version(call, status_cells("", StatusResponse()))]
+    # Take the titles from a blank row, because there may be no results.
+    blank_row = status_cells(endpoint="", response=StatusResponse())
+    titles = [title for title, _ in fields_for_version(call, blank_row)]
     rows = []
     json = []
     fields = []
@@ -233,6 +238,7 @@ def status_cells(endpoint: str, response: StatusResponse) -> Iterable[tuple[str,
     """Return the status as cells, each with the title of its column."""
     member = (response.header or ResponseHeader()).member_id
     downgrade = response.downgradeInfo or DowngradeInfo()
+    percent_unused = 100 - response.dbSizeInUse * 100 // max(response.dbSize, 1)
     return {
         "ENDPOINT": endpoint,
         "ID": f"{member:x}",
@@ -240,7 +246,7 @@ def status_cells(endpoint: str, response: StatusResponse) -> Iterable[tuple[str,
         "STORAGE VERSION": response.storageVersion,
         "DB SIZE": format_size(response.dbSize),
         "IN USE": format_size(response.dbSizeInUse),
-        "PERCENTAGE NOT IN USE": f"{100 - response.dbSizeInUse * 100 // max(response.dbSize, 1)}%",
+        "PERCENTAGE NOT IN USE": f"{percent_unused}%",
         "QUOTA": format_size(response.dbSizeQuota),
         "IS LEADER": format_value(response.leader == member),
         "IS LEARNER": format_value(response.isLearner),
@@ -281,7 +287,7 @@ def hash_keys(call: Call) -> None:
     """Show each endpoint's key checksum, which reveals members whose data differs."""
     request = HashKVRequest(call.number("rev"))
     results: list[tuple[str, HashKVResponse]] = []
-    failed: RequestError | None = None
+    last_failure: RequestError | None = None
     for endpoint, client in selected_endpoints(call):
         try:
             response = host().call_grpc(client, "Maintenance/HashKV", request, HashKVResponse)
@@ -292,10 +298,10 @@ def hash_keys(call: Call) -> None:
             results.append((str(endpoint), response))
         except RequestError as failure:
             print_error(f"Failed to get the hash of endpoint {endpoint} ({failure})\n")
-            failed = failure
+            last_failure = failure
     _show_hashes(call, results)
-    if failed:
-        raise error(str(failed))
+    if last_failure:
+        raise error(str(last_failure))
 
 
 def _show_hashes(call: Call, results: Sequence[tuple[str, HashKVResponse]]) -> None:

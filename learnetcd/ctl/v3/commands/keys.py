@@ -40,6 +40,7 @@ from learnetcd.text import text_to_bytes
 FIRST_KEY = b"\0"
 """The lowest possible key, since the empty key cannot be written."""
 OPEN_RANGE_END = b"\0"
+"""As the end of a range, this means that it has no upper bound."""
 RANGE_DELAY_S = 2
 
 TARGETS = {
@@ -132,7 +133,9 @@ def get_request(call: Call) -> RangeRequest:
             "`--keys-only` and `--count-only` cannot be set at the same time, choose one"
         )
     for kind in ("create", "mod"):
-        if call.number(f"min-{kind}-rev") > call.number(f"max-{kind}-rev") > 0:
+        lowest = call.number(f"min-{kind}-rev")
+        highest = call.number(f"max-{kind}-rev")  # 0 means no limit
+        if 0 < highest < lowest:
             raise error(f"--min-{kind}-rev is greater than --max-{kind}-rev", BAD_FEATURE)
     order = call.text("order")
     target = call.text("sort-by")

@@ -38,6 +38,9 @@ from learnetcd.ctl.v3.numbers import InvalidNumberError, parse_int64, parse_leas
 from learnetcd.ctl.v3.output import as_json, print_lines, show, to_json_value
 from learnetcd.text import bytes_to_text
 
+EXPIRED_TTL = -1
+"""The remaining TTL that etcd reports for a lease that does not exist."""
+
 
 def grant(call: Call) -> None:
     """Grant a lease."""
@@ -68,12 +71,14 @@ def time_to_live(call: Call) -> None:
     """Show a lease's remaining TTL."""
     request = LeaseTimeToLiveRequest(parse_lease_id(call.arguments[0]), call.bool_flag("keys"))
     response = send_request(call.client, "lease/timetolive", request, LeaseTimeToLiveResponse)
-    line = f"lease {response.ID:016x} already expired"
-    if response.TTL != -1:
+    if response.TTL == EXPIRED_TTL:
+        line = f"lease {response.ID:016x} already expired"
+    else:
         times = f"granted with TTL({response.grantedTTL}s), remaining({response.TTL}s)"
         line = f"lease {response.ID:016x} {times}"
         if request.keys:
-            line += f", attached keys([{' '.join(map(bytes_to_text, response.keys))}])"
+            names = " ".join(map(bytes_to_text, response.keys))
+            line += f", attached keys([{names}])"
     json = {"id": response.ID, "ttl": response.TTL, "granted-ttl": response.grantedTTL}
     keys = to_json_value(response.keys) if response.keys else None
     show(call, response, [line], flatten_header(response.header, **json, keys=keys))

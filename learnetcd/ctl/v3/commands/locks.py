@@ -69,7 +69,11 @@ def lock(call: Call) -> None:
     ttl = call.number("ttl") if "ttl" in call.flags else LOCK_TTL_S
     with session(call, ttl) as lock_session:
         held = wait_for_turn(
-            call, lock_session, text_to_bytes(name), b"", "mutex: session is expired"
+            call,
+            lock_session,
+            text_to_bytes(name),
+            value=b"",
+            expired_message="mutex: session is expired",
         )
         if command:
             run(call, command, held, lock_session)
@@ -97,7 +101,7 @@ def run(call: Call, command: Sequence[str], held: LockResponse, lock_session: Se
     if exit_code > 0:
         own_exit_code = exit_code if call.emulates_etcd_3_6 else 1
         raise error(f"exit status {exit_code}", own_exit_code)
-    if exit_code < 0:
+    if exit_code < 0:  # the negated number of the signal that ended it
         raise error(f"signal: {signal.strsignal(-exit_code)}".lower())
 
 
@@ -136,7 +140,7 @@ def elect(call: Call) -> None:
 
 
 def observe(call: Call, name: bytes) -> None:
-    """Show each leader, and each of its proclamations."""
+    """Show each leader, and each new value that it announces."""
 
     def show_leader(header: ResponseHeader | None, leader: KeyValue) -> None:
         response = RangeResponse(header, (leader,))
@@ -158,8 +162,9 @@ def observe(call: Call, name: bytes) -> None:
                     break
                 if response.canceled:
                     raise error("elect: observer lost")
-                for revision, last_leader in candidates.follow(response.events):
-                    show_leader(replace(response.header or header, revision=revision), last_leader)
+                for revision, leader in candidates.follow(response.events):
+                    last_leader = leader
+                    show_leader(replace(response.header or header, revision=revision), leader)
 
 
 # --- the queue ----------------------------------------------------------------------------------
@@ -174,9 +179,8 @@ def wait_for_turn(
     """
     try:
         join = lock_queue.join(name, lock_session.lease, value)
-        kv = lock_queue.key_from_join_response(
-            send_until_response(call, "kv/txn", join, TxnResponse)
-        )
+        joined = send_until_response(call, "kv/txn", join, TxnResponse)
+        kv = lock_queue.key_from_join_response(joined)
         while True:
             header, predecessor = read_predecessor(call, name, kv, expired_message)
             if predecessor is not None:
@@ -194,12 +198,14 @@ def read_predecessor(
 ) -> tuple[ResponseHeader, KeyValue | None]:
     """Read the predecessor of a client's key linearizably, if that key still exists."""
     read = RequestOp(request_range=lock_queue.predecessor(name, kv))
-    request = TxnRequest((lock_queue.compare_create_revision(kv.key, kv.create_revision),), (read,))
+    still_exists = lock_queue.compare_create_revision(kv.key, kv.create_revision)
+    request = TxnRequest(compare=(still_exists,), success=(read,))
     response = send_until_response(call, "kv/txn", request, TxnResponse)
     if not response.succeeded:
         raise error(expired_message)
     ahead = response.responses[0].response_range or RangeResponse()
-    return response.header or ResponseHeader(), next(iter(ahead.kvs), None)
+    predecessor = ahead.kvs[0] if ahead.kvs else None
+    return response.header or ResponseHeader(), predecessor
 
 
 def wait_for_deletion(call: Call, predecessor: KeyValue, revision: int) -> None:

@@ -76,7 +76,8 @@ def defragment_offline(call: Call) -> None:
 
 
 def defragment_folder(folder: str) -> None:
-    """Defragment the database of a stopped member. Few commands need these imports."""
+    """Defragment the database of a stopped member."""
+    # Lazy imports: few commands need the storage modules.
     from learnetcd.ctl.files.snapshot_file import open_database
     from learnetcd.ctl.files.staging import clean_up_on_sigterm
     from learnetcd.etcd.disk.bolt.database import Database
@@ -84,6 +85,7 @@ def defragment_folder(folder: str) -> None:
     from learnetcd.etcd.disk.real_files import RealFiles
 
     path = Directory(folder).db
+    # `open_database` rejects a missing or foreign file before it is opened for writing.
     with open_database(path), clean_up_on_sigterm():
         try:
             with closing(Database(RealFiles(), path)) as database:

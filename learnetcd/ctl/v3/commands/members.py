@@ -69,6 +69,7 @@ def with_hex_ids(response: MemberListResponse) -> dict[str, object]:
     """
     header = response.header or ResponseHeader()
     ids = {"cluster_id": f"{header.cluster_id:x}", "member_id": f"{header.member_id:x}"}
+    # `as_json` omits empty fields, but this format always has these four.
     defaults = {"ID": "", "name": "", "peerURLs": None, "clientURLs": None}
     members = [defaults | as_json(member) | {"ID": f"{member.ID:x}"} for member in response.members]
     return {"header": {**ids, "raft_term": header.raft_term}, "members": members}
@@ -155,7 +156,7 @@ def member_id(call: Call) -> int:
 
 
 def peer_urls(call: Call) -> tuple[str, ...]:
-    """Return the URLs at which the other members will reach it."""
+    """Check and return the URLs in `--peer-urls`."""
     urls = call.text("peer-urls")
     if not urls:
         raise bad_arguments_error("member peer urls not provided")
@@ -166,8 +167,9 @@ def peer_urls(call: Call) -> tuple[str, ...]:
 
 
 def format_change(member: int, change: str, header: ResponseHeader | None) -> str:
-    """Return the line for a change."""
-    return f"Member {member:16x} {change} cluster {(header or ResponseHeader()).cluster_id:16x}"
+    """Return a confirmation such as `Member 9a4f... removed from cluster cdf8...`."""
+    cluster_id = (header or ResponseHeader()).cluster_id
+    return f"Member {member:16x} {change} cluster {cluster_id:16x}"
 
 
 # --- the leader ---------------------------------------------------------------------------------

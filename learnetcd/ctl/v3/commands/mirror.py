@@ -57,14 +57,14 @@ def make_mirror(call: Call) -> None:
     """Copy all keys, then each change, until Ctrl+C."""
     prefix = text_to_bytes(call.text("prefix"))
     dest_prefix = text_to_bytes(call.text("dest-prefix"))
-    is_at_the_root = call.bool_flag("no-dest-prefix")
-    if dest_prefix and is_at_the_root:
+    drops_prefix = call.bool_flag("no-dest-prefix")
+    if dest_prefix and drops_prefix:
         problem = "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time"
         raise bad_arguments_error(f"{problem}, choose one")
     batch_size = int(call.flags.get("max-txn-ops", MAX_TXN_OPERATIONS))
     if batch_size < 1:
         raise bad_arguments_error(f"--max-txn-ops must be positive, not {batch_size}")
-    if not dest_prefix and not is_at_the_root:
+    if not dest_prefix and not drops_prefix:
         dest_prefix = prefix
     mirror = Mirror(destination_client(call), prefix, dest_prefix, batch_size=batch_size)
     has_ended = threading.Event()
@@ -76,14 +76,15 @@ def make_mirror(call: Call) -> None:
 
 
 def copy_and_follow(call: Call, mirror: Mirror) -> None:
-    """Copy the keys, unless `--rev` is given, and then each change."""
+    """Copy the keys, unless `--rev` is above 1, and then each change."""
     everything = RangeRequest(
         mirror.prefix or keys.FIRST_KEY, keys.end_of_prefix(mirror.prefix), limit=READ_BATCH_SIZE
     )
-    revision = call.number("rev") - 1
-    if revision <= 0:
-        revision = copy(call.client, everything, mirror)
-    request = WatchCreateRequest(everything.key, everything.range_end, start_revision=revision + 1)
+    start_revision = call.number("rev")
+    if start_revision <= 1:
+        copied_revision = copy(call.client, everything, mirror)
+        start_revision = copied_revision + 1
+    request = WatchCreateRequest(everything.key, everything.range_end, start_revision)
     for response in watch_command.watch_responses(call, request):
         if response.canceled:
             raise error(watch_command.cancel_reason(response))
@@ -99,11 +100,11 @@ def destination_client(call: Call) -> EndpointClient:
     """Return a client for the other cluster."""
     ca, cert, key = (call.text(f"dest-{name}") for name in ("cacert", "cert", "key"))
     files = check_certificates(Certificates(ca, cert, key))
-    is_secure = files != Certificates() or not call.flags.get("dest-insecure-transport", True)
+    is_secure = bool(ca or cert or key) or not call.flags.get("dest-insecure-transport", True)
     try:
         dest_endpoint = parse_endpoint(call.arguments[0], is_secure=is_secure)
-    except InvalidUrlError as error:
-        raise bad_arguments_error(str(error)) from None
+    except InvalidUrlError as failure:
+        raise bad_arguments_error(str(failure)) from None
     user = call.text("dest-user")
     if call.text("dest-password") and not user:
         raise bad_arguments_error("--dest-password requires --dest-user")
@@ -126,12 +127,13 @@ def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
             mirror.apply_events([Event(EventType.PUT, kv)])
         if not response.more:
             return revision
-        request = replace(request, key=response.kvs[-1].key + b"\0", revision=revision)
+        next_key = response.kvs[-1].key + b"\0"  # the lowest key after the last one read
+        request = replace(request, key=next_key, revision=revision)
 
 
 @dataclass(slots=True)
 class Mirror:
-    """The keys in the other cluster."""
+    """Applies the source cluster's events to the destination cluster."""
 
     client: EndpointClient
     prefix: bytes
@@ -151,7 +153,7 @@ class Mirror:
             self.changes += len(batch)
 
     def operation(self, event: Event) -> RequestOp:
-        """Return the operation that makes the same change there."""
+        """Return the operation that makes the same change in the destination."""
         kv = event.kv or KeyValue()
         key = self.dest_prefix + kv.key.removeprefix(self.prefix)
         if event.type is EventType.DELETE:

@@ -72,14 +72,20 @@ def restore(call: Call) -> None:
     if files.exists(folder) and not is_empty_directory(folder):
         raise error(f'data-dir "{folder}" not empty or could not be read')
     plan = plan_restore(call)
-    ids = tuple(sorted(member.id for member in plan.members))
-    last = len(ids)
-    snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
-    initial_state = StoredState(snapshot, HardState(1, 0, last))
+    initial_state = _initial_state(plan.members)
     with staged(Directory(folder, call.text("wal-dir"))) as draft:
         v2_restore.write(
             files, draft, plan.local_member, plan.members, initial_state, plan.database
         )
+
+
+def _initial_state(members: list[ClusterMember]) -> StoredState:
+    """Return the Raft state of a new cluster, as if one entry in term 1 had added each member."""
+    ids = tuple(sorted(member.id for member in members))
+    last_index = len(ids)
+    empty_store = Store(namespace.NAMES)
+    snapshot = Snapshot(last_index, term=1, configuration=Configuration(ids), state=empty_store)
+    return StoredState(snapshot, HardState(term=1, commit_index=last_index))
 
 
 def _target_folder(call: Call) -> str:
@@ -88,7 +94,7 @@ def _target_folder(call: Call) -> str:
 
 
 def plan_restore(call: Call, *, is_lenient: bool = True) -> RestorePlan:
-    """Check the flags and the snapshot.
+    """Check the flags and the snapshot, and return what to write.
 
     Without `is_lenient`, the defaults are etcd's.
 
@@ -111,12 +117,19 @@ def plan_restore(call: Call, *, is_lenient: bool = True) -> RestorePlan:
         raise error(
             f"--initial-cluster has {entry} but missing from --initial-advertise-peer-urls={urls}"
         )
-    database = read_database(call.arguments[0], verifies_hash=not call.bool_flag("skip-hash-check"))
+    return RestorePlan(_target_folder(call), token, local_member, members, _prepare_database(call))
+
+
+def _prepare_database(call: Call) -> bytes:
+    """Read and check the snapshot's database, and bump its revision if the flags say so."""
+    path = call.arguments[0]
+    verifies_hash = not call.bool_flag("skip-hash-check")
+    database = read_database(path, verifies_hash=verifies_hash)
     if call.number("bump-revision") or call.bool_flag("mark-compacted"):
-        database = bump_revision(call, database)
-    elif call.bool_flag("skip-hash-check"):
-        load_store(call.arguments[0], database)  # nothing else has checked the records
-    return RestorePlan(_target_folder(call), token, local_member, members, database)
+        return bump_revision(call, database)
+    if not verifies_hash:
+        load_store(path, database)  # raises for a corrupt record, which nothing else would notice
+    return database
 
 
 def bump_revision(call: Call, database: bytes) -> bytes:
@@ -136,7 +149,8 @@ def bump_revision(call: Call, database: bytes) -> bytes:
 def read_snapshot(path: str, request: RangeRequest) -> RangeResponse:
     """Serve `get --snapshot`. The file needs no checksum, so it may be a member's `snap/db`."""
     try:
-        return read_range(load_store(path, read_database(path, verifies_hash=False)).keys, request)
+        store = load_store(path, read_database(path, verifies_hash=False))
+        return read_range(store.keys, request)
     except RpcError as rejection:
         raise error(rejection.status.message) from None
 
@@ -177,8 +191,10 @@ def read_database(path: str, *, verifies_hash: bool) -> bytes:
     with open_database(path) as file:
         check_structure(file)
         problem = checksum_error(file)
-        if verifies_hash and (problem or not has_checksum(file)):
-            raise error(problem or "snapshot missing hash but --skip-hash-check=false")
+        if verifies_hash and not has_checksum(file):
+            raise error("snapshot missing hash but --skip-hash-check=false")
+        if verifies_hash and problem:
+            raise error(problem)
         if problem:
             print_error(f"Warning: {problem}\n")
         return file.read(0, database_size(file))

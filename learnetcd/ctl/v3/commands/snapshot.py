@@ -61,9 +61,8 @@ def save(call: Call) -> None:
         with suppress(PermissionError):  # a directory for backups may be write-only
             files.sync_folder(os.path.dirname(path) or ".")
     except OSError as failure:
-        raise error(
-            f"could not write {path}: {str(failure.strerror).lower()}", INTERRUPTED
-        ) from None
+        reason = str(failure.strerror).lower()
+        raise error(f"could not write {path}: {reason}", INTERRUPTED) from None
     except RequestError as failure:
         raise error(failure, INTERRUPTED) from None
     print_lines([f"Snapshot saved at {path}"])
@@ -72,7 +71,7 @@ def save(call: Call) -> None:
 
 
 def check_one_endpoint(call: Call) -> None:
-    """A snapshot is one member's database."""
+    """Reject more than one endpoint, because a snapshot is one member's database."""
     if len(call.settings.endpoints) > 1:
         given = " ".join(map(str, call.settings.endpoints))
         problem = "snapshot must be requested to one selected node, not multiple"
@@ -116,7 +115,7 @@ def receive(call: Call, file: File) -> str:
         limit_s=limit_s,
         idle_s=idle_s,
     ):
-        checksum.update(last.blob)
+        checksum.update(last.blob)  # one chunk behind, so that the final one is not hashed
         last = response
         file.write(file.size(), last.blob)
     if last.blob != checksum.digest():
@@ -182,10 +181,15 @@ def storage_version(reader: ReadTransaction) -> str:
 def revision(reader: ReadTransaction) -> int:
     """Return the last revision, which after `--bump-revision` is that of the compaction."""
     compacted = dict(reader.bucket(buckets.META).items()).get(buckets.SCHEDULED_COMPACTION)
-    last = read_revision(compacted)[0].main if compacted else 0
+    last = _main_revision(compacted) if compacted else 0
     for key, _ in reader.bucket(buckets.KEY).items():
-        last = max(last, read_revision(key)[0].main)
+        last = max(last, _main_revision(key))
     return last
+
+
+def _main_revision(encoded: bytes) -> int:
+    decoded, _is_tombstone = read_revision(encoded)
+    return decoded.main
 
 
 def records(reader: ReadTransaction) -> Iterator[bytes]:

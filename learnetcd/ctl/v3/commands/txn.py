@@ -18,6 +18,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 
 from learnetcd.core.wire.rpcpb.kv import (
     Compare,
@@ -40,7 +41,9 @@ from learnetcd.ctl.v3.verbs import find
 from learnetcd.text import bytes_to_text, text_to_bytes
 
 TEXT = r'"((?:[^"\\]|\\.)*)"'
+"""A string in double quotes, with backslash escapes. The group is its contents."""
 CONDITION = re.compile(rf"(\w+)\({TEXT}\)\s*(=|!=|<|>)\s*{TEXT}")
+"""`target("key") operator "operand"`"""
 RESULTS = {
     "=": CompareResult.EQUAL,
     "!=": CompareResult.NOT_EQUAL,
@@ -102,22 +105,19 @@ def parse_condition(line: str) -> Compare:
     if not match:
         raise error(f"malformed comparison: {line}", BAD_INPUT)
     target, key, operator, text = match.groups()
-    result = RESULTS[operator]
-    key_bytes = unescape(key)
+    compare = partial(Compare, RESULTS[operator], key=unescape(key))
     try:
         match target:
             case "ver" | "version":
-                return Compare(result, CompareTarget.VERSION, key_bytes, version=parse_int64(text))
+                return compare(CompareTarget.VERSION, version=parse_int64(text))
             case "c" | "create":
-                return Compare(
-                    result, CompareTarget.CREATE, key_bytes, create_revision=parse_int64(text)
-                )
+                return compare(CompareTarget.CREATE, create_revision=parse_int64(text))
             case "m" | "mod":
-                return Compare(result, CompareTarget.MOD, key_bytes, mod_revision=parse_int64(text))
+                return compare(CompareTarget.MOD, mod_revision=parse_int64(text))
             case "val" | "value":
-                return Compare(result, CompareTarget.VALUE, key_bytes, value=unescape(text))
+                return compare(CompareTarget.VALUE, value=unescape(text))
             case "lease":
-                return Compare(result, CompareTarget.LEASE, key_bytes, lease=parse_int64(text, 16))
+                return compare(CompareTarget.LEASE, lease=parse_int64(text, 16))
     except InvalidNumberError:
         raise error(f"invalid txn compare request: {line}", BAD_INPUT) from None
     raise error(f"malformed comparison: {line} (unknown target {target})", BAD_INPUT)
@@ -126,6 +126,7 @@ def parse_condition(line: str) -> Compare:
 # --- requests -----------------------------------------------------------------------------------
 
 WORD = re.compile(rf"{TEXT}|'([^']*)'|(\S+)")
+"""A word in double quotes, in single quotes, or without quotes."""
 
 
 def parse_operation(call: Call, line: str) -> RequestOp:
@@ -155,6 +156,7 @@ def unquote_word(match: re.Match[str]) -> str:
 
 
 ESCAPE = re.compile(rb"\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|(.))", re.DOTALL)
+"""A backslash and then a byte (`x41`), a code point (`u00e9`) or any one character."""
 SHORT_ESCAPES = dict(zip(b"abfnrtv", b"\a\b\f\n\r\t\v", strict=True))
 
 
@@ -162,11 +164,12 @@ def unescape(text: str) -> bytes:
     r"""Decode a double-quoted string, which may contain escapes such as `\n` or `\x00`."""
 
     def decode_escape(match: re.Match[bytes]) -> bytes:
-        byte, character, escape = match.groups()
+        byte, code_point, character = match.groups()
         if byte:
             return bytes([int(byte, 16)])
-        if character:
-            return chr(int(character, 16)).encode("utf-8", "replace")
-        return bytes([SHORT_ESCAPES.get(escape[0], escape[0])])
+        if code_point:
+            return chr(int(code_point, 16)).encode("utf-8", "replace")
+        code = ord(character)
+        return bytes([SHORT_ESCAPES.get(code, code)])
 
     return ESCAPE.sub(decode_escape, text_to_bytes(text))

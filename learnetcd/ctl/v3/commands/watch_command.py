@@ -43,13 +43,14 @@ PAUSE_S = 0.2
 def watch(call: Call) -> None:
     """Show each change, and run the command for it if there is one."""
     if call.bool_flag("interactive"):
-        watch_interactively(call)
+        watch_interactively(call)  # never returns
     args, command = split_keys_and_command(call.arguments)
     for response in watch_responses(call, create_request(call, args)):
         if response.canceled:
             print_error(f"watch was canceled ({cancel_reason(response)})\n")
         elif not response.events:
-            print_lines([f"progress notify: {(response.header or ResponseHeader()).revision}"])
+            header = response.header or ResponseHeader()
+            print_lines([f"progress notify: {header.revision}"])
         show(call, response, format_events(call, response), watch_json(response))
         if command:
             for event in response.events:
@@ -81,7 +82,10 @@ def watch_interactively(call: Call) -> NoReturn:
 
 
 def split_keys_and_command(arguments: Sequence[str]) -> tuple[Sequence[str], Sequence[str]]:
-    """Split the arguments at `--` into the keys and the command. Variables may name the keys."""
+    """Split the arguments at `--` into the keys and the command.
+
+    As in etcdctl, ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END may give the keys instead.
+    """
     args = arguments
     command: Sequence[str] = []
     if "--" in arguments:
@@ -130,9 +134,11 @@ def watch_responses(call: Call, request: WatchCreateRequest) -> Iterator[WatchRe
                 if response.events or response.canceled or is_progress:
                     yield response
                 request = replace(request, start_revision=next_revision(request, response))
-        except RequestError as error:
-            is_broken = error.may_have_been_received or error.is_connection_error
-            if not is_broken or (not has_received and host().now() > give_up_at):
+        except RequestError as failure:
+            is_broken = failure.may_have_been_received or failure.is_connection_error
+            if not is_broken:
+                raise
+            if not has_received and host().now() > give_up_at:
                 raise
         if has_received:
             give_up_at = host().now() + call.settings.total_timeout
@@ -143,7 +149,7 @@ def next_revision(request: WatchCreateRequest, response: WatchResponse) -> int:
     """Return the first revision that the watch has not seen."""
     if response.events:
         return max(event.kv.mod_revision for event in response.events if event.kv) + 1
-    if response.header and not request.start_revision:  # it begins now
+    if response.header and not request.start_revision:  # a watch from the current revision
         return response.header.revision + 1
     return request.start_revision
 
@@ -188,11 +194,11 @@ def run(command: Sequence[str], event: Event, response: WatchResponse) -> None:
         "ETCD_WATCH_VALUE": format_value(changed.value),
     }
     try:
-        exit_code = host().run_command(command, variables, None)
+        exit_code = host().run_command(command, variables, lease_session=None)
     except FileNotFoundError:
         reason = f"exec: {go_quote(command[0])}: executable file not found in $PATH"
-    except (OSError, ValueError) as error:
-        reason = getattr(error, "strerror", None) or str(error)
+    except (OSError, ValueError) as failure:
+        reason = getattr(failure, "strerror", None) or str(failure)
     else:
         if exit_code == 0:
             return
