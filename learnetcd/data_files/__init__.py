@@ -9,6 +9,6 @@ Nothing is simulated here. The files record neither messages nor the state of ot
 neither is shown. Files are opened only for reading and are never locked, so etcd may be running.
 
 Modules, in reading order: `paths`, `findings`; `membership`, `log_format`, `wal_index`,
-`key_index`, `records`, `database`, `contents` (reading); `redaction`, `entries`, `verdict`,
-`report` (describing); `disk_picture`, `store_picture`, `browser` (drawing).
+`key_index`, `records`, `database`, `contents`, `consistency` (reading); `redaction`, `entries`,
+`verdict`, `report` (describing); `disk_picture`, `store_picture`, `browser` (drawing).
 """

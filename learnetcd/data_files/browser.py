@@ -1,6 +1,7 @@
 """Stepping through a member's files: the selected picture and step, and the ways to move.
 
-Each picture keeps its own step. The files do not say which entry produced which revision.
+A *picture* is a view of the log or of the store, and a *step* is one entry or one version in it.
+Each picture keeps its own step, because the files do not say which entry produced which revision.
 """
 
 from __future__ import annotations
@@ -28,10 +29,10 @@ class Browser:
         self.pictures: list[DiskPicture | StorePicture] = [
             picture for picture in (self._disk, self._store) if picture and picture.steps
         ]
-        """Those that have something to show, the selected one first."""
-        self._steps = {picture.name: len(picture.steps) - 1 for picture in self.pictures}
+        """The pictures that have something to show, the selected one first."""
+        self._selected_steps = {picture.name: len(picture.steps) - 1 for picture in self.pictures}
         if files.wal.damage:
-            self._steps["disk"] = self._disk.first_damaged_step()
+            self._selected_steps["disk"] = self._disk.first_damaged_step()
         self.filter = ""
         """The store picture shows only the keys that match this text."""
 
@@ -43,17 +44,19 @@ class Browser:
     @property
     def step(self) -> int:
         """The selected step, from 0."""
-        return self._steps[self.picture.name]
+        return self._selected_steps[self.picture.name]
 
     @property
     def item(self) -> int:
-        """What the selected step shows."""
+        """The picture's number for the entry, damage or version at the selected step."""
         return self.picture.steps[self.step]
 
     def board(self, columns: int) -> Board:
         """The page of steps that contains the selected one. The last page is always full."""
         steps = self.picture.steps
-        end = self.step + 1 + (len(steps) - 1 - self.step) % columns
+        # Pages are counted from the end.
+        later_pages = (len(steps) - 1 - self.step) // columns
+        end = len(steps) - later_pages * columns
         first = max(0, end - columns)
         return self.picture.board(steps[first : first + columns], self.step - first)
 
@@ -65,7 +68,7 @@ class Browser:
 
     def seek(self, step: int) -> None:
         """Select a step, or the nearest one that exists."""
-        self._steps[self.picture.name] = max(0, min(step, len(self.picture.steps) - 1))
+        self._selected_steps[self.picture.name] = max(0, min(step, len(self.picture.steps) - 1))
 
     def go_to(self, number: int) -> None:
         """Select a log index or a revision, or the next one that the files have."""

@@ -1,4 +1,7 @@
-"""Everything that was read from a member's files, and the checks that compare those files."""
+"""Everything that was read from a member's files: its snapshots, its database and its WAL.
+
+Each reader reports the damage within its own files. `consistency` then compares them.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +15,15 @@ from learnetcd.core.member.version import Release
 from learnetcd.core.store.snapshot_json import InvalidStoreSnapshotError, decode_store
 from learnetcd.core.wire import raftpb
 from learnetcd.data_files import entries
+from learnetcd.data_files.consistency import (
+    NO_DATABASE,
+    NOT_BOTH,
+    check_data_directory,
+    report_missing,
+)
 from learnetcd.data_files.database import DatabaseIndex
 from learnetcd.data_files.findings import (
-    DISCARD_TORN_WRITE,
-    IGNORE_SNAPSHOT,
     KEEP_FILES,
-    REPLACE_MEMBER,
     SKIP_SNAPSHOT,
     USE_ANOTHER_BACKUP,
     Damage,
@@ -25,13 +31,12 @@ from learnetcd.data_files.findings import (
 )
 from learnetcd.data_files.key_index import KeyIndex, index_v2_store
 from learnetcd.data_files.membership import apply_changes, decode_changes, parse_member
-from learnetcd.data_files.paths import DataPaths, numbers_in_name, read_error
+from learnetcd.data_files.paths import DataPaths, read_error
 from learnetcd.data_files.wal_index import WalIndex
 from learnetcd.etcd.disk import snapshots, versions
 from learnetcd.text import text_to_bytes
 
-NO_DATABASE = "failed to find database snapshot file"
-NOT_BOTH = "member and proxy directories exist"
+__all__ = ["NOT_BOTH", "NO_DATABASE", "DataFiles", "read_data_files"]
 
 
 def read_data_files(paths: DataPaths, progress: Progress | None = None) -> DataFiles:
@@ -48,22 +53,25 @@ class DataFiles:
     """The contents of one member's files."""
 
     def __init__(self, paths: DataPaths) -> None:
-        """Use `read_data_files`."""
+        """Start empty; `read` fills it."""
         self.paths = paths
         self.wal = WalIndex(paths.wal)
         self.database = DatabaseIndex(paths.database) if paths.database else None
         self.snapshots: list[raftpb.SnapshotMetadata] = []
-        """Those that are intact, newest first."""
+        """The snapshots that are intact, newest first."""
         self.v2_keys: KeyIndex | None = None
         """The v2 store in the newest snapshot."""
         self.members: list[cluster.ClusterMember] = []
         self.members_source = ""
+        """Where `members` comes from, such as `the log`."""
         self.names: dict[int, str] = {}
+        """The members' names by ID, including those of former members."""
         self.is_removed = False
         """Whether the cluster has removed this member."""
         self.write_requests: Counter[bytes] = Counter()
+        """How often the WAL writes each key. Counted only if the database has no keys."""
         self.largest_writes: dict[bytes, int] = {}
-        """By key, from the WAL. Both are filled only if there are no v3 keys to go by."""
+        """The size of each key's largest value in the WAL, under the same condition."""
         self.damage: list[Damage] = []
         self.unapplied_writes = 0
         """The v3 writes that are in the WAL, but not yet in the database."""
@@ -84,7 +92,10 @@ class DataFiles:
 
     @property
     def known_commit_index(self) -> int:
-        """The WAL's commit index may lag, because etcd does not sync when only that changes."""
+        """The highest index that the files show to be committed.
+
+        The WAL's commit index may lag, because etcd does not sync when only that changes.
+        """
         return max(self.wal.state.commit, self.applied_index)
 
     @property
@@ -114,7 +125,7 @@ class DataFiles:
         """How many of the entries that etcd replays are v2 requests that this release rejects."""
         if not self.paths.is_data_directory:
             return 0
-        return self.wal.format.count_rejected(release, after=self._recovery_index)
+        return self.wal.format.count_rejected(release, after=self.recovery_index)
 
     def alarmed(self, kind: str) -> str:
         """The names of the members that have an alarm, such as `NOSPACE`."""
@@ -131,7 +142,17 @@ class DataFiles:
         return self.names.get(member_id) or f"{member_id:x}"
 
     def read(self, progress: Progress) -> None:
-        """Read the WAL last: a running member writes it first, so it covers the other files."""
+        """Read all files, and assess their damage."""
+        self._read_files(progress)
+        self._find_release()
+        if self.paths.is_data_directory:
+            self._read_received_database(progress)
+        self._collect_members()
+        self.is_removed = self._was_removed()
+        self._assess_damage()
+
+    def _read_files(self, progress: Progress) -> None:
+        """Read each file, the WAL last: a running member writes it first, so it covers the rest."""
         progress.task = "Reading the snapshots"
         for path in reversed(self.paths.snapshots):
             with suppress(FileNotFoundError):  # a running etcd deletes its oldest files
@@ -145,17 +166,10 @@ class DataFiles:
             self.wal.read(progress, on_entry=self._count_writes)
         if self.paths.wal and self.paths.given.is_dir():
             self.wal.check_last_file()
-        self._find_release()
+
+    def _assess_damage(self) -> None:
         if self.paths.is_data_directory:
-            self._read_received_database(progress)
-        self._collect_members()
-        self.is_removed = self._was_removed()
-        if self.paths.is_data_directory:
-            self._check_folders()
-            self.damage = list(map(self._recognize_harmless_snapshot, self.damage))
-            self._check_unapplied_entries()
-            self._check_database()
-            self._check_log()
+            check_data_directory(self)
         elif self.database and (self.database.has_checksum or self.database.path.name != "db"):
             self.damage = [  # a backup has no WAL to repair a torn write from
                 replace(damage, kind="corruption", advice=USE_ANOTHER_BACKUP)
@@ -166,7 +180,7 @@ class DataFiles:
             self._withhold_advice()
 
     def _find_release(self) -> None:
-        """The snapshot's version counts last, because it is the oldest."""
+        """Take the release from the WAL or the database, which are newer than the snapshot."""
         release = self.wal.format.release
         if self.database:
             release = max(release, self.database.release)
@@ -174,7 +188,7 @@ class DataFiles:
             self.release = release
 
     def _withhold_advice(self) -> None:
-        """In a format that we do not know, whatever looks damaged or missing may be in order."""
+        """Reclassify all damage as an unknown format, in which it may be perfectly in order."""
 
         def as_unknown(damage: Damage) -> Damage:
             return replace(damage, kind="unknown format", advice=KEEP_FILES, symptom="")
@@ -185,6 +199,7 @@ class DataFiles:
         self.wal.damage = [(position, as_unknown(damage)) for position, damage in self.wal.damage]
 
     def _read_snapshot(self, path: Path) -> None:
+        """Check a snapshot. The first intact one supplies the v2 keys, members and release."""
         try:
             snapshot = snapshots.decode(path.read_bytes())
             if not self.snapshots:
@@ -204,7 +219,7 @@ class DataFiles:
 
     def _read_received_database(self, progress: Progress) -> None:
         """Like etcd, switch from `db` to a newer database that came with a snapshot."""
-        index = self._recovery_index
+        index = self.recovery_index
         if index <= self.applied_index:
             return
         received = DatabaseIndex(self.paths.member / "snap" / f"{index:016x}.snap.db")
@@ -212,7 +227,7 @@ class DataFiles:
             return
         if self.database is None:
             advice = f"Rename {received.path.name} to db first, because etcd would delete it."
-            self._report_missing("there is no snap/db", advice, "of the backend is missing")
+            report_missing(self, "there is no snap/db", advice, symptom="of the backend is missing")
         with suppress(FileNotFoundError):  # a running etcd has moved it into place
             received.read(progress)
             self.database = received
@@ -225,6 +240,7 @@ class DataFiles:
                 self.largest_writes[key] = max(len(value), self.largest_writes.get(key, 0))
 
     def _collect_members(self) -> None:
+        """Find the members and their names: from the log if it has no gap, else the database."""
         wal = self.wal
         database = self.database
         stored = database.members if database else []
@@ -232,7 +248,8 @@ class DataFiles:
         added = [parse_member(change.node_id, change.context or b"") for change in changes]
         self.names |= {member.id: member.name for member in added + stored if member.name}
         start = self.snapshots[0].index if self.snapshots else 0
-        if wal.metadata and not self._count_absent(start, self.known_commit_index):
+        is_log_complete = wal.count_absent(start, self.known_commit_index) == 0
+        if wal.metadata and is_log_complete:
             later = [entry for entry in self._committed_changes() if entry.index > start]
             self.members = apply_changes(self.members, later, {member.id for member in stored})
             if later:
@@ -260,153 +277,15 @@ class DataFiles:
         own_id = self.wal.metadata.node_id
         return own_id in removed and all(member.id != own_id for member in self.members)
 
-    def _count_absent(self, after: int, last: int) -> int:
-        """How many of the entries after one index, up to another, are not in the WAL."""
-        present = self.wal.position_of(last + 1) - self.wal.position_of(after + 1)
-        return last - after - present if last > after else 0
-
     @property
-    def _recovery_index(self) -> int:
+    def recovery_index(self) -> int:
         """The index of the snapshot that the member would start from."""
         marked = {(marker.index, marker.term) for marker in self.wal.markers}
-        if self._needs_snapshot_files:
+        if self.needs_snapshot_files:
             marked &= {(snapshot.index, snapshot.term) for snapshot in self.snapshots}
         return max((index for index, _ in marked if index <= self.wal.state.commit), default=0)
 
     @property
-    def _needs_snapshot_files(self) -> bool:
-        """Since 3.7, etcd starts from the WAL's last marker and the database (bootstrap.go)."""
+    def needs_snapshot_files(self) -> bool:
+        """Whether etcd needs .snap files. Since 3.7, it starts without them (bootstrap.go)."""
         return self.release < (3, 7)
-
-    def _recognize_harmless_snapshot(self, damage: Damage) -> Damage:
-        if damage.path.suffix != ".snap" or damage.kind != "corruption":
-            return damage
-        if not self._needs_snapshot_files:
-            return replace(damage, kind="unused file", advice=IGNORE_SNAPSHOT)
-        # The WAL gets a snapshot's marker only once the file is complete.
-        marked = max((marker.index for marker in self.wal.markers), default=0)
-        _, snapshot_index = numbers_in_name(damage.path)
-        if snapshot_index <= marked or not self.wal or self.wal.damage:
-            return damage
-        reason = "the snapshot is incomplete, and the WAL does not refer to it"
-        return Damage("torn write", damage.path, None, reason, DISCARD_TORN_WRITE)
-
-    def _check_folders(self) -> None:
-        member = self.paths.member
-        if member.name == "member" and member.with_name("proxy").exists():
-            reason = "it has both member/ and proxy/"
-            advice = "Move proxy/ away."
-            self.damage.append(Damage("corruption", member.parent, None, reason, advice, NOT_BOTH))
-        for path in (member / "snap/db", *member.glob("wal/*-*.wal")):
-            if path.is_dir() or (path.is_symlink() and not path.exists()):
-                self.damage.append(Damage("corruption", path, None, "it is not a file"))
-        snap = member / "snap"
-        if (snap.exists() or snap.is_symlink()) and not snap.is_dir():
-            self.damage.append(Damage("corruption", snap, None, "it is not a folder"))
-
-    def _check_unapplied_entries(self) -> None:
-        """Only these must be decodable, because etcd has understood those that it applied."""
-        wal = self.wal
-        start = max(self.applied_index, self._recovery_index)
-        for position in range(wal.position_of(start + 1), len(wal)):
-            entry = wal.entry(position)
-            if entry is None:
-                continue
-            if entries.is_v3_write(entry):
-                self.unapplied_writes += 1
-            elif not entries.is_decodable(entry):
-                path, offset = wal.location(position)
-                self.damage.append(Damage.undecodable(path, offset, f"entry {entry.index:,}"))
-                return
-
-    def _check_database(self) -> None:
-        index = self._recovery_index
-        database = self.database
-        if database and not database.has_header:
-            return
-        if index and database is None:
-            reason = "there is a snapshot, but no snap/db, which etcd 3 needs"
-            self._report_missing(reason, symptom=NO_DATABASE)
-        elif self.applied_index < index:
-            symptom = NO_DATABASE if database and database.path.name == "db" else ""
-            self._report_missing(
-                f"the database ends at entry {self.applied_index:,}, before the snapshot at "
-                f"{index:,}",
-                symptom=symptom,
-            )
-        elif not self.applied_index and any(
-            marker.index <= self.wal.state.commit for marker in self.wal.markers
-        ):
-            # The log may not have all the keys: those from a restored backup were never in it.
-            self._report_missing("the WAL refers to a snapshot, but it and the database are gone")
-        elif database and self._is_foreign(database):
-            reason = "it belongs to another cluster, because it has none of the log's members"
-            self.damage.append(Damage("corruption", database.path, None, reason))
-
-    def _is_foreign(self, database: DatabaseIndex) -> bool:
-        """A restored database lists only the old members until etcd applies a later term."""
-        stored = {member.id for member in database.members}
-        logged = {member.id for member in self.members}
-        if not stored or not logged:
-            return False
-        position = self.wal.position_of(self.applied_index)
-        has_started = position < len(self.wal) and self.wal.terms[position] > 1
-        return has_started and stored.isdisjoint(logged)
-
-    def _check_log(self) -> None:
-        wal = self.wal
-        if not wal.paths:
-            advice = (
-                f"If etcd runs with --wal-dir, the WAL is there. If it is lost: {REPLACE_MEMBER}"
-            )
-            self._report_missing("there are no WAL files", advice)
-            return
-        if any(damage.kind != "torn write" for _, damage in wal.damage):
-            return  # that explains whatever else is missing
-        self._check_joint_changes()
-        self._check_log_gaps()
-        self._check_log_end()
-
-    def _check_joint_changes(self) -> None:
-        start = self._recovery_index
-        replayed = {entry.type for entry in self.wal.membership_changes if entry.index > start}
-        if raftpb.EntryType.CONF_CHANGE_V2 in replayed:
-            reason = "the log has a joint membership change, which etcd cannot apply"
-            self.damage.append(Damage("corruption", self.paths.given, None, reason))
-
-    def _check_log_gaps(self) -> None:
-        """The log must continue where the snapshot ends."""
-        wal = self.wal
-        _, first = numbers_in_name(wal.paths[0])
-        start = self._recovery_index
-        end = max(wal.last_entry_index, min(wal.state.commit, wal.last_index))
-        if wal.metadata is None:
-            self._report_missing("the WAL does not say which member it belongs to")
-        elif first > start:
-            reason = f"the WAL starts at entry {first:,}, and no snapshot reaches it"
-            self._report_missing(reason, symptom="wal: file not found")
-        elif absent := self._count_absent(start, end):
-            self._report_missing(
-                f"the log lacks {absent:,} of its entries, and no snapshot has them"
-            )
-
-    def _check_log_end(self) -> None:
-        """The log must reach the commit index."""
-        wal = self.wal
-        if self.known_commit_index <= wal.last_index:
-            return
-        if wal.last_index > wal.last_entry_index and wal.state.commit <= wal.last_index:
-            return  # the database that comes with a leader's snapshot may be ahead of the log
-        reason = (
-            f"the log ends at entry {wal.last_index:,}, although entry "
-            f"{self.known_commit_index:,} was committed"
-        )
-        if not wal.damage:
-            self._report_missing(reason)
-            return
-        position, torn = wal.damage.pop()
-        reason = f"it looks like a torn write, but {reason}"
-        wal.damage.append((position, Damage("corruption", torn.path, torn.offset, reason)))
-
-    def _report_missing(self, reason: str, advice: str = REPLACE_MEMBER, symptom: str = "") -> None:
-        self.damage.append(Damage("missing data", self.paths.given, None, reason, advice, symptom))

@@ -87,7 +87,7 @@ class DatabaseIndex:
         self.leases = 0
         self.users = 0
         self.used_bytes = self.free_bytes = 0
-        """Both stay 0 if a running member kept the pages from being counted."""
+        """The bytes in used and free pages; 0 if a running member kept them from being counted."""
         self.is_auth_enabled = False
         self.cluster_version = ""
         self.release = versions.UNKNOWN
@@ -142,7 +142,8 @@ class DatabaseIndex:
             raise UserError(f"{self.path} is a bbolt database, but it has none of etcd's buckets.")
         self.release = versions.read_release(tx)
         meta = dict(tx.bucket(buckets.META).items())
-        self.applied_index = int.from_bytes(meta.get(buckets.CONSISTENT_INDEX, b"")[:8], "big")
+        stored_index = meta.get(buckets.CONSISTENT_INDEX, b"")
+        self.applied_index = int.from_bytes(stored_index[:8], "big")  # a 64-bit number
         compactions = (
             meta.get(buckets.SCHEDULED_COMPACTION),
             meta.get(buckets.FINISHED_COMPACTION),
@@ -181,6 +182,7 @@ class DatabaseIndex:
                     self.keys.add(main, sub, kv.key, size)
                 previous = key
                 bytes_read += len(key) + len(value)
+            # Bytes alone would understate the progress in a file with many free pages.
             by_revision = (main - self.keys.compacted) / max(1, self.revision - self.keys.compacted)
             progress.fraction = max(bytes_read / self.size, by_revision)
 
@@ -198,9 +200,11 @@ class DatabaseIndex:
             self.is_checked = True
 
     def _load(self, main: int, sub: int) -> KeyValue | None:
+        """Read one version again. Return None if it is gone or unreadable."""
         key = Revision(main, sub).encode()
 
         def find(tx: ReadTransaction) -> KeyValue | None:
+            # A range, because a tombstone's key has a `t` after the revision.
             for _, value in tx.bucket(buckets.KEY).items(key, key + b"\xff"):
                 return KeyValue.decode(value)
             return None
@@ -222,12 +226,13 @@ def _hash_up_to(file: ReadOnlyFile, end: int, progress: Progress) -> bytes:
 
 
 def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
-    """What etcd says when bbolt opens the file, which checks the type of every page in use."""
+    """Return part of the error with which etcd fails on this damage, or "" if unknown."""
     if error.offset == 0:
         return CANNOT_OPEN
     header = file.read(error.offset, HEADER.size) if error.offset else b""
     if len(header) != HEADER.size:
         return ""
+    # When bbolt opens a file, it checks the type of every page in use.
     _, flags, *_ = HEADER.unpack(header)
     return "" if flags & PAGE_TYPES else "freepages: failed to get all reachable pages"
 
@@ -235,6 +240,7 @@ def _symptom(file: ReadOnlyFile, error: CorruptDataError) -> str:
 def _read_consistently(
     file: ReadOnlyFile, read: Callable[[ReadTransaction], Result], attempts: int = MAX_ATTEMPTS
 ) -> Result:
+    """Repeat `read` until no commit overlaps it. Only then does its result or its error count."""
     for _ in range(attempts):
         meta = newest_meta(file)
         try:
@@ -257,10 +263,13 @@ def _measure(tx: ReadTransaction) -> tuple[int, int]:
 
 
 def _read_batch(after: bytes, last: bytes, tx: ReadTransaction) -> list[tuple[bytes, bytes]]:
+    """Read about `BATCH_BYTES` of the versions whose database keys follow `after`, up to `last`."""
     batch = []
     size = 0
     for key, value in tx.bucket(buckets.KEY).items(after + b"\0"):
-        if size >= BATCH_BYTES or (key > last and after >= last):
+        # A key beyond `last` that comes before it may be out of order, so let the caller see it.
+        is_past_end = key > last and after >= last
+        if size >= BATCH_BYTES or is_past_end:
             break
         batch.append((key, value))
         after = key

@@ -5,6 +5,10 @@ log index     41      42      43      44
   entries  [ put ] [ put ] [no-op] [ +c  ]
 committed  ========================|
        db  [ applied up to 42 ]
+
+Each step shows an *item*, which is a plain integer so that a long log fits in a compact array.
+Items 0, 1, 2 ... are the positions of entries. Items -1, -2 ... are the WAL's first, second ...
+damage, whose place in `wal.damage` is therefore `~item`.
 """
 
 from __future__ import annotations
@@ -44,10 +48,11 @@ class DiskPicture:
         self._wal = files.wal
         self._redaction = redaction
         steps = array("q", range(len(self._wal)))
+        # Insert from the end, so that the earlier positions stay valid.
         for number, (position, _) in reversed(list(enumerate(self._wal.damage))):
             steps.insert(position, ~number)
         self.steps: Sequence[int] = steps
-        """The position of an entry or, if negative, `~number` of an item in the WAL's damage."""
+        """The item of each step."""
 
     def first_damaged_step(self) -> int:
         """The step of the first item in the WAL's damage."""
@@ -55,7 +60,7 @@ class DiskPicture:
 
     def number_of(self, item: int) -> int:
         """The log index of an item of `steps`. Damage has that of the first entry that it hides."""
-        if item >= 0:
+        if _is_entry(item):
             return self._wal.indexes[item]
         position, _ = self._wal.damage[~item]
         position = min(position, len(self._wal))
@@ -73,7 +78,7 @@ class DiskPicture:
 
     def caption(self, item: int) -> str:
         """One sentence about an item."""
-        if item < 0:
+        if not _is_entry(item):
             return str(self._damage(item))
         index = self._wal.indexes[item]
         term = self._wal.terms[item]
@@ -82,15 +87,15 @@ class DiskPicture:
     def note(self, item: int) -> str:
         """What else the files say about an item."""
         wal = self._wal
-        if item < 0:
+        if not _is_entry(item):
             return f"What to do: {self._damage(item).advice}"
         index = wal.indexes[item]
         term = wal.terms[item]
         notes = []
-        if item and wal.terms[item - 1] != term:
+        if item > 0 and wal.terms[item - 1] != term:
             vote = describe_vote(self._files, wal.votes.get(term, 0))
             notes.append(f"This is the log's first entry of term {term:,}; this member {vote}.")
-        if item and wal.indexes[item - 1] != index - 1:
+        if item > 0 and wal.indexes[item - 1] != index - 1:
             notes.append(f"The entries after {wal.indexes[item - 1]:,} are not in these files.")
         if any(overwrite.first == index for overwrite in wal.overwrites):
             notes.append("It replaced an uncommitted entry.")
@@ -102,9 +107,10 @@ class DiskPicture:
 
     def details(self, item: int) -> Iterator[str]:
         """An item's location, and the values that it asks to write."""
-        if item >= 0 and (entry := self._wal.entry(item)):
+        if _is_entry(item) and (entry := self._wal.entry(item)):
             path, offset = self._wal.location(item)
-            yield f"{format_size(len(entry.data or b''))} at byte {offset:,} of {path.name}"
+            size = format_size(len(entry.data or b""))
+            yield f"{size} at byte {offset:,} of {path.name}"
             for key, value in requested_writes(decode_request(entry)):
                 if value is not None:
                     yield ""
@@ -146,10 +152,14 @@ class DiskPicture:
 
     def _columns_up_to(self, index: int, items: Sequence[int]) -> list[int]:
         indexes = self._wal.indexes
-        return [column for column, item in enumerate(items) if item >= 0 and indexes[item] <= index]
+        return [
+            column
+            for column, item in enumerate(items)
+            if _is_entry(item) and indexes[item] <= index
+        ]
 
     def _column_label(self, item: int) -> str:
-        return str(self._wal.indexes[item]) if item >= 0 else "?"
+        return str(self._wal.indexes[item]) if _is_entry(item) else "?"
 
     def _term_tiles(self, items: Sequence[int]) -> Iterator[Tile]:
         first = 0
@@ -160,7 +170,7 @@ class DiskPicture:
             first = last + 1
 
     def _term(self, item: int) -> int | None:
-        return self._wal.terms[item] if item >= 0 else None
+        return self._wal.terms[item] if _is_entry(item) else None
 
     def _damage(self, item: int) -> Damage:
         _, damage = self._wal.damage[~item]
@@ -171,7 +181,7 @@ class DiskPicture:
 
     def _entry_tile(self, column: int, item: int) -> Tile:
         tile = partial(Tile, f"entry {item}", "entries", column, column)
-        if item < 0:
+        if not _is_entry(item):
             kind = self._damage(item).kind
             label = "corrupt" if kind == "corruption" else kind.split()[0]
             return tile(label, "bad", "dashed")
@@ -179,3 +189,8 @@ class DiskPicture:
         if self._wal.indexes[item] > self._files.known_commit_index:
             return tile(label, "active")
         return tile(label, "good", "filled")
+
+
+def _is_entry(item: int) -> bool:
+    """Whether an item stands for an entry, as opposed to damage."""
+    return item >= 0

@@ -11,6 +11,7 @@ from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.command import Command, Expiry, UnknownCommand, decode_uncached
 from learnetcd.core.member.request import AuthRequest, ClusterRequest, KeyRequest, Method
 from learnetcd.core.mvcc.rules import format_bytes
+from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire import raftpb
 from learnetcd.core.wire.protobuf import MalformedMessageError
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
@@ -27,7 +28,7 @@ class Description(NamedTuple):
     """An entry in words."""
 
     label: str
-    """For its tile."""
+    """A word or two, for the entry's tile in the disk picture."""
     text: str
 
 
@@ -67,11 +68,15 @@ def is_decodable(entry: raftpb.Entry) -> bool:
     """Whether an entry holds something that we know."""
     if not isinstance(decode_request(entry), UnknownCommand | None):
         return True
-    return describe_entry(entry, str, Redaction()) != UNKNOWN
+    # We also know empty entries, membership changes, and a few requests by their field numbers.
+    return describe_entry(entry, name_of=str, redaction=Redaction()) != UNKNOWN
 
 
 def requested_writes(request: object) -> Iterator[tuple[bytes, bytes | None]]:
-    """Yield each key that a request puts or deletes. A transaction counts as if it succeeded."""
+    """Yield each key that a request writes, with its value or, for a deletion, None.
+
+    A transaction counts as if it succeeded.
+    """
     match request:
         case PutRequest():
             yield request.key, request.value
@@ -104,10 +109,12 @@ def describe_entry(
         case ClusterRequest() if request.path.endswith("/version"):
             return Description("version", f"set the cluster version to {request.value}")
         case ClusterRequest():
-            name = parse_member(0, text_to_bytes(request.value)).name or "a member"
+            member = parse_member(NO_MEMBER, text_to_bytes(request.value))
+            name = member.name or "a member"
             return Description("member", f"publish the name and client URLs of {name}")
         case Expiry():
             return Description("TTL check", "delete the v2 keys that have expired")
+    # `request` has lost its envelope, which tells whether it is from the v3 API.
     command = decode_uncached(entry.data) if request is not None else None
     if isinstance(command, V3Command):
         text = describe_request(redaction.request(command.request.message))
@@ -150,6 +157,7 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
         return UNKNOWN
     name = name_of(change.node_id)
     context = change.context or b""
+    # etcd logs a promotion as an addition, with this flag in its JSON context.
     if b'"isPromote":true' in context:
         return Description("promote", f"promote the learner {name}")
     symbol, verb = {
@@ -168,12 +176,13 @@ def describe_membership_change(entry: raftpb.Entry, name_of: Callable[[int], str
 
 
 def _label(request: object, text: str, redaction: Redaction) -> str:
-    """`+Pod web`, `counter=4`, or else the request's verb."""
+    """Shorten a description to a label: `+Pod web`, `counter=4`, or else the request's verb."""
     if (short := abbreviate(text)) != text:
         return short
     verb = text.split(maxsplit=1)[0]
     if verb == "put":
         for key, value in requested_writes(request):
             _, _, name = redaction.key(key).rstrip(b"/").rpartition(b"/")
-            return f"{format_bytes(name)}={value_text(redaction.value(key, value or b''))}"
+            shown_value = redaction.value(key, value or b"")
+            return f"{format_bytes(name)}={value_text(shown_value)}"
     return "txn" if verb in ("if", "atomically") else verb

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
+# Advice, which the report prints after "What to do:".
 DISCARD_TORN_WRITE = (
     "Nothing. A crash interrupted this write before it was acknowledged, and etcd discards it at "
     "its next start. If etcd is running, the write may simply be in progress."
@@ -45,7 +46,7 @@ class Damage:
 
     @classmethod
     def undecodable(cls, path: Path, offset: int | None, what: str) -> Damage:
-        """Data that is as it was written, perhaps by a later release."""
+        """Report data that is intact but cannot be decoded, perhaps from a later release."""
         reason = f"{what} has a valid checksum, but learnetcd cannot decode it"
         return cls("unknown format", path, offset, reason, KEEP_FILES)
 
@@ -55,7 +56,7 @@ class Damage:
         return self.kind in ("torn write", "unused file")
 
     def __str__(self) -> str:
-        """`Corruption in db, byte 4,096: ...`."""
+        """Return a sentence such as `Corruption in db, byte 4,096: ...`."""
         if self.kind == "unused file":
             return f"Corruption in the unused file {self.path.name}: {self.reason}."
         offset = "" if self.offset is None else f", byte {self.offset:,}"
@@ -70,5 +71,5 @@ class Progress:
         self.fraction = 0.0
 
     def describe(self) -> str:
-        """`Reading the WAL (40%)`."""
+        """Return a status such as `Reading the WAL (40%)`."""
         return f"{self.task} ({min(self.fraction, 1):.0%})"

@@ -28,19 +28,22 @@ class KeyTotals:
     size: int | None = None
     """The size of its latest value, or None if it was deleted."""
     latest: int = NO_POSITION
+    """The position of its latest version in the `KeyIndex`."""
 
 
 class KeyIndex:
     """The stored versions in order of revision. A *position* counts them from 0."""
 
     def __init__(self, unit: str, load: Callable[[int, int], KeyValue | None]) -> None:
-        """`load` reads the version with a main and a sub revision."""
+        """Start empty. `load` reads a version from the file, given its main and sub revision."""
         self.unit = unit
         """`revision`, or `index` for the v2 store."""
         self._load = load
         self.compacted = 0
+        """The revision of the last compaction, or 0."""
         self.totals: dict[bytes, KeyTotals] = {}
         self.keys: list[KeyTotals] = []
+        """For each version, its key. All versions of a key share one object."""
         self.revisions = array("Q")
         self._sub_revisions = array("Q")
         self.previous = array("q")
@@ -85,6 +88,7 @@ def index_v2_store(store: Store) -> KeyIndex:
         )
         for node in sorted(nodes, key=lambda node: node.modified_index)
     ]
+    # The v2 store has no sub revisions, so that number holds the position in `versions` instead.
     index = KeyIndex("index", lambda _, position: versions[position])
     for position, kv in enumerate(versions):
         index.add(kv.mod_revision, position, kv.key, len(kv.value))

@@ -1,4 +1,4 @@
-"""What a log's entries say about the release that wrote them, and about those that can apply them.
+"""Which release of etcd wrote a log, and which releases can replay it.
 
                                                      3.5       3.6       3.7
     a v2 request from a client                       applies   panics    panics
@@ -21,11 +21,23 @@ from learnetcd.core.wire import raftpb
 from learnetcd.etcd.disk.versions import UNKNOWN, decode_release
 
 TYPE_KEY = b"\x08"
-"""The key of `Entry.type`. Before 3.7, every encoded entry began with it."""
-V2_CLUSTER_PATH = re.compile(rb"\x1a./0/(?:members/|version\x22.(?P<version>[\d.]+))", re.DOTALL)
+"""The protobuf tag of `Entry.type`. Before 3.7, every encoded entry began with it."""
+
+# These patterns match encoded protobuf, in which a field is a tag, a length (`.`) and its contents.
+V2_CLUSTER_PATH = re.compile(
+    rb"\x1a./0/"  # field 3, the path, in the cluster's part of the store
+    rb"(?:members/|version"
+    rb"\x22.(?P<version>[\d.]+))",  # for a version: field 4, the value
+    re.DOTALL,
+)
 """What follows the method in a v2 request that etcd itself has made."""
-V3_SET_VERSION = re.compile(rb"\xa2\x06.{1,16}\xa2\x51.\x0a.(?P<version>[\d.]+)", re.DOTALL)
-"""A header (field 100) and a `ClusterVersionSetRequest` (field 1300)."""
+V3_SET_VERSION = re.compile(
+    rb"\xa2\x06.{1,16}"  # field 100, the header
+    rb"\xa2\x51."  # field 1300, a `ClusterVersionSetRequest`
+    rb"\x0a.(?P<version>[\d.]+)",  # its field 1
+    re.DOTALL,
+)
+"""A v3 request that sets the cluster's version."""
 
 
 class LogFormat:
@@ -39,7 +51,8 @@ class LogFormat:
 
     @property
     def release(self) -> Release:
-        """During an upgrade, the encoding of the last entry is ahead of the cluster's version."""
+        """The release that wrote the log."""
+        # During an upgrade, the encoding of the last entry is ahead of the cluster's version.
         if self._omits_type:
             return max(self._cluster_release, (3, 7))
         return self._cluster_release
@@ -54,7 +67,7 @@ class LogFormat:
         return sum(len(indexes) - bisect_right(indexes, after) for indexes in rejected)
 
     def add(self, entry: raftpb.Entry, encoded: bytes) -> None:
-        """Take note of the next entry."""
+        """Record whether the next entry is a v2 request, and what it shows about the release."""
         if entry.type != raftpb.EntryType.NORMAL:
             return
         self._omits_type = not encoded.startswith(TYPE_KEY)

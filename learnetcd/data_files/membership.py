@@ -46,7 +46,8 @@ def apply_changes(
 ) -> list[ClusterMember]:
     """Apply committed entries, except those that etcd rejected when it applied them.
 
-    The limit on learners is a flag, so a second one counts only if its ID is in the database.
+    etcd allows one learner unless a flag raises the limit. The files do not record that flag, so
+    another learner counts only if it is among `stored_ids`, the members in the database.
     """
     members = {member.id: member for member in start}
     for change in decode_changes(entries):
@@ -55,16 +56,18 @@ def apply_changes(
         old = members.get(change.node_id)
         others = [member for member in members.values() if member is not old]
         has_learner = any(member.is_learner for member in members.values())
+        is_extra_learner = new.is_learner and has_learner
+        is_url_taken = any(set(other.peer_urls) & set(new.peer_urls) for other in others)
         if change.type == ConfChangeType.REMOVE_NODE:
             members.pop(new.id, None)
-        elif any(set(other.peer_urls) & set(new.peer_urls) for other in others):
+        elif is_url_taken:
             continue
         elif change.type == ConfChangeType.UPDATE_NODE:
             if old:
                 members[new.id] = replace(old, peer_urls=new.peer_urls)
-        elif b'"isPromote":true' in context:
+        elif b'"isPromote":true' in context:  # etcd logs a promotion as an addition with this flag
             if old:
                 members[new.id] = replace(old, is_learner=False)
-        elif not (new.is_learner and has_learner) or new.id in stored_ids:
+        elif not is_extra_learner or new.id in stored_ids:
             members.setdefault(new.id, new)
     return list(members.values())

@@ -25,6 +25,8 @@ BOLT_MAGIC_OFFSETS = (16, 4096 + 16)
 WAL_START_OFFSET = 8
 WAL_START = bytes.fromhex("080410")
 """The start of a crc record, which follows the first length field of every WAL file."""
+SNAPSHOT_START = b"\x08"
+"""The protobuf tag of the checksum, which is the first field of a .snap file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +59,7 @@ def locate(source: str) -> DataPaths | None:
         is_file = path.is_file()
     except PermissionError as error:
         raise read_error(error) from None
-    except OSError:  # a share code is too long for a file name
+    except OSError:  # a recording given as a share code is too long for a file name
         return None
     try:
         if is_folder:
@@ -92,9 +94,20 @@ def _locate_in_folder(folder: Path) -> DataPaths:
     wal = member / "wal"
     snap = member / "snap"
     candidates = (
-        DataPaths(folder, "data directory", _list(wal, ".wal"), _list(snap, ".snap"), _db(snap)),
-        DataPaths(folder, "WAL folder", _list(folder, ".wal")),
-        DataPaths(folder, "snapshot folder", (), _list(folder, ".snap"), _db(folder)),
+        DataPaths(
+            folder,
+            "data directory",
+            _numbered_files(wal, ".wal"),
+            _numbered_files(snap, ".snap"),
+            _find_database(snap),
+        ),
+        DataPaths(folder, "WAL folder", _numbered_files(folder, ".wal")),
+        DataPaths(
+            folder,
+            "snapshot folder",
+            snapshots=_numbered_files(folder, ".snap"),
+            database=_find_database(folder),
+        ),
     )
     for paths in candidates:
         if paths.wal or paths.snapshots or paths.database:
@@ -127,7 +140,7 @@ def _is_database(path: Path) -> bool:
     return any(start.startswith(BOLT_MAGIC, offset) for offset in BOLT_MAGIC_OFFSETS)
 
 
-def _list(folder: Path, suffix: str) -> tuple[Path, ...]:
+def _numbered_files(folder: Path, suffix: str) -> tuple[Path, ...]:
     """The files whose name is two hexadecimal numbers and a suffix, oldest first."""
     number = "[0-9a-f]" * 16
     paths = sorted(folder.iterdir()) if folder.is_dir() else []  # `glob` would hide an error
@@ -136,26 +149,27 @@ def _list(folder: Path, suffix: str) -> tuple[Path, ...]:
     )
 
 
-def _db(folder: Path) -> Path | None:
+def _find_database(folder: Path) -> Path | None:
     return folder / "db" if (folder / "db").is_file() else None
 
 
 def _identify_file(path: Path) -> DataPaths | None:
-    """Go by the contents first, because a backup or a recording can have any name."""
+    """Identify a file, by its contents first, because a backup or recording can have any name."""
     with path.open("rb") as file:
         start = file.read(START_BYTES)
-    suffix = Path(path.name.removesuffix(".broken")).suffix
+    suffix = Path(path.name.removesuffix(".broken")).suffix  # etcd's mark on a damaged file
     if _is_database(path):
         return DataPaths(path, "database", database=path)
     if start.startswith(WAL_START, WAL_START_OFFSET):
         return DataPaths(path, "WAL file", wal=(path,))
     if not start and (suffix in (".wal", ".snap", ".db") or path.name == "db"):
         raise UserError(f"{path} is empty. If it is a copy or a backup, make it again.")
-    if suffix == ".snap" and start.startswith(b"\x08"):
+    if suffix == ".snap" and start.startswith(SNAPSHOT_START):
         return DataPaths(path, "snapshot file", snapshots=(path,))
-    if suffix == ".wal" and b"\0" in start:
+    if suffix == ".wal" and b"\0" in start:  # a damaged WAL, since text has no zero bytes
         return DataPaths(path, "WAL file", wal=(path,))
-    if all(is_binary(start[: START_BYTES - cut]) for cut in range(4)):  # may end inside a character
+    # `start` may end inside a UTF-8 character, so also try it without its last 1 to 3 bytes.
+    if all(is_binary(start[: START_BYTES - cut]) for cut in range(4)):
         is_archive = start.startswith(ARCHIVE_MAGICS) or TAR_MAGIC in start[:TAR_MAGIC_END]
         advice = " It looks like an archive, so unpack it first." if is_archive else ""
         raise UserError(f"{path} is a binary file, but not one of etcd's.{advice} {EXPECTED}")

@@ -30,7 +30,9 @@ from learnetcd.etcd.disk.bolt.read_transaction import MAX_DEPTH, ReadTransaction
 Record = TypeVar("Record", bound=Message)
 
 INVALID_CONTENT = (ValueError, struct.error)
+"""The exceptions that decoding a damaged record may raise."""
 
+# Patterns for stored bytes. A number has 8 bytes, and a revision is two numbers: `main_sub`.
 REVISION = rb".{8}_.{8}"
 NUMBER = rb".{8}"
 VERSION = rb"\d+\.\d+\.\d+"
@@ -76,16 +78,22 @@ def check_trees(tx: ReadTransaction) -> None:
 def _walk(
     tx: ReadTransaction, page: Page, first: bytes = b"", end: bytes | None = None, depth: int = 0
 ) -> Iterator[tuple[Page, Pair]]:
-    """Yield every pair, without the binary search that would skip a key that is out of order."""
+    """Yield every pair below a page, checking that its keys start at `first` and precede `end`.
+
+    The usual reader would not do, because its binary search skips a key that is out of order.
+    """
     if depth > MAX_DEPTH:
         raise page.error("the branch pages above this page form a cycle")
-    if page.kind != LEAF and (page.kind != BRANCH or not page.number or not page.count):
+    # Page number 0 means a bucket that is stored inline, which must be a single leaf.
+    is_valid_branch = page.kind == BRANCH and page.number != 0 and page.count != 0
+    if page.kind != LEAF and not is_valid_branch:
         raise page.error("a bucket has an invalid page header")
     elements = list(page.elements())
     keys = [element.key for element in elements]
     if keys and first and keys[0] != first:
         raise page.error("the first key of this page differs from the one in its branch")
-    for element, following in zip(elements, [*keys[1:], end], strict=False):
+    following_keys = [*keys, end][1:]
+    for element, following in zip(elements, following_keys, strict=True):
         if not element.key or (following is not None and element.key >= following):
             raise page.error("the keys in this page are out of order")
         if isinstance(element, Child):
@@ -102,7 +110,8 @@ def _is_valid(bucket: bytes, pair: Pair) -> bool:
 
 
 def _decode(kind: type[Record], data: bytes) -> Record:
-    """Our decoder skips a field of the wrong type, whereas etcd's fails."""
+    """Decode a record, or raise `ValueError` if it does not encode to the same bytes again."""
+    # The round trip reveals a field of the wrong type, which our decoder skips but etcd's rejects.
     record = kind.decode(data)
     if record.encode() != data:
         raise ValueError(kind.__name__)

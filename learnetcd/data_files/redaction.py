@@ -39,7 +39,8 @@ class Redaction:
         """The key to show."""
         if self.shows_keys:
             return key
-        folder = match[0] if (match := PLAIN_FOLDER.match(key)) else b""
+        match = PLAIN_FOLDER.match(key)
+        folder = match[0] if match else b""
         return key if key == folder else folder + HIDDEN.encode()
 
     def value(self, key: bytes, value: bytes) -> bytes:
@@ -50,15 +51,15 @@ class Redaction:
         if name is None or decode(value) is None:
             return HIDDEN.encode()
         if encrypted := ENCRYPTED.match(value):
-            return encrypted[0]
+            return encrypted[0]  # only the prefix that names the encryption provider
         metadata = {"namespace": name.namespace, "name": name.name}
         return json.dumps({"apiVersion": HIDDEN, "kind": name.kind, "metadata": metadata}).encode()
 
     def request(self, part: Part) -> Part:
-        """A v3 request to show, or any part of one."""
+        """Return a redacted copy of a v3 request or, recursively, of any part of one."""
         if isinstance(part, tuple):
             return cast(Part, tuple(map(self.request, part)))
-        if isinstance(part, str) and not self.shows_keys:
+        if isinstance(part, str) and not self.shows_keys:  # such as the name of a user or role
             return cast(Part, HIDDEN)
         if not is_dataclass(part) or isinstance(part, type):
             return part
@@ -68,7 +69,9 @@ class Redaction:
             new["key"] = self.key(old["key"])
         if old.get("value"):
             new["value"] = self.value(old["key"], old["value"])
-        if (end := old.get("range_end")) and end != b"\0":
+        end = old.get("range_end")
+        if end and end != b"\0":  # a zero byte means no upper bound, which reveals nothing
+            # Keep a prefix recognizable as one, so that the request is still described that way.
             is_prefix = end == end_of_prefix(old["key"])
             new["range_end"] = end_of_prefix(new["key"]) if is_prefix else self.key(end)
         return replace(part, **new)

@@ -22,6 +22,8 @@ from learnetcd.etcd.disk.versions import UNKNOWN, release_name
 from learnetcd.text import count, printable
 
 WIDTH = 74
+LABEL_WIDTH = 12
+MAX_KEY_CHARACTERS = 200
 TOP_KEYS = 5
 RECENT_EVENTS = 10
 
@@ -31,26 +33,25 @@ def report_lines(
 ) -> list[str]:
     """The whole report. By default, long lists of terms and changes keep only their end."""
     limit = None if lists_all_events else RECENT_EVENTS
+    terms = _keep_recent([*_terms(files), *_overwrites(files.wal)], limit)
     sections = {
-        headline(files): list(_findings(files)),
         f"{files.paths.given}: an etcd {files.paths.kind}": list(_overview(files)),
-        "Terms and elections (a WAL records this member's votes, but not who won)": _last(
-            list(_terms(files)), limit
-        ),
-        "Membership changes": _last(list(_membership_changes(files)), limit),
+        "Terms and elections (a WAL records this member's votes, but not who won)": terms,
+        "Membership changes": _keep_recent(list(_membership_changes(files)), limit),
         f"Members, according to {files.members_source}": list(_members(files)),
         **_key_sections(files, redaction),
     }
-    lines: list[str] = []
+    lines = _section(headline(files), _findings(files))
     for title, body in sections.items():
-        if body or not lines:
-            lines += ["", title, *(f"  {line}" for line in body)]
-    return [printable(line) for line in lines[1:]]
+        if body:
+            lines += ["", *_section(title, body)]
+    return [printable(line) for line in lines]
 
 
 def format_key(key: bytes) -> str:
     """A key, printable and of limited length."""
-    return shorten(key[:800].decode(errors="backslashreplace"), 200)
+    start = key[: 4 * MAX_KEY_CHARACTERS]  # a character has at most four bytes
+    return shorten(start.decode(errors="backslashreplace"), MAX_KEY_CHARACTERS)
 
 
 def describe_vote(files: DataFiles, vote: int) -> str:
@@ -60,8 +61,12 @@ def describe_vote(files: DataFiles, vote: int) -> str:
     return f"voted for {files.name_of(vote)}" if vote else "has no recorded vote"
 
 
-def _last(lines: list[str], limit: int | None) -> list[str]:
-    if limit is None or len(lines) <= limit + 1:
+def _section(title: str, body: Iterable[str]) -> list[str]:
+    return [title, *(f"  {line}" for line in body)]
+
+
+def _keep_recent(lines: list[str], limit: int | None) -> list[str]:
+    if limit is None or len(lines) <= limit + 1:  # the note would itself take a line
         return lines
     return [
         f"({len(lines) - limit:,} earlier lines; `replay --narrate` lists all)",
@@ -86,9 +91,9 @@ def _findings(files: DataFiles) -> Iterator[str]:
 
 def _overview(files: DataFiles) -> Iterator[str]:
     for label, text in _facts(files):
-        first, *rest = textwrap.wrap(text, WIDTH - 12) or [""]
-        yield f"{label:<12}{first}"
-        yield from (" " * 12 + line for line in rest)
+        first, *rest = textwrap.wrap(text, WIDTH - LABEL_WIDTH) or [""]
+        yield f"{label:<{LABEL_WIDTH}}{first}"
+        yield from (" " * LABEL_WIDTH + line for line in rest)
 
 
 def _facts(files: DataFiles) -> Iterator[tuple[str, str]]:
@@ -172,13 +177,14 @@ def _describe_keys(database: DatabaseIndex) -> str:
 
 
 def _terms(files: DataFiles) -> Iterator[str]:
+    """Yield a line for each term. Consecutive terms with no entries and the same vote share one."""
     wal = files.wal
 
-    def identity(term: Term) -> tuple[range, int]:
+    def entries_and_vote(term: Term) -> tuple[range, int]:
         return term.positions, term.vote  # all empty ranges are equal
 
     rows = []
-    for (positions, vote), group in groupby(wal.list_terms(), identity):
+    for (positions, vote), group in groupby(wal.list_terms(), entries_and_vote):
         terms = [term.number for term in group]
         entries = "no entries"
         action = f"this member {describe_vote(files, vote)}"
@@ -191,6 +197,9 @@ def _terms(files: DataFiles) -> Iterator[str]:
     entries_width = max((len(entries) for _, entries, _ in rows), default=0)
     for term, entries, action in rows:
         yield f"{term:<{term_width}}  {entries:<{entries_width}}  {action}"
+
+
+def _overwrites(wal: WalIndex) -> Iterator[str]:
     for first, last, by_term, is_forced in wal.overwrites[-RECENT_EVENTS:]:
         # In a cluster of one, --force-new-cluster leaves no trace, so a leader is never named.
         cause = "--force-new-cluster" if is_forced else f"The log of term {by_term:,}"
@@ -210,34 +219,37 @@ def _membership_changes(files: DataFiles) -> Iterator[str]:
 
 def _members(files: DataFiles) -> Iterator[str]:
     names = [files.names.get(member.id) or "(no name)" for member in files.members]
+    name_width = max(map(len, names), default=0)
     for member, name in zip(files.members, names, strict=True):
         urls = ", ".join(map(without_credentials, member.peer_urls))
         if member.is_learner:
             urls += " (learner)"
-        yield f"{member.id:>16x}  {name:<{max(map(len, names))}}  {urls}"
+        yield f"{member.id:>16x}  {name:<{name_width}}  {urls}"
 
 
 def _key_sections(files: DataFiles, redaction: Redaction) -> dict[str, list[str]]:
-    def name(key: bytes) -> str:
+    """Return the sections on the largest and busiest keys. Without a v3 store, use the log too."""
+
+    def show_key(key: bytes) -> str:
         return format_key(redaction.key(key))
 
     sections = {}
     if keys := files.keys:
         sizes = ((key.key, key.size) for key in keys.totals.values() if key.size is not None)
         sections["Largest keys"] = [
-            f"{format_size(size):>7}  {name(key)}" for key, size in _top(sizes)
+            f"{format_size(size):>7}  {show_key(key)}" for key, size in _top(sizes)
         ]
     if keys and keys.unit == "revision":
-        sections["Busiest keys, by stored versions"] = _busiest_keys(keys, name)
-        sections["Largest prefixes, with all stored versions"] = _prefixes(keys, name)
+        sections["Busiest keys, by stored versions"] = _busiest_keys(keys, show_key)
+        sections["Largest prefixes, with all stored versions"] = _prefixes(keys, show_key)
         return sections
     if not keys:
         sections["Largest values in the log"] = [
-            f"{format_size(size):>7}  {name(key)}"
+            f"{format_size(size):>7}  {show_key(key)}"
             for key, size in _top(files.largest_writes.items())
         ]
     sections["Busiest keys, by write requests in the log"] = [
-        f"{number:>7,}  {name(key)}"
+        f"{number:>7,}  {show_key(key)}"
         for key, number in _top(files.write_requests.items())
         if number > 1
     ]
@@ -248,28 +260,30 @@ def _top(figures: Iterable[tuple[bytes, int]]) -> list[tuple[bytes, int]]:
     return nlargest(TOP_KEYS, figures, key=lambda pair: pair[1])
 
 
-def _busiest_keys(keys: KeyIndex, name: Callable[[bytes], str]) -> list[str]:
+def _busiest_keys(keys: KeyIndex, show_key: Callable[[bytes], str]) -> list[str]:
     lines = []
     for key, versions in _top((totals.key, totals.versions) for totals in keys.totals.values()):
         if versions > 1:
             note = " (deleted)" if keys.totals[key].size is None else ""
-            lines.append(f"{versions:>7,}  {name(key)}{note}")
+            lines.append(f"{versions:>7,}  {show_key(key)}{note}")
     return lines or ["No key has more than one."]
 
 
-def _prefixes(keys: KeyIndex, name: Callable[[bytes], str]) -> list[str]:
+def _prefixes(keys: KeyIndex, show_key: Callable[[bytes], str]) -> list[str]:
     """Totals for each top-level folder, which for Kubernetes is each resource."""
     sizes: Counter[bytes] = Counter()
     live: Counter[bytes] = Counter()
     for key, totals in keys.totals.items():
-        start = len(PREFIX) if key.startswith(PREFIX) else 1
-        if prefix := key[: key.find(b"/", start) + 1]:
+        start = len(PREFIX) if key.startswith(PREFIX) else 1  # skip a leading slash
+        slash = key.find(b"/", start)
+        if slash >= 0:
+            prefix = key[: slash + 1]
             sizes[prefix] += totals.total_bytes
             if totals.size is not None:
                 live[prefix] += 1
     if len(sizes) <= 1:
         return []
     return [
-        f"{format_size(size):>7}  {name(prefix)} ({count(live[prefix], 'key')})"
+        f"{format_size(size):>7}  {show_key(prefix)} ({count(live[prefix], 'key')})"
         for prefix, size in _top(sizes.items())
     ]

@@ -3,6 +3,9 @@
 revision     7       8       9
      web  (  a  )---------[ a,b ]
       db          [  1  ]--------
+
+Each step shows an *item*: the position of a version in the `KeyIndex`. A deletion is stored as a
+tombstone, whose `version` field is 0.
 """
 
 from __future__ import annotations
@@ -61,13 +64,14 @@ class StorePicture:
             return f"{start} of {format_key(key)} has left the file since it was read."
         if not kv.version:
             return f"{start} deletes {object_name_from_key(key) or format_key(key)}."
-        verb = "creates" if kv.create_revision == kv.mod_revision and kv.version == 1 else "updates"
+        is_new = kv.create_revision == kv.mod_revision and kv.version == 1
+        verb = "creates" if is_new else "updates"
         value = self._redaction.value(kv.key, kv.value)
         if decode(value) is None:
             return end_sentence(f"{start} {verb} {format_key(key)}={format_bytes(value)}")
         name = objects.format_object_name(key, value) or format_key(key)
-        before = self._previous_value(item) if verb == "updates" else b""
-        if before == value:
+        before = b"" if is_new else self._previous_value(item)
+        if before == value:  # no visible change, so summarize the object itself
             before = b""
         summary = objects.summarize(value, before)
         if summary:
@@ -100,6 +104,7 @@ class StorePicture:
     def board(self, items: Sequence[int], selected: int) -> Board:
         """Draw some consecutive steps, and highlight one of them."""
         index = self._index
+        # One column for each revision: the versions that a transaction wrote share theirs.
         revisions = list(dict.fromkeys(map(self.number_of, items)))
         columns = {item: revisions.index(self.number_of(item)) for item in items}
         replaced_at = {index.previous[item]: columns[item] for item in items}
@@ -112,10 +117,12 @@ class StorePicture:
             label = _row_label(self._redaction.key(key), label_width)
             row = rows.setdefault(key, Row(f"key {len(rows)}", label, is_code=True))
             is_selected = item == items[selected]
+            # If a revision has several versions of one key, prefer the selected one.
             if is_selected or (row.id, column) not in tiles:
                 tiles[row.id, column] = self._tile(item, row.id, column, is_selected=is_selected)
             kv = index.load(item)
             if kv and kv.version:
+                # A version's line runs to the column where it is replaced, or to the edge.
                 last = replaced_at.get(item, len(revisions) - 1)
                 lines.append(Line(f"life {item}", row.id, column, last))
         return Board(

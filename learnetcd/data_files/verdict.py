@@ -70,10 +70,10 @@ def _damaged_headline(files: DataFiles) -> str:
 
 def _intact_headline(files: DataFiles) -> str:
     database = files.database
-    is_whole = files.paths.is_data_directory
-    if is_whole and not files.members:
+    is_data_directory = files.paths.is_data_directory
+    if is_data_directory and not files.members:
         return "No damage found, but the log is empty. etcd will wait for a leader to send it."
-    if is_whole and (database is None or database.is_checked):
+    if is_data_directory and (database is None or database.is_checked):
         if any(damage.kind == "unused file" for damage in files.damage):
             return "No damage found in the files that etcd needs. It can start from them."
         if files.damage:
@@ -108,7 +108,7 @@ def _describe_damage(files: DataFiles, damage: Damage) -> str:
 
 
 def _v2_data(files: DataFiles) -> Iterator[Finding]:
-    """What keeps this release or the next from starting."""
+    """Report v2 data that keeps this release or the next from starting."""
     if rejected := files.count_rejected_entries(files.release):
         yield Finding(
             f"After its last snapshot, the log has {count(rejected, 'v2 request')} from an older "
@@ -160,9 +160,11 @@ def _membership(files: DataFiles) -> Iterator[Finding]:
             "flags that it prints.",
         )
     elif files.paths.is_data_directory and len(voters) > 1:
+        # A member publishes its name when it first starts.
         unnamed = ", ".join(f"{voter.id:x}" for voter in voters if voter.id not in files.names)
+        quorum = len(voters) // 2 + 1
         text = (
-            f"The cluster works only while {len(voters) // 2 + 1} of the {len(voters)} voting "
+            f"The cluster works only while {quorum} of the {len(voters)} voting "
             "members are running."
         )
         if unnamed:
@@ -229,18 +231,21 @@ def _unchecked(files: DataFiles) -> Iterator[Finding]:
         advice = "To learn whether etcd can start, run this command on the data directory."
         yield Finding("This is only part of a member's data.", advice)
     else:
-        if database is None:
-            yield Finding("There is no snap/db. etcd will rebuild it from the WAL.")
-        elif not database.is_checked:
-            yield Finding("etcd kept writing, so parts of the database were not checked.")
-        elif database.path.name != "db":
-            yield Finding(f"etcd will switch to {database.path.name}, which its leader sent.")
-        unchecked = (
-            "the values in the database, which have no checksum; the installed etcd's version and "
-            "flags; certificates, file permissions and free disk space"
-        )
-        if len(files.members) > 1:
-            unchecked += (
-                "; whether these files are an old copy, on which the leader makes etcd panic"
-            )
-        yield Finding(f"Not checked: {unchecked}.")
+        yield from _unchecked_in_data_directory(files)
+
+
+def _unchecked_in_data_directory(files: DataFiles) -> Iterator[Finding]:
+    database = files.database
+    if database is None:
+        yield Finding("There is no snap/db. etcd will rebuild it from the WAL.")
+    elif not database.is_checked:
+        yield Finding("etcd kept writing, so parts of the database were not checked.")
+    elif database.path.name != "db":
+        yield Finding(f"etcd will switch to {database.path.name}, which its leader sent.")
+    unchecked = (
+        "the values in the database, which have no checksum; the installed etcd's version and "
+        "flags; certificates, file permissions and free disk space"
+    )
+    if len(files.members) > 1:
+        unchecked += "; whether these files are an old copy, on which the leader makes etcd panic"
+    yield Finding(f"Not checked: {unchecked}.")

@@ -66,18 +66,22 @@ class WalIndex:
         self.metadata: etcdserverpb.Metadata | None = None
         self.state = raftpb.HardState()
         """The last term, vote and commit index."""
+        # Four parallel arrays, by position. They take far less memory than an object per entry.
         self.indexes = array("Q")
         self.terms = array("Q")
-        self._files = array("I")
+        self._file_numbers = array("I")
         self._offsets = array("Q")
         self.votes: dict[int, int] = {}
+        """This member's vote in each term."""
         self.membership_changes: list[raftpb.Entry] = []
         self.markers: list[walpb.Snapshot] = []
+        """The records with which the WAL notes the index and term of each snapshot."""
         self.format = LogFormat()
         self.overwrites: list[Overwrite] = []
         self.damage: list[tuple[int, Damage]] = []
-        """Each with the position of the entry that follows it."""
+        """Each problem, with the position of the entry that follows it."""
         self._checksum = 0
+        """The running CRC, which continues across files. After a gap, it restarts from 0."""
 
     # --- queries --------------------------------------------------------------------------------
 
@@ -100,6 +104,13 @@ class WalIndex:
         """The position of the first entry at or after an index."""
         return bisect_left(self.indexes, index)
 
+    def count_absent(self, after: int, last: int) -> int:
+        """How many of the entries after one index, up to another, are not in the WAL."""
+        if last <= after:
+            return 0
+        present = self.position_of(last + 1) - self.position_of(after + 1)
+        return last - after - present
+
     def list_terms(self) -> list[Term]:
         """The terms that appear in an entry or a hard state, oldest first."""
         first_of = partial(bisect_left, self.terms)
@@ -110,7 +121,7 @@ class WalIndex:
 
     def location(self, position: int) -> tuple[Path, int]:
         """The file and the offset of an entry."""
-        return self.paths[self._files[position]], self._offsets[position]
+        return self.paths[self._file_numbers[position]], self._offsets[position]
 
     def entry(self, position: int) -> raftpb.Entry | None:
         """Read an entry again. Return None if a running etcd has since deleted its file."""
@@ -130,10 +141,12 @@ class WalIndex:
     def read(self, progress: Progress, on_entry: Callable[[raftpb.Entry], None]) -> None:
         """Read all files, and pass each entry to `on_entry`."""
         progress.task = "Reading the WAL"
-        for number, path in enumerate(self.paths):
-            if number and _sequence_number(path) != _sequence_number(self.paths[number - 1]) + 1:
+        for file_number, path in enumerate(self.paths):
+            if file_number > 0 and not _is_successor(path, self.paths[file_number - 1]):
                 self._checksum = 0
-                self._add(Damage("missing data", path, None, "the WAL file before it is missing"))
+                self._report(
+                    Damage("missing data", path, None, "the WAL file before it is missing")
+                )
             try:
                 data = path.read_bytes()
             except FileNotFoundError:  # a running etcd deletes its oldest files
@@ -141,46 +154,52 @@ class WalIndex:
                 continue
             self.size += len(data)
             try:
-                self._read_file(number, data, progress, on_entry)
+                self._read_file(file_number, data, progress, on_entry)
             except CorruptRecordError as error:
                 if self._has_valid_checksum(error):
-                    self._add(Damage.undecodable(path, error.offset, "a record"))
+                    self._report(Damage.undecodable(path, error.offset, "a record"))
                 else:
                     self._diagnose(path, data, error)
                 self._checksum = 0
 
     def _has_valid_checksum(self, error: CorruptRecordError) -> bool:
+        """Whether a record is intact, and was rejected only for its unknown type."""
         if not isinstance(error, UnknownRecordTypeError):
             return False
         return crc32c.extend(self._checksum, error.record.data or b"") == error.record.crc
 
     def _read_file(
-        self, number: int, data: bytes, progress: Progress, on_entry: Callable[[raftpb.Entry], None]
+        self,
+        file_number: int,
+        data: bytes,
+        progress: Progress,
+        on_entry: Callable[[raftpb.Entry], None],
     ) -> None:
         end = 0
         while (decoded := unpack_record(data, end)) is not None:
             self._checksum = verify_checksum(decoded, self._checksum)
             try:
-                self._read_record(number, decoded, on_entry)
+                self._read_record(file_number, decoded, on_entry)
             except MalformedMessageError:
-                self._add(Damage.undecodable(self.paths[number], end, "a record"))
+                self._report(Damage.undecodable(self.paths[file_number], end, "a record"))
                 self._checksum = 0
                 return
             end = decoded.end
-            progress.fraction = (number + end / len(data)) / len(self.paths)
-        if data.count(0, end) < len(data) - end:
+            progress.fraction = (file_number + end / len(data)) / len(self.paths)
+        only_zeros_follow = data.count(b"\0", end) == len(data) - end
+        if not only_zeros_follow:
             raise CorruptRecordError(end, "a record is missing here, but more data follows")
         if end == 0:
             raise CorruptRecordError(0, "the file has no records")
 
     def _read_record(
-        self, number: int, decoded: DecodedRecord, on_entry: Callable[[raftpb.Entry], None]
+        self, file_number: int, decoded: DecodedRecord, on_entry: Callable[[raftpb.Entry], None]
     ) -> None:
         data = decoded.record.data or b""
         match decoded.type:
             case RecordType.ENTRY:
                 entry = raftpb.Entry.decode(data)
-                self._append(entry, number, decoded.offset)
+                self._append(entry, file_number, decoded.offset)
                 self.format.add(entry, data)
                 on_entry(entry)
             case RecordType.STATE:
@@ -196,14 +215,14 @@ class WalIndex:
             case RecordType.CRC:
                 pass
 
-    def _append(self, entry: raftpb.Entry, number: int, offset: int) -> None:
+    def _append(self, entry: raftpb.Entry, file_number: int, offset: int) -> None:
         if self.indexes and entry.index <= self.indexes[-1]:
             self._discard_from(entry.index, entry.term, by_force=is_forced(entry))
         if self.terms and entry.term < self.terms[-1]:
             raise CorruptRecordError(offset, f"the term decreases at entry {entry.index}")
         self.indexes.append(entry.index)
         self.terms.append(entry.term)
-        self._files.append(number)
+        self._file_numbers.append(file_number)
         self._offsets.append(offset)
         if entry.type != raftpb.EntryType.NORMAL:
             self.membership_changes.append(entry)
@@ -223,7 +242,7 @@ class WalIndex:
         if position < len(self):
             first, last = self.indexes[position], self.indexes[-1]
             self.overwrites.append(Overwrite(first, last, by_term, by_force))
-        for column in (self.indexes, self.terms, self._files, self._offsets):
+        for column in (self.indexes, self.terms, self._file_numbers, self._offsets):
             del column[position:]
         self.format.discard_from(index)
         while self.membership_changes and self.membership_changes[-1].index >= index:
@@ -231,24 +250,28 @@ class WalIndex:
 
     def _diagnose(self, path: Path, data: bytes, error: CorruptRecordError) -> None:
         """Tell a write in progress, a torn write and corruption apart."""
-        damage = Damage("corruption", path, error.offset, error.reason)
-        is_mismatch = error.reason.startswith("record checksum mismatch")
-        if is_mismatch and not tail.has_holes(data, error.offset + LENGTH_BYTES, error.end or 0):
-            damage = replace(damage, symptom="walpb: crc mismatch")
-        elif len(self.paths) == 1 and not any(data[:LENGTH_BYTES]):
-            damage = replace(damage, symptom="cannot use none as id")
+        symptom = self._symptom(data, error)
+        damage = Damage("corruption", path, error.offset, error.reason, symptom=symptom)
         if path == self.paths[-1] and error.offset:
-            end = error.end or error.offset + LENGTH_BYTES
-            with path.open("rb") as file:
-                file.seek(error.offset)
-                if file.read(end - error.offset) != data[error.offset : end]:
-                    return  # a running etcd has written the record in the meantime
+            if _has_changed_on_disk(path, data, error):
+                return  # a running etcd has written the record in the meantime
             if tail.is_torn(data, error):
                 reason = "the last record is incomplete"
                 damage = replace(
                     damage, kind="torn write", reason=reason, advice=DISCARD_TORN_WRITE
                 )
-        self._add(damage)
+        self._report(damage)
+
+    def _symptom(self, data: bytes, error: CorruptRecordError) -> str:
+        """Return part of the error with which etcd fails on a bad record, or "" if unknown."""
+        is_mismatch = error.reason.startswith("record checksum mismatch")
+        # etcd takes a record with a sector of zeros for a torn write instead.
+        if is_mismatch and not tail.has_holes(data, error.offset + LENGTH_BYTES, error.end or 0):
+            return "walpb: crc mismatch"
+        starts_with_zeros = not any(data[:LENGTH_BYTES])
+        if len(self.paths) == 1 and starts_with_zeros:  # etcd finds no record with its member ID
+            return "cannot use none as id"
+        return ""
 
     def check_last_file(self) -> None:
         """Report if the last file of a folder is full, because etcd then starts another."""
@@ -259,10 +282,24 @@ class WalIndex:
             is_full = size >= SEGMENT_BYTES and any(file.read(LENGTH_BYTES))
         following = f"{_sequence_number(path) + 1:016x}-*.wal"
         if is_full and not any(path.parent.glob(following)):
-            self._add(Damage("missing data", path, None, "it is full, but no WAL file follows it"))
+            self._report(
+                Damage("missing data", path, None, "it is full, but no WAL file follows it")
+            )
 
-    def _add(self, damage: Damage) -> None:
+    def _report(self, damage: Damage) -> None:
         self.damage.append((len(self), damage))
+
+
+def _has_changed_on_disk(path: Path, data: bytes, error: CorruptRecordError) -> bool:
+    """Whether a bad record's bytes in the file now differ from those that were read as `data`."""
+    end = error.end or error.offset + LENGTH_BYTES
+    with path.open("rb") as file:
+        file.seek(error.offset)
+        return file.read(end - error.offset) != data[error.offset : end]
+
+
+def _is_successor(path: Path, previous: Path) -> bool:
+    return _sequence_number(path) == _sequence_number(previous) + 1
 
 
 def _sequence_number(path: Path) -> int:
