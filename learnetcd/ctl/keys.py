@@ -132,8 +132,12 @@ def path_of(key: str) -> str:
 
 def build_conditions(prev_value: str, prev_index: int) -> dict[str, str]:
     """Return the conditions of a request; "" and 0 mean no condition."""
-    compared = {"prevValue": prev_value, "prevIndex": str(to_uint64(prev_index))}
-    return {name: text for name, text in compared.items() if text not in ("", "0")}
+    conditions = {}
+    if prev_value:
+        conditions["prevValue"] = prev_value
+    if prev_index:
+        conditions["prevIndex"] = str(to_uint64(prev_index))
+    return conditions
 
 
 def form_body(value: str | None, ttl: int) -> str:

@@ -59,3 +59,11 @@ def test_a_closed_output_ends_the_command_quietly(url):
         check=False,
     )
     assert (result.returncode, result.stdout, result.stderr) == (141, b"{", b"")
+
+
+@pytest.mark.parametrize("line", ["set --swap-with-value 0 /count 1", "rm --with-value 0 /count"])
+def test_a_comparison_with_the_value_zero_is_checked(url, line):
+    run("--endpoints", url, "set", "/count", "5")
+    _, _, error = run("--endpoints", url, *line.split())
+    assert "Compare failed" in error
+    assert run("--endpoints", url, "get", "/count") == (0, "5\n", "")
