@@ -70,7 +70,9 @@ def encode_value(value: object) -> str:
 
 def format_float(value: float) -> str:
     """Format a float like Go's JSON encoder: `0.00008`, but `8e-7` below 1e-6."""
-    if value and abs(value) < 1e-6:
+    if value < 0:
+        return "-" + format_float(-value)
+    if 0 < value < 1e-6:
         return repr(value).replace("e-0", "e-")
     mantissa, _, exponent = repr(value).partition("e")
     if not exponent:

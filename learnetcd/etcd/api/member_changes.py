@@ -153,8 +153,9 @@ def may_add(members: Iterable[ClusterMember]) -> bool:
 
 def may_remove(members: Iterable[ClusterMember], member_id: int) -> bool:
     """Whether the started members form a quorum after the removal."""
-    voters = [peer for peer in members if not peer.is_learner and peer.id != member_id]
-    removes_learner = any(peer.is_learner and peer.id == member_id for peer in members)
+    peers = list(members)
+    voters = [peer for peer in peers if not peer.is_learner and peer.id != member_id]
+    removes_learner = any(peer.is_learner and peer.id == member_id for peer in peers)
     return removes_learner or _count_started(voters) >= majority(len(voters))
 
 

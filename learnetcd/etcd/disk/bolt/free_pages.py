@@ -103,9 +103,9 @@ def _mark_subtree(tx: ReadTransaction, page: Page, is_used: bytearray) -> None:
 
 def _mark_free_list(page: Page, is_used: bytearray) -> None:
     """Mark the stored free list's own pages, and check that it lists no page that is in use."""
-    in_use = [number for number in page.free_list() if number < len(is_used) and is_used[number]]
-    if in_use and in_use[0] != 0:  # page 0 is a meta page, not part of a tree
-        raise page.error(f"page {in_use[0]} is on the freelist, but is still in use")
+    for number in page.free_list():
+        if 0 < number < len(is_used) and is_used[number]:  # page 0 is never part of a tree
+            raise page.error(f"page {number} is on the freelist, but is still in use")
     _mark_page_used(page, is_used)
 
 

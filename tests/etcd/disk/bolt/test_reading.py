@@ -123,7 +123,7 @@ def test_stored_freelist_is_validated_and_dropped_on_commit():
     assert find_free_pages(bolt.read()).count == 2
     bolt.commit([], [b"new"])
     assert find_free_pages(bolt.read()).count == 3
-    data[3 * PAGE_BYTES + HEADER.size] = 2
+    struct.pack_into("<QQ", data, 3 * PAGE_BYTES + HEADER.size, 0, 2)
     with pytest.raises(CorruptDataError, match="page 2 is on the freelist, but is still in use"):
         find_free_pages(open_bolt(data).read())
 
