@@ -195,7 +195,7 @@ def key_histories(
     return stale data.
     """
     by_key: dict[str, list[Operation]] = {}
-    entangled: set[str] = set()
+    entangled: set[str] = set()  # the keys of requests that the single-key model cannot express
     for record in world.clients.values():
         request = record.request
         if not isinstance(request, KeyRequest) or (request.is_local_read and not plain_reads):
@@ -204,11 +204,13 @@ def key_histories(
             entangled.add(request.key)
         for operation in operations_of(record, request, witness):
             by_key.setdefault(request.key, []).append(operation)
-    return {
-        key: operations
-        for key, operations in by_key.items()
-        if not any(paths_overlap(key, other) for other in entangled | (by_key.keys() - {key}))
-    }
+    # A key is not independent if it is also used as a directory, or lies under a key that is used.
+    independent: dict[str, list[Operation]] = {}
+    for key, operations in by_key.items():
+        other_keys = by_key.keys() - {key}
+        if not any(paths_overlap(key, other) for other in entangled | other_keys):
+            independent[key] = operations
+    return independent
 
 
 def is_single_key(request: KeyRequest) -> bool:
@@ -234,16 +236,16 @@ def operations_of(
         return  # rejected before reaching the key, so it changed and revealed nothing
     apply_times = witness.applied_at.get(record.request_id, [])
     if reply is not None and reply.outcome is not Outcome.UNKNOWN:
-        apply_times = apply_times[1:]
+        apply_times = apply_times[1:]  # the response accounts for the first
         response = to_key_response(reply)
         yield Operation(client, record.asked_at, record.answered_at, request, response)
     if request.method is not Method.GET:
         for moment in apply_times:
-            yield Operation(client, record.asked_at, moment, request, None)
+            yield Operation(client, record.asked_at, moment, request, told=None)
     if request.ttl is not None:
         expiry = KeyRequest(Method.DELETE, request.path, prev_value=request.value)
         # Clocks may run fast, so the TTL can expire at any time.
-        yield Operation("expiry", record.asked_at, None, expiry, None)
+        yield Operation("expiry", record.asked_at, returned=None, asked=expiry, told=None)
 
 
 def to_key_response(answer: MemberResponse) -> KeyResponse:

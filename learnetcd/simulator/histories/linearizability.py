@@ -149,12 +149,14 @@ class Search(Generic[State, Operation]):
         """Sorted by call time, so in a long history the completed ones mostly form a prefix."""
         self.model = model
         self.line = EventList(self.operations)
+        """The calls and returns of the operations that have not taken effect yet."""
         self.state: State = initial
         self.done = 0
         """A bit for each operation that has taken effect."""
         self.chosen: list[tuple[int, State]] = []
         """The operations placed so far, in order, each with the state before it."""
         self.met: set[tuple[int, int, State]] = set()
+        """The combinations of `done` and `state` that were visited, as `choose` encodes them."""
         self.longest: tuple[Operation, ...] = ()
         self.stuck: Operation | None = None
 
@@ -169,7 +171,7 @@ class Search(Generic[State, Operation]):
                 return LinearizabilityResult(Linearizable.LINEARIZABLE, self.order(), None, taken)
             if is_call:
                 if self.choose(number):
-                    position = START
+                    position = START  # calls that were passed over may fit the new state
                 position = event_list.after[position]
                 continue
             self.record_stuck(number)
@@ -187,11 +189,12 @@ class Search(Generic[State, Operation]):
             return False
         done = self.done | 1 << number
         # To keep the key small, replace the trailing one bits with their count.
-        prefix_length = (~done & (done + 1)).bit_length() - 1
-        pair = prefix_length, done >> prefix_length, state
-        if pair in self.met:
+        lowest_zero_bit = ~done & (done + 1)
+        prefix_length = lowest_zero_bit.bit_length() - 1
+        key = prefix_length, done >> prefix_length, state
+        if key in self.met:
             return False
-        self.met.add(pair)
+        self.met.add(key)
         self.chosen.append((number, self.state))
         self.state = state
         self.done = done
@@ -244,6 +247,7 @@ class EventList:
 
     def __init__(self, operations: Sequence[Timed]) -> None:
         """Sort the events. On a tie, calls precede returns, so those operations overlap."""
+        # (time, is a return, operation number)
         timed = [(operation.called, False, number) for number, operation in enumerate(operations)]
         timed += [
             (operation.returned, True, number)
@@ -254,6 +258,7 @@ class EventList:
         self.events = [(SENTINEL, False), *inner, (SENTINEL, False)]
         """The number of the operation, and whether the event is its call."""
         self.after = [*range(1, len(self.events)), START]
+        """The position of each event's successor. `before` has that of its predecessor."""
         self.before = [START, *range(len(self.events) - 1)]
         self.places: list[list[int]] = [[] for _ in operations]
         """The positions of each operation's call and, if it has one, its return."""

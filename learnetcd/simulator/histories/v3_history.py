@@ -45,9 +45,10 @@ def v3_histories(
     Serializable reads are omitted unless `plain_reads` is set, because they may be stale.
     """
     has_v2 = any(isinstance(record.request, KeyRequest) for record in world.clients.values())
+    # The two APIs have separate stores, so label the keys wherever they could pass for v2 keys.
     prefix = "v3 " if has_v2 or world.setup.api != V3 else ""
     by_key: dict[bytes, list[Operation]] = {}
-    entangled: list[KeyRange] = []
+    entangled: list[KeyRange] = []  # written by requests that cannot be translated
     for record in world.clients.values():
         if not isinstance(record.request, V3Request):
             continue
@@ -85,15 +86,17 @@ def to_v2_request(
 
 def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
     """Translate a transaction that writes a key if it has a given value and otherwise reads it."""
-    if [len(part) for part in (request.compare, request.success, request.failure)] != [1, 1, 1]:
+    if not len(request.compare) == len(request.success) == len(request.failure) == 1:
         return None
     compare = request.compare[0]
-    put = request.success[0].request_put
-    read = request.failure[0]
-    is_equal = (compare.target, compare.result) == (CompareTarget.VALUE, CompareResult.EQUAL)
-    if not (is_equal and compare.value) or put is None or put.lease or put.key != compare.key:
+    if compare.target != CompareTarget.VALUE or compare.result != CompareResult.EQUAL:
         return None
-    if compare.range_end or read.request_range != RangeRequest(compare.key):
+    if compare.range_end or not compare.value:  # in v2, an empty `prev_value` is no condition
+        return None
+    put = request.success[0].request_put
+    if put is None or put.lease or put.key != compare.key:
+        return None
+    if request.failure[0].request_range != RangeRequest(compare.key):
         return None
     v2_request = KeyRequest(
         Method.PUT,
@@ -129,31 +132,31 @@ def operations_of(
         return  # nothing was done
     apply_times = recorder.applied_at.get(record.request_id, [])
     if isinstance(reply, V3MemberResponse) and reply.response is not None:
-        apply_times = apply_times[1:]
+        apply_times = apply_times[1:]  # the response accounts for the first
         response = to_key_response(request, reply.response)
         yield Operation(client, record.asked_at, record.answered_at, request, response)
     if request.method is not Method.GET:
         for moment in apply_times:
-            yield Operation(client, record.asked_at, moment, request, None)
+            yield Operation(client, record.asked_at, moment, request, told=None)
 
 
 def to_key_response(request: KeyRequest, response: Message) -> KeyResponse | None:
     """What a response reveals about the key's prior value, or None if it reveals nothing."""
     match response:
         case RangeResponse():
-            return KeyResponse(bool(response.kvs), first_value(response.kvs))
+            return KeyResponse(done=bool(response.kvs), found=first_value(response.kvs))
         case PutResponse(prev_kv=KeyValue() as before):
-            return KeyResponse(True, bytes_to_text(before.value))
+            return KeyResponse(done=True, found=bytes_to_text(before.value))
         case DeleteRangeResponse(deleted=0):
-            return KeyResponse(False, None)
+            return KeyResponse(done=False, found=None)
         case DeleteRangeResponse(prev_kvs=kvs) if kvs:
-            return KeyResponse(True, first_value(kvs))
+            return KeyResponse(done=True, found=first_value(kvs))
         case TxnResponse(succeeded=True):
-            return KeyResponse(True, request.prev_value)
+            return KeyResponse(done=True, found=request.prev_value)
         case TxnResponse():
             read = response.responses[0].response_range
             value = first_value(read.kvs) if read else None
-            return KeyResponse(False, value)
+            return KeyResponse(done=False, found=value)
         case _:
             return None
 

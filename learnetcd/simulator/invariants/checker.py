@@ -135,7 +135,7 @@ class InvariantChecker:
         self.disks: dict[int, ShadowDisk] = {}
         """What is durable at each member that was ever started."""
         self._unshared_disks: set[int] = set()
-        """The members whose known disks no fork of this judge shares."""
+        """The members whose shadow disks no fork of this judge shares."""
         self._summaries: dict[int, RaftSummary] = {}
         """The state of each running member after its latest step."""
         self._triggered_by: dict[int, list[int]] = {}
@@ -190,7 +190,7 @@ class InvariantChecker:
         """Report that a member crashed, losing everything except its disk."""
         self._summaries.pop(member, None)
         for position, invariant in enumerate(self.invariants):
-            # The others need no copy.
+            # Skip the invariants that do not override `handle_crash`, which saves copying them.
             if type(invariant).handle_crash is not Invariant.handle_crash:
                 self._writable_invariant(position).handle_crash(member)
 
@@ -210,10 +210,11 @@ class InvariantChecker:
                 violations.append(Violation(kind.id, kind.name, sentence, step.id, at))
         if violations:
             self.violations += tuple(violations)
-            self._triggered_by = {}
+            self._triggered_by = {}  # the cached lists include the invariants just violated
         return tuple(violations)
 
     def _triggered_invariant_indexes(self, aspects: int) -> list[int]:
+        """The positions of the invariants that these aspects trigger and that still hold."""
         positions = self._triggered_by.get(aspects)
         if positions is None:
             broken = {violation.invariant for violation in self.violations}

@@ -58,14 +58,15 @@ class StateMachineSafety(Invariant):
     def _check_committed(self, step: Step) -> str:
         log = step.log
         committed = step.history.committed
-        is_new = step.aspects & STARTED and step.disk_before is None
-        if log.snapshot_index > step.committed_before and not is_new:
+        is_first_start = bool(step.aspects & STARTED) and step.disk_before is None
+        if log.snapshot_index > step.committed_before and not is_first_start:
             return (
                 f"its snapshot is at index {log.snapshot_index}, but the highest "
                 f"committed index is {step.committed_before}"
             )
         if step.after.commit_index > log.last_index:
             return f"it committed entry {step.after.commit_index}, past the end of its log"
+        # Compare the entries that are newly committed here, and were committed elsewhere before.
         first = max(step.before.commit_index + 1, log.snapshot_index, committed.start)
         last = min(step.after.commit_index, step.committed_before)
         if step.aspects & STARTED:
@@ -190,9 +191,8 @@ class VerifiedCommit(Invariant):
     def check(self, step: Step) -> str:
         """Compare the new commit index with the part of the log that the input verified."""
         for reply in step.acknowledgements:
-            self.verified[step.id] = max(
-                self.verified.get(step.id, (0, 0)), (reply.term, reply.index)
-            )
+            highest = self.verified.get(step.id, (0, 0))
+            self.verified[step.id] = max(highest, (reply.term, reply.index))
         before, after = step.before, step.after
         was_leader = Leader in (before.role, after.role)
         if was_leader or after.commit_index <= before.commit_index:
@@ -204,6 +204,7 @@ class VerifiedCommit(Invariant):
         return f"it committed entry {after.commit_index}, but has verified only up to {limit}"
 
     def _verified_index(self, step: Step) -> int:
+        """The index through which this step's input shows that the log matches the leader's."""
         message = step.input.message if isinstance(step.input, MessageReceived) else None
         match message:
             case AppendEntries():

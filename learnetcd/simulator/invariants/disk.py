@@ -79,7 +79,7 @@ class ShadowDisk:
 
     def sync(self, batch: int) -> Sequence[str]:
         """Make all batches through `batch` durable, and describe any entries wrongly removed."""
-        ready = 0
+        ready = 0  # the number of writes in those batches
         for position, effect in enumerate(self.unsynced, 1):
             if isinstance(effect, SyncWal):
                 if effect.batch > batch:
@@ -93,6 +93,7 @@ class ShadowDisk:
         return lost
 
     def _persist(self, effect: Write) -> str:
+        """Make one write durable. Describe any entries that it wrongly removed, or return ""."""
         if isinstance(effect, WriteWal):
             if effect.hard_state is not None:
                 self.term = effect.hard_state.term

@@ -21,11 +21,14 @@ from learnetcd.core.member.inputs import MessageReceived
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import RequestVote
-from learnetcd.core.raft.roles import Candidate
+from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.invariants.disk import vote_text
 from learnetcd.simulator.invariants.invariant import Invariant
 from learnetcd.simulator.invariants.step import COMMIT, ROLE, STARTED, TERM, VOTED, Step
+
+_EARLIER_TERMS = 64
+"""How many terms before the first known leader's are checked. Delayed votes may still win one."""
 
 
 class ElectionSafety(Invariant):
@@ -50,8 +53,7 @@ class ElectionSafety(Invariant):
         leaders = self.leaders
         term = step.after.term
         if not len(leaders):
-            # Delayed votes may still elect a leader for an older term, so leave room for some.
-            self.leaders = leaders = Chunks(start=max(0, term - 64))
+            self.leaders = leaders = Chunks(start=max(0, term - _EARLIER_TERMS))
         while leaders.end <= term:
             leaders.append(NO_MEMBER)
         if term < leaders.start:
@@ -127,7 +129,7 @@ def counts_own_vote(step: Step) -> bool:
     role = step.raft.role
     if isinstance(role, Candidate):
         return not role.pre_vote and role.votes.get(step.id, False)
-    return step.was_elected and step.id in step.raft.role.elected_by  # type: ignore[union-attr]
+    return isinstance(role, Leader) and step.was_elected and step.id in role.elected_by
 
 
 class VoteStability(Invariant):

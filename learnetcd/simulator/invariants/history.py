@@ -30,7 +30,7 @@ from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.log import RaftLog
 
 KEPT_COMMITS = 200
-"""The latest commits outlast every snapshot, so that views can tell what became of a request."""
+"""How many of the latest commits are always kept, so views can tell what became of a request."""
 
 ObservedEntry = tuple[Entry, int]
 """An entry, and the term of the entry before it in the log in which it was seen."""

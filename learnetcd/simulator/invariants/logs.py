@@ -128,6 +128,7 @@ class LeaderAppendOnly(Invariant):
         if not isinstance(role, Leader):
             return ""
         before, after = step.before, step.after
+        # The match indexes before this step. A new leader has none, and no log to compare with.
         known = self.matches.get(step.id) if step.is_still_leader else None
         if known is not None and after.last_index != before.last_index:
             self.checked += 1
@@ -147,12 +148,12 @@ class LeaderAppendOnly(Invariant):
     ) -> str:
         # The leader treats a member that was removed and re-added as new. If both changes were
         # applied in this step, the configurations are equal but not identical, hence `is`.
-        is_same = step.before.configuration is step.after.configuration
+        has_same_members = step.before.configuration is step.after.configuration
         for member, match in matches.items():
-            last = known.get(member, 0)
-            if match < last and is_same:
-                return f"the match index of {member_name(member)} fell from {last} to {match}"
-            if match > last and (violation := self._check_match_on_disk(step, member, match)):
+            previous = known.get(member, 0)
+            if match < previous and has_same_members:
+                return f"the match index of {member_name(member)} fell from {previous} to {match}"
+            if match > previous and (violation := self._check_match_on_disk(step, member, match)):
                 return violation
         return ""
 
@@ -166,7 +167,7 @@ class LeaderAppendOnly(Invariant):
         if match < step.log.snapshot_index:
             term = step.history.term_at(match)  # a leader compacts only committed entries
         if term is None and match <= disk.last_index:
-            return ""
+            return ""  # the entry's term is no longer known, so only its presence can be checked
         if disk.holds(match, term):
             return ""
         return (

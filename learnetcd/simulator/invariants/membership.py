@@ -47,6 +47,7 @@ class OneChangeAtATime(Invariant):
             unapplied = ()
             entries = step.log.entries(step.log.first_index, step.log.last_index)
         elif entries:
+            # New entries replace everything from their first index on.
             unapplied = tuple(index for index in unapplied if index < entries[0].index)
         applied_index = step.after.applied_index
         unapplied = tuple(index for index in unapplied if index > applied_index)

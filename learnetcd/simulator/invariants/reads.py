@@ -64,7 +64,8 @@ class LinearizableReads(Invariant):
                 continue
             if isinstance(response, V3MemberResponse) and response.refused is not None:
                 continue  # an invalid request is rejected at once, without reading the store
-            self.checked += floor != NO_READ
+            if floor != NO_READ:
+                self.checked += 1
             if response.raft_index < floor:
                 return (
                     f"it served request {reply.request_id} at index {response.raft_index}, but an "

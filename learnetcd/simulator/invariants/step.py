@@ -67,7 +67,7 @@ ACKNOWLEDGED = 512
 CLIENT_IO = 1024
 """It received a client request or sent a response."""
 WATCHED = 2048
-"""A client began to watch keys of the v3 store."""
+"""A client began to watch keys of the v3 store, or such a watcher was notified."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -101,7 +101,17 @@ def summarize_raft(raft: Raft) -> RaftSummary:
     )
 
 
-INITIAL_SUMMARY = RaftSummary(0, NO_MEMBER, Follower, 0, 0, 0, 0, 0, Configuration(()))
+INITIAL_SUMMARY = RaftSummary(
+    term=0,
+    vote=NO_MEMBER,
+    role=Follower,
+    commit_index=0,
+    applied_index=0,
+    last_index=0,
+    saving_index=0,
+    durable_index=0,
+    configuration=Configuration(()),
+)
 """The summary before the first step."""
 
 
@@ -226,7 +236,9 @@ def classify_input(step: Step) -> int:
         step.lost = step.disk.sync(input.batch)
         return DURABLE
     if isinstance(input, RequestSubmitted):
-        return CLIENT_IO | WATCHED if is_v3_watch(input.request) else CLIENT_IO
+        if is_v3_watch(input.request):
+            return CLIENT_IO | WATCHED
+        return CLIENT_IO
     if isinstance(input, SnapshotSaved):
         step.disk.persist_local_snapshot(step.raft, input.index)
         step.history.discard_before(min(disk.start_index for disk in step.disks.values()))
@@ -272,11 +284,10 @@ def classify_effects(step: Step, effects: Iterable[Effect]) -> int:
 
 def classify_message(step: Step, message: Message) -> int:
     """Pick out the messages that promise durability: votes and acknowledgements."""
-    if isinstance(message, AppendEntriesReply):
-        if not message.rejected:
-            step.acknowledgements = (*step.acknowledgements, message)
-            return ACKNOWLEDGED
-    elif isinstance(message, RequestVoteReply) and message.granted:
+    if isinstance(message, AppendEntriesReply) and not message.rejected:
+        step.acknowledgements = (*step.acknowledgements, message)
+        return ACKNOWLEDGED
+    if isinstance(message, RequestVoteReply) and message.granted:
         step.votes = (*step.votes, message)
         return VOTED
     return 0

@@ -57,7 +57,9 @@ class StoreConsistency(Invariant):
     def __init__(self) -> None:
         super().__init__()
         self.contents: dict[int, tuple[str, int]] = {}
+        """By applied index: the digest of the v2 store, and the first member that had it."""
         self.revisions: dict[int, tuple[str, int]] = {}
+        """By v3 revision: its changes, and the first member that made them."""
         self.last_checked: dict[int, tuple[int, int]] = {}
         """By member: the last entry and the last revision of its v3 store."""
 
@@ -89,10 +91,14 @@ class StoreConsistency(Invariant):
 def describe_conflicting_member(
     contents: dict[int, tuple[str, int]], number: int, content: str, member: int
 ) -> str:
-    """Describe the member that previously had different contents at `number`, or return ""."""
+    """Record `content` if it is the first at `number` (an index or a revision), or compare it.
+
+    Return a description of the member whose earlier content differs, or "" if there is no conflict.
+    """
     expected, other = contents.setdefault(number, (content, member))
     if len(contents) > MAX_DIGESTS:
-        del contents[next(iter(contents))]
+        oldest = next(iter(contents))
+        del contents[oldest]
     if content == expected:
         return ""
     return "its own earlier store" if other == member else f"{member_name(other)}'s"
@@ -145,11 +151,11 @@ class CompleteWatches(Invariant):
         keys = step.member.v3.store.keys
         before = self.next_revisions.get(step.id, {})
         after = self.next_revisions[step.id] = {}
-        for watcher, last_checked in step.member.v3.watchers.all_progress():
+        for watcher, notified_to in step.member.v3.watchers.all_progress():
             self.checked += 1
             first = before.get(watcher.id) or start_revision(step, keys)
             # A member that limits the work of a step may deliver the rest in later steps.
-            last = keys.revision if step.member.config.step_work == UNLIMITED else last_checked
+            last = keys.revision if step.member.config.step_work == UNLIMITED else notified_to
             after[watcher.id] = max(first, last + 1)
             if violation := check_notifications(step, watcher, first, keys, last):
                 return violation
@@ -169,9 +175,9 @@ def should_notify(watcher: Watcher, event: Event) -> bool:
 
 
 def was_notified(notifications: tuple[NotifyWatcher, ...], watcher: Watcher, index: int) -> bool:
-    """Whether a stream got the event; any other watcher must be gone after it."""
+    """Whether a watcher that is still registered received the event at this etcd index."""
     if not watcher.stream:
-        return False
+        return False  # a one-time watcher is removed when it is notified
     for notification in notifications:
         event = notification.event
         if notification.request_id == watcher.id and event and event.node.modified_index == index:

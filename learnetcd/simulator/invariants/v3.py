@@ -35,11 +35,10 @@ from learnetcd.simulator.invariants.step import Step
 def revisions_since(store: Mvcc, after: int) -> Iterator[tuple[int, str]]:
     """Yield each uncompacted revision after `after`, together with its changes."""
     keys = store.keys
-    for revision in range(max(after, keys.compact_revision, 1) + 1, keys.revision + 1):
-        yield (
-            revision,
-            str([(change.revision, change.kv) for change in keys.changes(revision, revision)]),
-        )
+    first = max(after, keys.compact_revision, 1) + 1  # revision 1 is the empty store
+    for revision in range(first, keys.revision + 1):
+        changes = [(change.revision, change.kv) for change in keys.changes(revision, revision)]
+        yield revision, str(changes)
 
 
 def find_orphaned_key(store: Mvcc) -> str:
