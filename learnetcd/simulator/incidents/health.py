@@ -38,7 +38,7 @@ NO_DATA = Problem("No member has any data.")
 
 
 def check_latency(world: World, limit_ms: int, since_ms: int) -> Problem | None:
-    """The load's writes succeed in time. A pending one still may, until the limit."""
+    """Check that the load's writes succeed in time. A pending one has until the limit to do so."""
     writes = load.writes(world, since_ms)
     for write in reversed(writes):
         until_ms = write.answered_at if write.answer else world.now
@@ -54,17 +54,10 @@ def check_latency(world: World, limit_ms: int, since_ms: int) -> Problem | None:
 
 
 def check_data(world: World, client: str) -> Problem | None:
-    """Each key has the client's last acknowledged value, or one that it sent later."""
-    allowed: dict[bytes, set[bytes]] = {}
-    leases = {0}
-    for record, put in _puts(world):
-        if (record.client or UNNAMED).lower() != client.lower():
-            continue
-        leases.add(put.lease)
-        if _is_acknowledged(record):
-            allowed[put.key] = {put.value}
-        elif put.key in allowed:
-            allowed[put.key].add(put.value)
+    """Check that each key has the client's last acknowledged value, or one that it sent later."""
+    puts = [(record, put) for record, put in _puts(world) if _is_from(record, client)]
+    allowed = _allowed_values(puts)
+    leases = {put.lease for _, put in puts} | {0}  # the client's own leases, or none
     stores = _serving_stores(world)
     if not stores:
         return NO_DATA
@@ -77,15 +70,32 @@ def check_data(world: World, client: str) -> Problem | None:
         elif any(version and version.lease not in leases for version in versions):
             expiring.append(key.decode(errors="replace"))
     if lost:
-        others = f" (and {len(lost) - 1} more)" if len(lost) > 1 else ""
-        return Problem(f"The key {lost[0]}{others} lacks its last acknowledged value.")
+        first, *rest = lost
+        others = f" (and {len(rest)} more)" if rest else ""
+        return Problem(f"The key {first}{others} lacks its last acknowledged value.")
     if expiring:
         return Problem(f"The key {expiring[0]} will disappear.", "It is now attached to a lease.")
     return None
 
 
+def _is_from(record: ClientRecord, client: str) -> bool:
+    sender = record.client or UNNAMED
+    return sender.lower() == client.lower()
+
+
+def _allowed_values(puts: list[tuple[ClientRecord, PutRequest]]) -> dict[bytes, set[bytes]]:
+    """For each key, its last acknowledged value and the values that were sent after it."""
+    allowed: dict[bytes, set[bytes]] = {}
+    for record, put in puts:
+        if _is_acknowledged(record):
+            allowed[put.key] = {put.value}
+        elif put.key in allowed:
+            allowed[put.key].add(put.value)
+    return allowed
+
+
 def check_revisions(world: World) -> Problem | None:
-    """A watcher can resume: each revision that clients saw is unchanged, or compacted."""
+    """Check that watchers can resume: each revision that clients saw is unchanged, or compacted."""
     stores = _serving_stores(world)
     seen = set[int]()
     for record, put in _puts(world):
@@ -110,7 +120,7 @@ def _lacks_put(keys: KeySpace, put: PutRequest, revision: int) -> bool:
 
 
 def check_margin(world: World) -> Problem | None:
-    """Whichever voter fails, a voter that is up to date still reaches a healthy majority."""
+    """Check that whichever voter fails, an up-to-date voter still reaches a healthy majority."""
     if cause := _why_no_commit(world):
         return Problem("The cluster cannot commit a write even now.", cause)
     leader = world_queries.leader_of_latest_term(world)
@@ -125,6 +135,7 @@ def check_margin(world: World) -> Problem | None:
     quorum = majority(len(voters))
     followers = healthy - {leader}
     if len(healthy) > quorum:
+        # Any follower can be spared. If the leader fails, the followers must elect another.
         for follower in followers:
             reachable = followers.intersection(world_queries.reachable_voters(world, follower))
             if len(reachable) >= quorum:
@@ -139,7 +150,7 @@ def check_margin(world: World) -> Problem | None:
 
 
 def check_unity(world: World) -> Problem | None:
-    """Every process that clients may reach belongs to the same cluster, with the same data."""
+    """Check that every process that clients may reach is in one cluster, with the same data."""
     running = [member for member in world.alive_ids if not load.is_separate(world, member)]
     leader = world_queries.leader_of_latest_term(world)
     listed = world.member(leader).raft.configuration.members if leader else running
@@ -155,7 +166,10 @@ def check_unity(world: World) -> Problem | None:
 
 
 def _have_diverged(first: Member, second: Member) -> bool:
-    """An entry adds at most one revision, so a wider gap means that they restored other data."""
+    """Whether two members' revisions are too far apart for them to have started from the same data.
+
+    An entry adds at most one revision, so lag cannot explain a gap wider than that in the log.
+    """
     if not first.applied_index or not second.applied_index:
         return False
     revision_gap = abs(first.v3.store.revision - second.v3.store.revision)
@@ -174,7 +188,7 @@ def has_live_copy(world: World) -> bool:
 
 
 def _backups(world: World) -> Iterator[Backup]:
-    """The database that a failed start leaves in its directory is not a backup."""
+    """Yield the backups, but not a database that a failed start has left in its directory."""
     for path, file in world.files.items():
         if isinstance(file, Backup) and (file.has_checksum or not path.endswith(DATABASE)):
             yield file
@@ -208,7 +222,10 @@ def _puts(world: World) -> Iterator[tuple[ClientRecord, PutRequest]]:
 
 
 def _serving_stores(world: World) -> list[KeySpace]:
-    """The leader's store, or else the most advanced. A partial restore can leave two leaders."""
+    """Return the store of each leader or, without a leader, the most advanced store.
+
+    There can be two leaders if only some of the members were restored.
+    """
     running = [member for member in world.alive_ids if not load.is_separate(world, member)]
     leaders = [member for member in running if world.member(member).raft.leader == member]
     if leaders:
@@ -220,7 +237,10 @@ def _serving_stores(world: World) -> list[KeySpace]:
 
 
 def _caught_up_store(world: World, member: int) -> KeySpace:
-    """A write is not lost while it is in the log of a member that is stopped or has no leader."""
+    """Return a member's keys as they will be once it has applied the acknowledged part of its log.
+
+    A write is not lost while it is in the log of a member that is stopped or has no leader.
+    """
     if world.alive(member):
         log = world.member(member).raft.log
         store = world.member(member).v3.store
@@ -237,6 +257,7 @@ def _caught_up_store(world: World, member: int) -> KeySpace:
     last_revision = _revision_of(acknowledged[-1]) if acknowledged else 0
     store = store.fork()
     for entry in entries:
+        # The member's commit index may lag behind the writes that clients saw acknowledged.
         if entry.index > commit_index and store.revision >= last_revision:
             break
         v3_recovery.apply(store, [entry])

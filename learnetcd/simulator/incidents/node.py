@@ -18,13 +18,14 @@ if TYPE_CHECKING:
     from learnetcd.simulator.world import World
 
 MEMBER = 1
+"""The etcd member that runs on the node."""
 DATA_DIR = "/var/lib/etcd"
 EDITS = "edits"
-"""Not a layer, but a count of the operator's changes to the node's files and processes."""
+"""The key in `World.node` that counts the operator's changes to files and processes."""
 
 
 class Layer(NamedTuple):
-    """A few words for a picture, and a sentence if something is wrong."""
+    """The state of one layer in a few words for display, and a sentence if something is wrong."""
 
     state: str
     problem: str = ""
@@ -63,7 +64,9 @@ def expired(count: int) -> Layer:
 FIRST_BIRTHDAY = {
     "certificates": expired(11),
     "apiserver": NO_ETCD,
-    **dict.fromkeys(("cache", "controllers", "kubectl"), NO_APISERVER),
+    "cache": NO_APISERVER,
+    "controllers": NO_APISERVER,
+    "kubectl": NO_APISERVER,
 }
 """The layers that fail after one year, when kubeadm's certificates expire."""
 
@@ -74,11 +77,11 @@ def reports(layers: Mapping[str, Layer]) -> list[decisions.Decision]:
 
 
 def plan_init(world: World) -> list[decisions.Decision]:
-    """Restart the member as the static Pod of a node."""
+    """Return the decisions that restart the member as the static Pod of a node."""
     old_data_dir = world.machine(MEMBER).data_dir
     disk = world.disk(MEMBER)
     return [
-        decisions.Crash(MEMBER, disk.written - disk.synced, is_clean=True),
+        decisions.Crash(MEMBER, kept=disk.written - disk.synced, is_clean=True),
         decisions.CopyFile(old_data_dir, DATA_DIR),
         decisions.RemoveFile(old_data_dir),
         decisions.Configure(MEMBER, DATA_DIR),
@@ -100,6 +103,7 @@ def find_problem(world: World, layer: str) -> Problem | None:
     if layer not in world.node:
         return Problem(cause)
     if cause == NO_APISERVER.problem:
+        # This layer fails only because the apiserver does, so report the root cause.
         return Problem(SYMPTOMS["apiserver"], check(world, "apiserver"))
     return Problem(SYMPTOMS[layer], cause)
 

@@ -85,7 +85,8 @@ class ApiServer:
         revision = revision_of(page)
         kvs = [*page.kvs]
         while page.more:
-            request = replace(request, key=kvs[-1].key + b"\0", revision=revision)
+            next_key = kvs[-1].key + b"\0"  # the smallest key after the last one read
+            request = replace(request, key=next_key, revision=revision)
             page = self.etcd.call(request, RangeResponse)
             kvs += page.kvs
         return ObjectList([decode(kv) for kv in kvs], revision)
@@ -106,7 +107,7 @@ class ApiServer:
         """Store a new object. A name that ends with `-` gets a unique suffix."""
         if item.name.endswith("-"):
             item = replace(item, name=item.name + name_suffix(self.etcd.world.clients.last_id))
-        request = build_transaction(key_of(item.kind, item.name), 0, encode(item))
+        request = build_transaction(key_of(item.kind, item.name), revision=0, value=encode(item))
         response = self.etcd.call(request, TxnResponse)
         if not response.succeeded:
             with suppress(ApiError):
@@ -118,6 +119,7 @@ class ApiServer:
         """Replace a whole object, unless it has changed since `item.resource_version`."""
 
         def check(current: ApiObject) -> ApiObject:
+            # An item without a resourceVersion replaces any version.
             if item.resource_version not in (0, current.resource_version):
                 raise Conflict(f"{item.kind} {item.name} has been modified")
             return item
@@ -160,7 +162,8 @@ class ApiServer:
         put = RequestOp(request_put=PutRequest(COMPACT_KEY, str(revision).encode()))
         get = RequestOp(request_range=RangeRequest(COMPACT_KEY))
         request = TxnRequest(compare=(unchanged,), success=(put,), failure=(get,))
-        if self.etcd.call(request, TxnResponse).succeeded and revision:
+        response = self.etcd.call(request, TxnResponse)
+        if response.succeeded and revision:  # the first round has no revision to compact to
             self.etcd.call(CompactionRequest(revision), CompactionResponse)
 
 
@@ -189,6 +192,7 @@ def translate_events(response: WatchResponse) -> Iterator[WatchEvent]:
         elif event.prev_kv is None:
             raise Gone(COMPACTED)
         else:
+            # A deletion carries the object's last state, with the revision of the deletion.
             last = replace(event.prev_kv, mod_revision=event.kv.mod_revision)
             yield WatchEvent("DELETED", decode(last))
 

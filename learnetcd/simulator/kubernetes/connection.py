@@ -1,8 +1,8 @@
 """A blocking etcd client for a simulated cluster.
 
     etcd = Connection(world)
-    etcd.call(RangeRequest(b"a"))       runs the cluster until the response arrives
-    etcd.decisions                      everything that happened meanwhile
+    etcd.call(RangeRequest(b"a"), RangeResponse)    runs the cluster until the response arrives
+    etcd.decisions                                  everything that happened meanwhile
 
 Left out: concurrent requests, and authentication.
 """
@@ -79,7 +79,7 @@ class Connection:
 
         while self.run(WATCH_TIMEOUT_MS, until=has_news):
             if len(clients[watch_id].notices) == received:
-                return
+                return  # the watch has ended
             response = clients[watch_id].notices[received]
             assert isinstance(response, WatchResponse), "this is a v3 watch"
             received += 1
@@ -92,7 +92,7 @@ class Connection:
         while not until():
             decision = calls.next_decision(self.world, end)
             self.decide(decision)
-            if isinstance(decision, PassTime):
+            if isinstance(decision, PassTime):  # nothing else was due before the end
                 return False
         return True
 

@@ -61,14 +61,19 @@ def renew_lease(api: ApiServer, holder: str) -> None:
     while world.now < deadline:
         lease = ApiObject("Lease", LEASE, owner=holder, renewed_ms=world.setup.wall_ms + world.now)
         try:
-            try:
-                lease.resource_version = api.get("Lease", LEASE).resource_version
-                api.update(lease)
-            except NotFound:
-                api.create(lease)
+            _update_or_create(api, lease)
         except ApiError:
-            api.etcd.run(min(RETRY_PERIOD_MS, max(deadline - world.now, 0)))
+            remaining_ms = max(deadline - world.now, 0)
+            api.etcd.run(min(RETRY_PERIOD_MS, remaining_ms))  # wait before retrying
         else:
             if world.now <= deadline:
                 return
     raise LeaseLost("leaderelection lost")
+
+
+def _update_or_create(api: ApiServer, item: ApiObject) -> None:
+    try:
+        item.resource_version = api.get(item.kind, item.name).resource_version
+        api.update(item)
+    except NotFound:
+        api.create(item)

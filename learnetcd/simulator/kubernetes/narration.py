@@ -4,7 +4,7 @@ kubectl asks to patch Deployment web replicas=10.
 The apiserver responds 409 Conflict: Deployment web has been modified.
 The watch cache has Pods a, b, but etcd has Pod a.
 
-The note that starts a call, and the one that ends it, also have the facts as data.
+The note that starts a call, and the one that ends it, also carry its details in fields of `Note`.
 """
 
 from __future__ import annotations
@@ -35,13 +35,13 @@ def note(api: ApiServer, sentence: str) -> None:
 
 
 def note_call(api: ApiServer, sentence: str, verb: str, kind: str, version: int = 0) -> None:
-    """Start a call. The requests that follow belong to its program."""
+    """Note the start of a call, and make its program the sender of the requests that follow."""
     api.etcd.client = program_of(verb, kind)
     api.etcd.decide(Note(printable(sentence), api.etcd.client, verb, kind, version))
 
 
 def note_result(api: ApiServer, sentence: str) -> None:
-    """End a call that has succeeded."""
+    """Note that the current call has succeeded."""
     api.etcd.decide(Note(printable(sentence), api.etcd.client, outcome=OK))
 
 
@@ -69,7 +69,7 @@ def note_cache_state(api: ApiServer, kind: str) -> None:
 
 
 def describe(item: ApiObject) -> str:
-    """`Deployment web replicas=2 image=v1, at resourceVersion 3`."""
+    """Describe an object: `Deployment web replicas=2 image=v1, at resourceVersion 3`."""
     text = f"{item.kind} {item.name}"
     if item.kind in ("Deployment", "ReplicaSet"):
         text += f" replicas={item.replicas}"
@@ -79,7 +79,7 @@ def describe(item: ApiObject) -> str:
 
 
 def format_names(items: list[ApiObject]) -> str:
-    """`Pod a`, `Pods a, b`, or `nothing`."""
+    """Name some objects of one kind: `Pod a`, `Pods a, b`, or `nothing`."""
     if not items:
         return "nothing"
     kind = items[0].kind

@@ -79,15 +79,17 @@ def decode(kv: KeyValue) -> ApiObject:
         raise UserError(f"The value of {kv.key.decode(errors='replace')} is not an object.")
     metadata = body["metadata"]
     spec = body.get("spec", {})
-    pod_spec = spec.get("template", {}).get("spec", spec)
-    owner = metadata.get("ownerReferences", [{}])[0].get("name", "")
+    pod_spec = spec.get("template", {}).get("spec", spec)  # a Pod itself has no template
+    first_container = pod_spec.get("containers", [{}])[0]
+    first_owner = metadata.get("ownerReferences", [{}])[0]
+    owner = first_owner.get("name", "")
     renewed_ns = timestamp.parse_ns(spec["renewTime"]) if "renewTime" in spec else 0
     return ApiObject(
         body["kind"],
         metadata.get("name", ""),
         replicas=spec.get("replicas", 0),
-        image=pod_spec.get("containers", [{}])[0].get("image", ""),
-        owner=spec.get("holderIdentity", owner),
+        image=first_container.get("image", ""),
+        owner=spec.get("holderIdentity", owner),  # only a Lease has a holder
         status_replicas=body.get("status", {}).get("replicas", 0),
         renewed_ms=renewed_ns // 10**6,
         resource_version=kv.mod_revision,

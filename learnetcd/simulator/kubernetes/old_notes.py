@@ -16,12 +16,15 @@ STARTS = {
     r"The apiserver (?:lists the|resumes its) (?P<kind>\w+)": "watch",
     r"The apiserver starts a round of (?P<kind>compaction)": "compact",
 }
+"""The sentences that start a call, each with its verb, or with "" if the pattern captures that."""
+
 FAILURE = r'The apiserver responds (\d+ \w+)|The controller manager exits with the message "(.*)"'
+"""The sentences that end a failed call: with an HTTP status, or with an exit message."""
 
 
 def with_data(note: Note) -> Note:
     """Fill in the fields that the sentence of an old note implies. Its client stays empty."""
-    if note.client:
+    if note.client:  # only newer notes have one
         return note
     for pattern, verb in STARTS.items():
         if match := re.match(pattern, note.sentence):
@@ -30,5 +33,7 @@ def with_data(note: Note) -> Note:
             return replace(note, verb=verb, kind=match["kind"], resource_version=version)
     if note.sentence.endswith("database space exceeded."):
         return replace(note, outcome="500: database full")
-    match = re.match(FAILURE, note.sentence)
-    return replace(note, outcome=match[1] or match[2]) if match else note
+    if match := re.match(FAILURE, note.sentence):
+        status, exit_message = match.groups()
+        return replace(note, outcome=status or exit_message)
+    return note

@@ -25,6 +25,7 @@ from learnetcd.simulator.kubernetes.objects import ApiObject, decode, key_of
 from learnetcd.simulator.world import World
 
 WATCH_CACHE = "Watch cache"
+"""The client name on the cache's requests. In older recordings, requests have no name."""
 
 
 @dataclass(slots=True)
@@ -54,12 +55,13 @@ def watch_cache(world: World, kind: str) -> WatchCache | None:
     """Return the cache of a kind, or None if nothing has listed and watched that kind."""
     prefix = key_of(kind)
     cache = None
-    last_list = None
+    last_list = None  # the response to the previous request, if that listed this kind
     for record in world.clients.values():
         if record.client not in ("", WATCH_CACHE):
             continue
         message = record.request.message if isinstance(record.request, V3Request) else None
         if isinstance(message, WatchCreateRequest) and message.key == prefix:
+            # A watch that continues from a list starts a new cache. Any other resumes the old one.
             if last_list is not None and message.start_revision == revision_of(last_list) + 1:
                 kvs = {kv.key: kv for kv in last_list.kvs}
                 cache = WatchCache(kvs, revision_of(last_list), record.request_id)
