@@ -21,6 +21,7 @@ from learnetcd.simulator.decisions import Cancel, Decision, PassTime, Submit
 from learnetcd.simulator.world import World
 
 Name = TypeVar("Name", int, str)
+"""A member's ID or name."""
 
 
 class ConnectionLostError(Exception):
@@ -39,8 +40,8 @@ def submit(world: World, member: int, request: Request, client: str = "") -> Sub
 
 def next_decision(world: World, deadline: int) -> Decision:
     """What happens next while a client waits: whatever is due, or else its deadline passes."""
-    decision = world.next_decision()
-    return PassTime(deadline) if decision is None or (world.next_at() or 0) > deadline else decision
+    decision = world.next_decision_by(deadline)
+    return PassTime(deadline) if decision is None else decision
 
 
 def cancel(world: World, request_id: int) -> Cancel:
@@ -54,12 +55,16 @@ def response_to(world: World, request_id: int) -> MemberResponse:
     A member that times out does respond: with an error, and an unknown outcome.
     """
     response = world.clients[request_id].answer
-    if response is None or (response.outcome is Outcome.UNKNOWN and response.error is None):
+    if response is None:
         raise ConnectionLostError
+    if response.outcome is Outcome.UNKNOWN and response.error is None:
+        raise ConnectionLostError  # the member crashed, or the client gave up
     return response
 
 
 def fail_over(member: Name, candidates: Sequence[Name]) -> Name:
     """The member to try after one that has failed: the next candidate, or else the first."""
-    later = [candidate for candidate in candidates if candidate > member]
-    return (later or candidates or [member])[0]
+    for candidate in candidates:
+        if candidate > member:
+            return candidate
+    return candidates[0] if candidates else member

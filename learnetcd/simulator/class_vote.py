@@ -10,7 +10,7 @@ expected at that step, and classes can be compared. Only counts are stored, neve
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import asdict, dataclass, fields
 from string import ascii_uppercase
 from typing import Any
@@ -62,26 +62,31 @@ class ClassVote:
         vote.began = printable(vote.began)
         vote.options = [printable(option) for option in vote.options]
         vote.counts = [int(count) for count in vote.counts]
-        letters = ascii_uppercase[: len(vote.options)]
-        if not len(vote.counts) == len(vote.options) == len(letters):
-            raise ValueError("each option needs a letter and a count")
-        if vote.right not in (None, *range(len(letters))):
-            raise ValueError("the correct option must be one of the options")
-        is_open = vote.right is None  # then `answered_at` has no meaning yet
-        if vote.asked_at < 0 or not (is_open or vote.asked_at <= vote.answered_at):
-            raise ValueError("a question must come before its answer")
+        vote._validate()
         return vote
+
+    def _validate(self) -> None:
+        """Raise `ValueError` if the fields contradict each other."""
+        option_count = len(self.options)
+        if option_count > len(ascii_uppercase) or option_count != len(self.counts):
+            raise ValueError("each option needs a letter and a count")
+        is_revealed = self.right is not None  # until then, `answered_at` has no meaning
+        if is_revealed and self.right not in range(option_count):
+            raise ValueError("the correct option must be one of the options")
+        if self.asked_at < 0 or (is_revealed and not self.asked_at <= self.answered_at):
+            raise ValueError("a question must come before its answer")
 
     def timeline_sentences(self) -> Iterator[tuple[int, str]]:
         """Yield (step, sentence) for the question and, once revealed, for the answers."""
-        lettered = zip(ascii_uppercase, self.options, strict=False)
-        options = "; ".join(f"{letter} {option}" for letter, option in lettered)
+        options = "; ".join(_with_letters(self.options))
         yield self.asked_at, f"The class was asked: {self.question} {options}."
         if self.right is not None:
-            counts = zip(ascii_uppercase, self.counts, strict=False)
-            answers = ", ".join(f"{letter} {count}" for letter, count in counts)
-            because = f": {self.why}" if self.why else "."
-            yield (
-                self.answered_at,
-                f"The class answered: {answers}. {ascii_uppercase[self.right]} is correct{because}",
-            )
+            answers = ", ".join(_with_letters(self.counts))
+            letter = ascii_uppercase[self.right]
+            ending = f": {self.why}" if self.why else "."
+            yield self.answered_at, f"The class answered: {answers}. {letter} is correct{ending}"
+
+
+def _with_letters(items: Iterable[object]) -> list[str]:
+    """Label the items with as much of the alphabet as they need: `A S1`, `B S2`."""
+    return [f"{letter} {item}" for letter, item in zip(ascii_uppercase, items, strict=False)]

@@ -128,7 +128,7 @@ class Clients(Mapping[int, ClientRecord]):
         return request_id in self._pending or request_id in self._watching
 
     def open_ids(self) -> tuple[int, ...]:
-        """The ids of all such requests."""
+        """The ids of the pending requests and the open watches."""
         return (*self._pending, *self._watching)
 
     def latest(self, count: int) -> list[ClientRecord]:
@@ -187,8 +187,9 @@ class Clients(Mapping[int, ClientRecord]):
     def forget(self, before_ms: int) -> None:
         """Discard the requests that were sent before a time, up to the first one still open."""
         records = self._records
-        keep = min((*self._pending.values(), *self._watching.values(), records.end - 1))
-        while records.start < keep and records[records.start].asked_at < before_ms:
+        # The latest request stays too, because `last_id` reads it.
+        first_needed = min((*self._pending.values(), *self._watching.values(), records.end - 1))
+        while records.start < first_needed and records[records.start].asked_at < before_ms:
             records.drop_before(records.start + 1)
 
     def fork(self) -> Clients:

@@ -41,7 +41,7 @@ def with_timeouts(
 ) -> Setup:
     """Return a setup that draws every election timeout from an inclusive range.
 
-    A number stands for a range of one. Unless it is given, the heartbeat interval stays as it is,
+    A single number fixes the timeout. Unless it is given, the heartbeat interval stays as it is,
     or becomes half of the shortest timeout if that is less (Raft §9.3).
 
     A tick becomes 1 ms, so that every value in the range occurs. That costs nothing, because the
@@ -68,6 +68,7 @@ def with_timeouts(
 
 
 def _parse_timeouts(value: int | Sequence[int]) -> tuple[int, int]:
+    """Return the shortest and longest timeout. At least 2 ms leaves room for a 1 ms heartbeat."""
     match value:
         case int() if 2 <= value <= MAX_TIMEOUT_MS:
             return value, value

@@ -17,7 +17,7 @@ be stored, because it covers only terms, logs and messages.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from functools import cache
@@ -58,7 +58,7 @@ def digest(*values: object) -> str:
 
 def checkpoint_digest(world: World, recent: int | None) -> str:
     """Hash a world's visible state. With `recent`, only the last entries of each log count."""
-    if world.setup.beginnings:
+    if world.setup.beginnings:  # a replay of a live run
         return members_digest([world.member(member) for member in world.alive_ids], recent)
     state: list[object] = [world.now, world.step, sorted(world.cuts)]
     for member in world.member_ids:
@@ -70,9 +70,9 @@ def checkpoint_digest(world: World, recent: int | None) -> str:
     for packet in world.packets():
         state += [*packet.key, packet.arrives_at, packet.held, type(packet.message).__name__]
     request_count = len(world.clients) if recent is None else recent
-    for client in world.clients.latest(request_count):
-        outcome = client.answer.outcome if client.answer else None
-        state += [client.request_id, client.answered_at, outcome]
+    for record in world.clients.latest(request_count):
+        outcome = record.answer.outcome if record.answer else None
+        state += [record.request_id, record.answered_at, outcome]
     return digest(state)
 
 
@@ -124,14 +124,15 @@ def serialize(value: object) -> Iterator[str]:
     elif isinstance(value, Store | Mvcc):
         yield value.digest()
     elif isinstance(value, BaseDisk):
-        yield from serialize(disk_contents(value))  # type: ignore[arg-type]  # a row of records is a disk
+        yield from serialize(disk_contents(value))  # type: ignore[arg-type]  # each subclass is a Disk
     elif isinstance(value, EtcdError | RpcError):
         yield type(value).__name__
         yield from serialize(value.args)
     elif isinstance(value, Rules):
         yield from value.broken
-    elif not isinstance(value, Callable | Overrides):  # type: ignore[arg-type]
-        # Tracers are only observers, and student code counts only through its results.
+    elif callable(value) or isinstance(value, Overrides):
+        pass  # tracers are only observers, and student code counts only through its results
+    else:
         kind: type = type(value)
         yield kind.__name__
         for name in state_attributes(kind):

@@ -77,7 +77,8 @@ File: TypeAlias = Backup | DataDirectory
 def paths(world: World) -> list[str]:
     """The paths of all backups and data directories."""
     machines = map(world.machine, world.member_ids)
-    return sorted({*world.files, *(machine.data_dir for machine in machines if machine.has_data)})
+    in_use = [machine.data_dir for machine in machines if machine.has_data]
+    return sorted({*world.files, *in_use})
 
 
 def user_of(world: World, path: str) -> int:
@@ -138,6 +139,7 @@ def apply(world: World, decision: FileDecision) -> None:
         raise ImpossibleDecisionError(f"{', '.join(created)} is a member's data directory.")
     world.begin_step(world.now)
     world.files = world.files | created
+    # A directory may now be at the path where some machine looks for its data.
     for member in world.member_ids:
         _open_data_directory(world, world.machine(member))
 
@@ -183,6 +185,7 @@ def _new_origin(cluster_id: int, voters: int) -> Origin:
 
 
 def _create_data(world: World, decision: CreateData) -> None:
+    """Give a member an empty log, in its peer's cluster or in a new one."""
     member = decision.member
     if decision.peer:
         origin = world.machine(decision.peer).origin
@@ -190,31 +193,33 @@ def _create_data(world: World, decision: CreateData) -> None:
         origin = _new_origin(decision.cluster_id, decision.voters)
     snapshot = Snapshot(0, 0, origin.members)
     path = world.machine(member).data_dir + DATABASE
-    old = world.files.get(path)
-    if decision.keeps_database and isinstance(old, Backup):
-        snapshot = replace(snapshot, v3=old.store.fork())
+    leftover = world.files.get(path)
+    if decision.keeps_database and isinstance(leftover, Backup):
+        snapshot = replace(snapshot, v3=leftover.store.fork())
     _replace_data(world, member, replace(origin, added_at=decision.added_at), StoredState(snapshot))
     if decision.keeps_database:
         _remove(world, path)
 
 
 def _force_new_cluster(world: World, member: int) -> None:
+    """Make a stopped member the only member of its cluster, keeping its data."""
     machine = _stopped_machine(world, member)
     stored = standalone.commit_sole_voter_entries(readable_part(machine), member)
     term = max(stored.hard_state.term, 1)  # a founding member starts in term 1
     stored = replace(stored, hard_state=replace(stored.hard_state, term=term))
-    origin = replace(machine.origin, forced_in=world.step + 1)
+    origin = replace(machine.origin, forced_in=world.step + 1)  # this step has not begun yet
     _replace_data(world, member, origin, standalone.force_new_cluster(stored, member, ()))
     world.writable_machine(member).database = machine.database
 
 
 def _restore(world: World, decision: RestoreBackup) -> DataDirectory:
-    """As in etcd, the new log starts after one entry for each member."""
+    """Build a new cluster's data directory from a backup."""
     backup = _require(world, decision.source)
     if not isinstance(backup, Backup):
         raise ImpossibleDecisionError(f"{decision.source!r} is not a snapshot file.")
     origin = _new_origin(decision.cluster_id, decision.voters)
     store = backup.store.fork()
+    # As in etcd, the new log starts after one entry for each member.
     last_index = len(origin.members.voters)
     store.consistent_index = last_index
     if decision.bump:
@@ -230,23 +235,29 @@ def _remove(world: World, path: str) -> None:
     if member := user_of(world, path):
         if world.alive(member):
             world.crash(member, kept=0)
-        world.add_machine(member, EMPTY)
-        world.writable_machine(member).has_data = False
+        _leave_without_data(world, member)
     world.files = {name: file for name, file in world.files.items() if name != path}
 
 
+def _leave_without_data(world: World, member: int) -> None:
+    """Give a member a machine that has no data directory."""
+    world.add_machine(member, EMPTY)
+    world.writable_machine(member).has_data = False
+
+
 def _configure(world: World, decision: Configure) -> None:
+    """Set the command line of a stopped member, or of a new one."""
     member = decision.member
-    is_new = decision.member not in world.member_ids
+    is_new = member not in world.member_ids
     if is_new and not are_valid_ids([member]):
         raise ImpossibleDecisionError(f"Expected a member from S1 to S7, found S{member}.")
     config = world.setup.config(member) if is_new else _stopped_machine(world, member).config
     config = with_settings(config, decision.settings)
     if is_new:
-        world.add_machine(member, EMPTY)
-        world.writable_machine(member).has_data = False
+        _leave_without_data(world, member)
     old = world.machine(member)
     if old.has_data and old.data_dir != decision.data_dir:
+        # The old directory stays at its path, unused.
         directory = _require(world, old.data_dir)
         _remove(world, old.data_dir)
         world.files = world.files | {old.data_dir: directory}
@@ -258,12 +269,14 @@ def _configure(world: World, decision: Configure) -> None:
 
 def _open_data_directory(world: World, machine: Machine) -> None:
     """Give a machine without data the directory at its `data_dir`, if that is its own."""
-    directory = None if machine.is_lost else world.files.get(machine.data_dir)
+    if machine.is_lost:
+        return
+    directory = world.files.get(machine.data_dir)
     if not isinstance(directory, DataDirectory) or directory.member not in (0, machine.id):
         return
     origin = directory.origin
     stored = directory.stored
-    if not directory.member:
+    if not directory.member:  # a cluster of one, whose member this machine now becomes
         origin = replace(origin, members=Configuration((machine.id,)))
         stored = replace(stored, snapshot=replace(stored.snapshot, configuration=origin.members))
     _remove(world, machine.data_dir)
@@ -272,6 +285,7 @@ def _open_data_directory(world: World, machine: Machine) -> None:
 
 
 def _replace_data(world: World, member: int, origin: Origin, stored: StoredState) -> None:
+    """Replace a stopped member's disk, drop its messages, and note which peers now reject it."""
     is_first_cluster = origin == Origin(world.setup.configuration())
     has_run = _stopped_machine(world, member).incarnation > 0
     if world.judge and (has_run or not is_first_cluster):

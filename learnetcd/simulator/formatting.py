@@ -98,7 +98,7 @@ def command_text(command: Command | Expiry | V3Command | UnknownCommand) -> str:
             raise AssertionError(f"not a command: {command}")
 
 
-MAX_RUN_MS = 30 * 86_400_000
+MAX_RUN_MS = 30 * 86_400_000  # 30 days
 """A time further than this from the simulated start must come from a real clock."""
 
 
@@ -311,44 +311,44 @@ def message_name(message: Message) -> str:
 
 def kind_from_name(name: str) -> str:
     """The kind that has this display name. Any other text is returned unchanged."""
-    return next((kind for kind, display_name in NAMES.items() if display_name == name), name)
+    for kind, display_name in NAMES.items():
+        if display_name == name:
+            return kind
+    return name
 
 
 def message_text(message: Message) -> str:
     """A message in one line."""
-    kind = message_name(message)
+    name = message_name(message)
+    heading = f"{name} t{message.term}"
     match message:
-        case (
-            RequestVote(last_index=index, last_term=term)
-            | RequestPreVote(last_index=index, last_term=term)
-        ):
-            return f"{kind} t{message.term} last entry {index}@{term}"
+        case RequestVote() | RequestPreVote():
+            return f"{heading} last entry {message.last_index}@{message.last_term}"
         case RequestVoteReply(granted=granted) | RequestPreVoteReply(granted=granted):
             outcome = "granted" if granted else "rejected"
-            return f"{message_kind(message)} t{message.term} {outcome}"
+            return f"{message_kind(message)} t{message.term} {outcome}"  # `vote t2 granted`
         case AppendEntries():
             after = f"after {message.previous_index}@{message.previous_term}"
             entries = f" {log_text(message.entries)}" if message.entries else ""
-            return f"{kind} t{message.term} {after}{entries} commit {message.commit_index}"
+            return f"{heading} {after}{entries} commit {message.commit_index}"
         case AppendEntriesReply(rejected=True):
-            where = f"{message.index}, try {message.hint_index}"
-            return f"{kind} t{message.term} no match at {where}"
+            return f"{heading} no match at {message.index}, try {message.hint_index}"
         case AppendEntriesReply():
-            return f"{kind} t{message.term} match {message.index}"
+            return f"{heading} match {message.index}"
         case Heartbeat():
-            return f"{kind} t{message.term} commit {message.commit_index}"
+            return f"{heading} commit {message.commit_index}"
         case InstallSnapshot(snapshot=snapshot):
-            return f"{kind} t{message.term} at {snapshot.index}@{snapshot.term}"
+            return f"{heading} at {snapshot.index}@{snapshot.term}"
         case ForwardProposal(payloads=payloads):
-            return f"{kind} {' '.join(payload_text(payload) for payload in payloads)}"
+            return f"{name} {' '.join(payload_text(payload) for payload in payloads)}"
         case ForwardTransfer(target=target):
-            return f"{kind} to {member_name(target)}"
+            return f"{name} to {member_name(target)}"
         case ForwardRead(context=context):
-            return f"{kind} {context}"
+            return f"{name} {context}"
         case ForwardReadReply():
-            return f"{kind} {message.context}: {message.read_index}"
+            return f"{name} {message.context}: {message.read_index}"
         case _:
-            return f"{kind} t{message.term}"
+            return heading
 
 
 def log_text(entries: tuple[Entry, ...]) -> str:
@@ -359,8 +359,9 @@ def log_text(entries: tuple[Entry, ...]) -> str:
 def message_fields(message: Message) -> tuple[tuple[str, str], ...]:
     """Every field of a message with its name."""
     texts = {field.name: _field_text(getattr(message, field.name)) for field in fields(message)}
-    ends = {"sender": member_name(message.sender), "receiver": member_name(message.receiver)}
-    return tuple((texts | ends).items())
+    texts["sender"] = member_name(message.sender)
+    texts["receiver"] = member_name(message.receiver)
+    return tuple(texts.items())
 
 
 def _field_text(value: object) -> str:

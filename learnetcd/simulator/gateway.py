@@ -17,7 +17,7 @@ from learnetcd.etcd.v3.message_json import from_json, to_json
 from learnetcd.etcd.v3.outcomes import unwrap_response
 
 CLUSTER_ID = 0xCDF818194E3A8C32
-"""That of an etcd with the default settings."""
+"""The cluster ID of an etcd with the default settings."""
 
 
 class GatewayCall:
@@ -30,6 +30,7 @@ class GatewayCall:
         self._is_streaming = method.streaming
         self.message = from_json(method.request, body)
         if isinstance(self.message, WatchRequest):
+            # A member takes the request to create a watch, without the stream's envelope.
             self.message = cast("Message", self.message.create_request)
 
     def respond(self, result: Message | RpcError) -> HttpResponse:
@@ -41,12 +42,13 @@ class GatewayCall:
         return HttpResponse(200, (), body)
 
     def submission(self) -> Submission:
-        """The call in the form that the v2 API has, if the member handles it by itself."""
+        """Pair the request with its encoders. It must be one that a member handles by itself."""
         request = V3Request(cast("LoggedRequest | UnloggedRequest", self.message))
         return Submission(request, self._respond_for_member, stream_line)
 
     def _respond_for_member(self, response: MemberResponse) -> HttpResponse:
         if not isinstance(response, V3MemberResponse) and response.error is None:
+            # The connection was refused or lost, so no member sent this response.
             return HttpResponse(503, (), b"the member is not there")
         try:
             return self.respond(unwrap_response(response))
@@ -56,11 +58,14 @@ class GatewayCall:
 
 def stream_line(message: object) -> bytes:
     """Encode one response in a stream."""
-    return f'{{"result":{_encode(cast("Message", message))}}}\n'.encode()
+    result = _encode(cast("Message", message))
+    return f'{{"result":{result}}}\n'.encode()
 
 
 def _encode(message: Message) -> str:
     """Encode a response, adding a cluster ID, which simulated members lack."""
-    if (head := getattr(message, "header", None)) and not head.cluster_id:
-        message = replace(message, header=replace(head, cluster_id=CLUSTER_ID))  # type: ignore[type-var]
+    header = getattr(message, "header", None)
+    if header and not header.cluster_id:
+        header = replace(header, cluster_id=CLUSTER_ID)
+        message = replace(message, header=header)  # type: ignore[type-var]  # it is a dataclass
     return to_json(message)

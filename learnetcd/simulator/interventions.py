@@ -101,8 +101,16 @@ def apply_intervention(world: World, decision: Decision) -> None:
             _restart(world, member)
         case StartMember(member):
             _start_with_empty_disk(world, member)
-        case Pause() | Resume() | HoldGate() | OpenGate() | Skew() | SlowDisk() | SlowApply():
-            _pause_or_slow(world, decision)
+        case Pause(member):
+            _pause(world, member)
+        case Resume(member):
+            _resume(world, member)
+        case HoldGate() | OpenGate():
+            _set_gate(world, decision)
+        case Skew(member, rate):
+            _skew_clock(world, member, rate)
+        case SlowDisk() | SlowApply():
+            _set_latency(world, decision)
         case _ if isinstance(decision, FileDecision):
             files.apply(world, decision)
         case FailDisk():
@@ -127,8 +135,8 @@ def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplica
     match decision:
         case Drop():
             # Random loss and partitions drop a message on arrival, but a user can drop it earlier.
-            due = isinstance(world.arrival(packet), Drop) and not packet.held
-            at = packet.arrives_at if due else world.now
+            is_automatic = isinstance(world.arrival(packet), Drop) and not packet.held
+            at = packet.arrives_at if is_automatic else world.now
             world.begin_step(at, packet.sent_in)
             world.drop_packet(key)
         case Hold():
@@ -146,6 +154,7 @@ def _tamper_with_message(world: World, decision: Drop | Hold | Release | Duplica
                 raise ImpossibleDecisionError(
                     f"Message {packet_name(key)} is a copy. Duplicate the original instead."
                 )
+            # Random duplication happens on arrival, and a user's happens now.
             at = packet.arrives_at if packet.doubled else world.now
             world.begin_step(at, packet.sent_in)
             world.network.duplicate(key, world.now, world.step)
@@ -195,7 +204,7 @@ def _deliver_external(world: World, decision: Receive | TellDelivered) -> None:
 
 
 def decode_message(data: str) -> Message:
-    """Decode a message, raising `ImpossibleDecisionError` if the bytes are invalid."""
+    """Decode the `data` of a `Receive`, raising `ImpossibleDecisionError` if it is invalid."""
     encoded, _, database = data.partition("+")
     try:
         message = messages.decode(bytes.fromhex(encoded))
@@ -238,6 +247,7 @@ def _restart(world: World, member: int) -> None:
         problem = f"cannot start from its disk: {error}"
         if machine.config.parts.wal is None:
             raise ImpossibleDecisionError(f"{name} {problem}.") from None
+        # A student's WAL that cannot read its own records has a bug, which the run should show.
         world.begin_step(world.now)
         world.report_start_failure(member, f"it {problem}")
         return
@@ -260,54 +270,65 @@ def _start_with_empty_disk(world: World, member: int) -> None:
     world.start(member)
 
 
-def _pause_or_slow(
-    world: World,
-    decision: Pause | Resume | HoldGate | OpenGate | Skew | SlowDisk | SlowApply,
-) -> None:
-    """Pause or resume a member or one of its gates, skew its clock, or slow its disk or store."""
-    name = member_name(decision.member)
-    match decision:
-        case Pause(member):
-            machine = world.active_machine(member)
-            world.begin_step(world.now)
-            machine.paused = True
-        case Resume(member):
-            if not world.paused(member):
-                raise ImpossibleDecisionError(f"{name} is not paused.")
-            machine = world.writable_machine(member)
-            world.begin_step(world.now)
-            machine.paused = False
-            world.network.resume_delivery(member)
-        case HoldGate(member, gate) | OpenGate(member, gate):
-            if gate not in GATES:
-                raise unknown_name_error("gate", gate, GATES)
-            holds = isinstance(decision, HoldGate)
-            if holds == (gate in world.machine(member).held):
-                state = "held" if holds else "open"
-                raise ImpossibleDecisionError(f"{name}'s gate {gate!r} is already {state}.")
-            machine = world.writable_machine(member)
-            world.begin_step(world.now)
-            machine.held = machine.held | {gate} if holds else machine.held - {gate}
-            if not world.is_delivery_suspended(member):
-                world.network.resume_delivery(member)
-        case Skew(member, rate):
-            if rate <= 0:
-                raise ImpossibleDecisionError(
-                    f"Expected a positive clock rate (1000 is normal), found {rate}."
-                )
-            machine = world.writable_machine(member)
-            world.begin_step(world.now)
-            machine.set_rate(rate, world.now, world.step)
-        case SlowDisk(member, low, high) | SlowApply(member, low, high):
-            _check_range(low, high)
-            machine = world.writable_machine(member)
-            world.begin_step(world.now)
-            if isinstance(decision, SlowDisk):
-                machine.disk_ms = (low, high)
-            else:
-                machine.apply_ms = (low, high)
-        case _:
-            assert_never(decision)
+def _pause(world: World, member: int) -> None:
+    machine = world.active_machine(member)
+    world.begin_step(world.now)
+    machine.paused = True
+    machine.update_next_due()
+
+
+def _resume(world: World, member: int) -> None:
+    if not world.paused(member):
+        raise ImpossibleDecisionError(f"{member_name(member)} is not paused.")
+    machine = world.writable_machine(member)
+    world.begin_step(world.now)
+    machine.paused = False
+    world.network.resume_delivery(member)
+    machine.update_next_due()
+
+
+def _set_gate(world: World, decision: HoldGate | OpenGate) -> None:
+    """Block or unblock one kind of input to a member."""
+    member, gate = decision.member, decision.gate
+    if gate not in GATES:
+        raise unknown_name_error("gate", gate, GATES)
+    should_hold = isinstance(decision, HoldGate)
+    is_held = gate in world.machine(member).held
+    if should_hold == is_held:
+        state = "held" if is_held else "open"
+        raise ImpossibleDecisionError(f"{member_name(member)}'s gate {gate!r} is already {state}.")
+    machine = world.writable_machine(member)
+    world.begin_step(world.now)
+    if should_hold:
+        machine.held = machine.held | {gate}
+    else:
+        machine.held = machine.held - {gate}
+    if not world.is_delivery_suspended(member):
+        world.network.resume_delivery(member)
+    machine.update_next_due()
+
+
+def _skew_clock(world: World, member: int, rate: int) -> None:
+    if rate <= 0:
+        raise ImpossibleDecisionError(
+            f"Expected a positive clock rate (1000 is normal), found {rate}."
+        )
+    machine = world.writable_machine(member)
+    world.begin_step(world.now)
+    machine.set_rate(rate, world.now, world.step)
+    machine.update_next_due()
+
+
+def _set_latency(world: World, decision: SlowDisk | SlowApply) -> None:
+    """Change how long a member takes to sync its disk, or to apply committed entries."""
+    low, high = decision.low, decision.high
+    _check_range(low, high)
+    machine = world.writable_machine(decision.member)
+    world.begin_step(world.now)
+    if isinstance(decision, SlowDisk):
+        machine.disk_ms = (low, high)
+    else:
+        machine.apply_ms = (low, high)
     machine.update_next_due()
 
 
@@ -346,16 +367,21 @@ def _reconfigure(world: World, decision: SetRule | SetProfile | ChangeSettings) 
                 config = world.setup.config(member, profile)
                 machine.config = replace(config, rules=machine.config.rules)
         case ChangeSettings(settings):
-            text = settings.replace(",", " ")
-            configs = {member: with_settings(world.config(member), text) for member in members}
-            world.begin_step(world.now)
-            for member, config in configs.items():
-                machine = world.writable_machine(member)
-                machine.config = config
-                if running := machine.member:
-                    running.config = running.raft.config = with_settings(running.config, text)
+            _change_settings(world, members, settings.replace(",", " "))
         case _:
             assert_never(decision)
+
+
+def _change_settings(world: World, members: tuple[int, ...], settings: str) -> None:
+    # Build every config first, so that an invalid setting changes nothing.
+    configs = {member: with_settings(world.config(member), settings) for member in members}
+    world.begin_step(world.now)
+    for member, config in configs.items():
+        machine = world.writable_machine(member)
+        machine.config = config
+        if running := machine.member:
+            # Not `config`, which may have a profile that takes effect only after a restart.
+            running.config = running.raft.config = with_settings(running.config, settings)
 
 
 def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:

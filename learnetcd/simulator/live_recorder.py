@@ -113,6 +113,7 @@ class LiveRecorder:
         self._write_checkpoint(last=True)
 
     def _report_secret(self) -> None:
+        """Call `on_secret`, unless it has been called before."""
         on_secret = self._on_secret
         self._on_secret = None
         if on_secret is not None:
@@ -129,12 +130,12 @@ class LiveRecorder:
 def changed_settings(config: Config, profile: str) -> tuple[tuple[str, SettingValue], ...]:
     """The settings in which a member differs from its profile."""
     defaults = PROFILES[profile]
-    names = [field.name for field in fields(Config) if field.name != "rules"]
-    return tuple(
-        (name, _setting_value(getattr(config, name)))
-        for name in names
-        if getattr(config, name) != getattr(defaults, name)
-    )
+    changed: list[tuple[str, SettingValue]] = []
+    for field in fields(Config):
+        value = getattr(config, field.name)
+        if field.name != "rules" and value != getattr(defaults, field.name):
+            changed.append((field.name, _setting_value(value)))
+    return tuple(changed)
 
 
 def _setting_value(value: SettingValue | ReadOption) -> SettingValue:

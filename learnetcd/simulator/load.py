@@ -35,8 +35,11 @@ class Load:
     interval_ms: int = 0
     """The time between two writes; 0 if there is no load."""
     key: str = ""
+    """The key to write or, if it ends with a slash, the prefix of a new key for each write."""
     due: int = 0
+    """The time of the next write."""
     number: int = 1
+    """The sequence number of the next write, which is also its value."""
 
     @property
     def has_started(self) -> bool:
@@ -61,9 +64,12 @@ def next_write(world: World) -> Submit | None:
 
 
 def _preference(world: World, member: int) -> tuple[bool, bool, int]:
-    """Prefer the latest leader, and then a running voter, which holds the write until one leads."""
+    """Rank a member as the target of a write: (is a leader, is a voter, term as leader).
+
+    The latest leader ranks highest. Next is a running voter, which holds the write until one leads.
+    """
     if not world.alive(member) or is_separate(world, member):
-        return False, False, -1
+        return False, False, -1  # below even a running learner
     raft = world.member(member).raft
     leads = raft.leader == member
     leader_term = raft.term if leads else 0

@@ -74,7 +74,7 @@ class Task:
     cause_step: int
     """The step that requested the work."""
     number: int
-    """The batch to sync, or the index to apply through."""
+    """The batch to sync, the index to apply through or to snapshot, or a timer's own deadline."""
     written: int = 0
     """For a sync, the number of records that had been written when it began."""
 
@@ -91,8 +91,9 @@ class Origin:
     added_at: int = field(default=0, compare=False)
     """The log index at which this directory's member was added; 0 for a founder."""
     published: frozenset[tuple[int, int]] = field(default=frozenset(), compare=False)
-    """The members that it knows to have served clients, each with its `added_at`."""
+    """The members that are known to have served clients, each with its `added_at`."""
     is_restored: bool = field(default=False, compare=False)
+    """Whether the cluster was restored from a backup."""
 
     def has_id_of(self, other: Origin) -> bool:
         """Whether both were founded as the same cluster."""
@@ -144,6 +145,7 @@ class Machine:
         self.origin = Origin(setup.configuration(), published=founders)
         self.data_dir = f"S{member_id}.etcd"
         self.flags = ""
+        """The command-line flags that the operator has typed."""
         self.has_data = True
         """Whether its data directory exists. If not, `disk` is empty."""
         self.is_lost = False
@@ -193,6 +195,7 @@ class Machine:
 
     def to_cluster_time(self, clock: int) -> int:
         """The earliest cluster time at which this machine's clock reads at least `clock`."""
+        # Dividing the negated interval and subtracting the result rounds up.
         return self._clock_set_at - (self._clock_reading - clock) * NORMAL_RATE // self.rate
 
     def set_rate(self, rate: int, now: int, step: int) -> None:
@@ -233,7 +236,9 @@ class Machine:
         """
         assert self.sync is not None
         waiting = (self.sync, *self.syncs_after)
-        done = [task for task in waiting if task.number <= batch] if batch else waiting[:1]
+        done = [self.sync]
+        if batch:
+            done = [task for task in waiting if task.number <= batch]
         self.disk.sync(done[-1].written)
         rest = waiting[len(done) :]
         self.sync = None
@@ -271,12 +276,12 @@ class Machine:
         self.disk.sync(self.disk.written)
         return task.number
 
-    def _random_duration_ms(self, kind: int, range_ms: tuple[int, int]) -> int:
+    def _random_duration_ms(self, stream: int, range_ms: tuple[int, int]) -> int:
         low, high = range_ms
         if low == high:
             return low
         self._counter += 1
-        return low + draw(self._seed, kind + self.id, self._counter, high - low + 1)
+        return low + draw(self._seed, stream + self.id, self._counter, high - low + 1)
 
     def tasks(self) -> list[tuple[DueKey, Decision, Task]]:
         """The tasks that will complete without outside intervention, in no particular order."""
@@ -334,12 +339,13 @@ class Machine:
             raise WriteFailedError("its disk is full")
         if self.disk_fault == TORN:
             self.disk_fault = SOUND
-            written = self.disk.written - self.disk.synced
-            raise WriteFailedError("it lost power during a write", kept=written // 2)
+            unsynced = self.disk.written - self.disk.synced
+            raise WriteFailedError("it lost power during a write", kept=unsynced // 2)
 
     def crash(self, kept: int, torn: int) -> None:
         """Crash the member, losing everything except the disk."""
         if self._true_disk is not None:
+            # The disk was lying, so nothing written since the fault began has reached it.
             self.disk = self._true_disk.fork()
             kept = torn = 0
             self.fail_disk(SOUND)

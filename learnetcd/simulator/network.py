@@ -152,7 +152,7 @@ class Network:
         else:
             arrives_at = max(arrives_at, self._last_arrival.get(link, 0))
             self._last_arrival[link] = arrives_at
-        if self.loss_rules and self._matches_loss_rule(message):
+        if self.loss_rules and self._consume_loss_rule(message):
             lost = True
         packet = Packet(
             message.sender,
@@ -163,7 +163,7 @@ class Network:
             sent_at=now,
             sent_in=step,
             arrives_at=arrives_at,
-            order=0,
+            order=0,  # assigned by `_enqueue`
             lost=lost,
             doubled=will_duplicate,
         )
@@ -173,8 +173,8 @@ class Network:
         """Arrange for the next messages of a given kind to be dropped."""
         self.loss_rules += (rule,)
 
-    def _matches_loss_rule(self, message: Message) -> bool:
-        """Whether a `LoseNext` rule matches the message. If so, decrement the rule's count."""
+    def _consume_loss_rule(self, message: Message) -> bool:
+        """Count the message against the first matching `LoseNext`. Return whether one matched."""
         kind = message_kind(message).replace(" ", "-")
         for rule in self.loss_rules:
             if (
@@ -219,7 +219,10 @@ class Network:
     # -- arriving -----------------------------------------------------------------------------
 
     def earliest(self, paused: Callable[[int], bool]) -> Packet | None:
-        """Find the packet that arrives next at a member that is not paused."""
+        """Find the packet that arrives next at a member that is not paused.
+
+        Earlier arrivals at paused members are set aside until `resume_delivery`.
+        """
         arrivals = self._arrivals
         while arrivals:
             _, order, key = arrivals[0]
@@ -283,7 +286,8 @@ class Network:
         original = self.packets[key]
         copy = original.copies + 1
         self.packets[key] = replace(original, doubled=False, copies=copy)
-        travel_ms = self._random_latency_ms(original.link, original.number << 8 | copy)
+        draw_number = original.number << 8 | copy  # differs for the original and for each copy
+        travel_ms = self._random_latency_ms(original.link, draw_number)
         self._enqueue(
             replace(
                 original,
@@ -340,8 +344,10 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     for word in _split_partitions(text):
         groups = re.split("[|>]", word)
         one_way = re.fullmatch(".>.", word) is not None
-        if (">" in word and not one_way) or not set("".join(groups)) <= set(known):
-            links.clear()
+        is_malformed = ">" in word and not one_way
+        digits = set("".join(groups))
+        if is_malformed or not digits.issubset(known):
+            links.clear()  # one invalid word makes the whole text an error
             break
         sides = [[known[digit] for digit in group] for group in groups]
         links |= _links_between(sides, one_way)
@@ -357,6 +363,7 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
 def _split_partitions(text: str) -> list[str]:
     """Split the text into words that are each a partition or a one-way link."""
     if ">" in text:
+        # Remove the spaces around each separator, so that `1 > 3` is one word.
         return re.sub(r"\s*([|>])\s*", r"\1", text).split()
     words = text.split()
     if all(re.fullmatch(r"\d+(\|\d+)+", word) for word in words):
@@ -378,6 +385,7 @@ def describe_cut(cuts: Iterable[Link], members: Iterable[int]) -> str:
     """Format cut links for `parse_cut`, as groups if they form a complete, symmetric partition."""
     cuts = set(cuts)
     touched = {member for link in cuts for member in link}
+    # Guess the groups, and use them only if they yield exactly these cuts.
     groups: list[list[int]] = []
     for member in sorted(touched & set(members)):
         for group in groups:

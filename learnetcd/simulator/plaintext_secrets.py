@@ -42,8 +42,9 @@ def decision_has_secret(decision: Decision) -> bool:
         return re.search(TYPED_PASSWORD, decision.quoted) is not None
     if not isinstance(decision, Receive):
         return False
+    message_hex, _, _ = decision.data.partition("+")  # a snapshot's database may follow
     try:
-        message = raftpb.Message.decode(bytes.fromhex(decision.data.partition("+")[0]))
+        message = raftpb.Message.decode(bytes.fromhex(message_hex))
     except (ValueError, MalformedMessageError):
         return False
     return any(payload_has_secret(entry.data) for entry in message.entries)

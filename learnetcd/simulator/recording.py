@@ -218,6 +218,7 @@ class Recording:
             self._compare(world, checkpoints)
 
     def _compare(self, world: World, checkpoints: dict[int, RunCheckpoint]) -> None:
+        """Raise `UserError` if this step has a checkpoint that the world does not match."""
         checkpoint = checkpoints.get(world.step)
         if checkpoint is not None and make_checkpoint(world, last=checkpoint.is_last) != checkpoint:
             raise UserError(
@@ -250,7 +251,7 @@ class RecordingWriter:
         self.steps = 0
         """How many decisions were written."""
         self._write = write
-        self._hasher = _hash([])
+        self._checksum = _TextChecksum()
         title_lines = [f"title {printable(title)}"] if title else []
         votes = [vote.line() for vote in class_votes]
         version = VERSION_WITH_VOTES if votes else VERSION
@@ -266,12 +267,12 @@ class RecordingWriter:
     def write_checkpoint(self, mark: RunCheckpoint) -> None:
         """Write a check line with the expected state of the world at this step."""
         word = "end" if mark.is_last else "check"
-        checksum = self._hasher.hexdigest()
+        checksum = self._checksum.hexdigest()
         line = f"{word} {mark.step} at {mark.now} ms: world {mark.digest}, text {checksum}"
         self._write_line(line)
 
     def _write_line(self, line: str) -> None:
-        _hash([line], self._hasher)
+        self._checksum.add([line])
         self._write(f"{line}\n")
 
 
@@ -301,13 +302,18 @@ def make_checkpoint(world: World, last: bool) -> RunCheckpoint:
     return RunCheckpoint(world.step, world.now, world.checkpoint_digest(whole=last), last)
 
 
-def _hash(lines: Iterable[str], hasher: blake2b | None = None) -> blake2b:
-    """Add lines to `hasher`, or to a new hasher if none is given."""
-    if hasher is None:
-        hasher = blake2b(digest_size=8)
-    for line in lines:
-        hasher.update(line.encode("utf-8", "surrogatepass") + b"\n")
-    return hasher
+class _TextChecksum:
+    """A running checksum of a recording's lines."""
+
+    def __init__(self) -> None:
+        self._hasher = blake2b(digest_size=8)
+
+    def add(self, lines: Iterable[str]) -> None:
+        for line in lines:
+            self._hasher.update(line.encode("utf-8", "surrogatepass") + b"\n")
+
+    def hexdigest(self) -> str:
+        return self._hasher.hexdigest()
 
 
 def _line_error(number: int, message: str) -> UserError:
@@ -326,15 +332,16 @@ def _verified_lines(text: str) -> list[str]:
     _parse_writer_version(lines[0])  # first, reject text that is not a recording at all
     if not text.endswith("\n") and not _CHECK.fullmatch(lines[-1]):
         lines.pop()  # truncated in the middle of a line
-    hasher = _hash([])
+    checksum = _TextChecksum()
     block_start = 0
     for position, line in enumerate(lines):
         match = _CHECK.fullmatch(line)
         if match is None:
             continue
         block = lines[block_start:position]
-        if _hash(block, hasher).hexdigest() != match["checksum"]:
-            raise _locate_corruption(block, block_start + 1)
+        checksum.add(block)
+        if checksum.hexdigest() != match["checksum"]:
+            raise _locate_corruption(block, first_number=block_start + 1)
         if match["keyword"] == "end":
             if position + 1 < len(lines):
                 raise _line_error(position + 2, f"found {lines[-1]!r} after the end marker")
@@ -355,23 +362,24 @@ def _parse_writer_version(line: str) -> str:
     return writer
 
 
-def _locate_corruption(block: list[str], first: int) -> UserError:
+def _locate_corruption(block: list[str], first_number: int) -> UserError:
     """Build an error that locates the modified line as precisely as possible."""
     # The first block holds the setup. Every other block starts with the previous check line.
-    if first > 1:
-        begin = 1
+    if first_number > 1:
+        first_decision = 1
     elif "run" in block:
-        begin = block.index("run") + 1
+        first_decision = block.index("run") + 1
     else:
-        begin = len(block)
-    for number, line in enumerate(block[begin:], first + begin):
+        first_decision = len(block)
+    for number, line in enumerate(block[first_decision:], first_number + first_decision):
         try:
             parse(line)
         except UserError as error:
             return _line_error(number, f"the line is corrupt: {error}".removesuffix("."))
-    last = first + len(block)
+    last_number = first_number + len(block)
     return _line_error(
-        last, f"checksum mismatch: one of lines {first} to {last} was changed or removed"
+        last_number,
+        f"checksum mismatch: one of lines {first_number} to {last_number} was changed or removed",
     )
 
 
@@ -380,8 +388,12 @@ def _parse_recording(text: str) -> Recording:
     if "run" not in lines:
         raise _line_error(max(1, len(lines)), "the file is truncated before the run begins")
     start = lines.index("run")
-    title = printable(lines[1].removeprefix("title ")) if lines[1].startswith("title ") else ""
-    head = lines[2:start] if title else lines[1:start]
+    head = lines[1:start]  # an optional title, the votes and the setup
+    title = ""
+    if head and head[0].startswith("title "):
+        title = printable(head[0].removeprefix("title "))
+    if title:
+        head = head[1:]
     try:
         votes = [ClassVote.parse(line) for line in head if line.startswith(f"{KEYWORD} ")]
         setup = Setup.parse(line for line in head if not line.startswith(f"{KEYWORD} "))

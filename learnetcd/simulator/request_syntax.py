@@ -115,12 +115,15 @@ def _format_change(change: ConfigChange) -> list[str]:
 
 def _quote(word: str) -> str:
     """Quote a word as a single-line JSON string, unless it parses correctly unquoted."""
-    return word if re.fullmatch("[!#-~][!-~]*", word) else json.dumps(word)
+    # Visible ASCII characters, of which the first is not a double quote.
+    is_plain = re.fullmatch("[!#-~][!-~]*", word) is not None
+    return word if is_plain else json.dumps(word)
 
 
 # --- reading --------------------------------------------------------------------------------------
 
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[^ "][^ ]*')
+"""A JSON string with its escapes, or else everything up to the next space."""
 
 
 def split(line: str) -> list[str]:
@@ -139,8 +142,9 @@ def parse_request(verb: str, args: list[str]) -> Request:
             path, value = _unquote(args)
             return ClusterRequest(path, value)
         case "v3":
-            kind, message, *by = args
-            return V3Request(from_json(V3_MESSAGES[kind], message.encode()), _parse_caller(by))
+            kind, body, *caller_words = args
+            message = from_json(V3_MESSAGES[kind], body.encode())
+            return V3Request(message, _parse_caller(caller_words))
         case "auth":
             return AuthRequest(_parse_key_request(Method(args[0].upper()), args[1:]))
         case _:
@@ -156,10 +160,16 @@ def _parse_caller(args: list[str]) -> Caller:
 
 
 def _parse_key_request(method: Method, args: list[str]) -> KeyRequest:
+    """Parse `PATH [VALUE] [READ-KIND] [NAME:VALUE ...]`."""
     path, *rest = _unquote(args)
-    value = rest.pop(0) if method in WRITE_METHODS and rest else ""
-    read = ReadKind(rest.pop(0)) if rest and ":" not in rest[0] else ReadKind.LOCAL
-    return KeyRequest(method, path, value, read, **dict(parse_option(word) for word in rest))
+    value = ""
+    if rest and method in WRITE_METHODS:
+        value = rest.pop(0)
+    read = ReadKind.LOCAL
+    if rest and ":" not in rest[0]:
+        read = ReadKind(rest.pop(0))
+    options = dict(parse_option(word) for word in rest)
+    return KeyRequest(method, path, value, read, **options)
 
 
 def parse_watch(args: list[str]) -> WatchRequest:
@@ -194,7 +204,7 @@ def _parse_change(args: list[str]) -> ConfigChange:
     legacy = False
     for word in args:
         name, _, value = word.partition(":")
-        spaced = name.replace("-", " ")
+        spaced = name.replace("-", " ")  # the enums spell `add-voter` as `add voter`
         if word == "leave":
             return ConfigChange(())
         if word == "legacy":

@@ -29,6 +29,6 @@ def run(world: World, until: Callable[[World], bool], *, max_steps: int = 100_00
 def run_for(world: World, ms: int) -> None:
     """Execute the decisions that are due in the next `ms` milliseconds."""
     end = world.now + ms
-    while (decision := world.next_decision()) is not None and (world.next_at() or 0) <= end:
+    while (decision := world.next_decision_by(end)) is not None:
         world.decide(decision)
     world.decide(PassTime(end))

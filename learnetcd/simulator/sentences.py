@@ -59,21 +59,23 @@ def event_sentence(event: TraceEvent, member: int) -> str:
         return f"{name} applies entry {event.index}: the leader's clock reads {when}."
     sentence = _to_short_notation(event).sentence(name)
     if hasattr(event, "request_id"):
+        # "request 3" becomes "request c3".
         return re.sub(r"(request|watcher) (?=\d)", r"\1 c", sentence, count=1)
     return sentence
 
 
 def _to_short_notation(event: TraceEvent) -> TraceEvent:
     """Return the event with its requests, keys and message types written as in `formatting`."""
+    # Trace events cannot import the request types, so they declare these fields as `object`.
     match event:
         case RequestAnswered(request=request, answer=response):
             return replace(
                 event,
-                request=request_text(request),  # type: ignore[arg-type]  # tracing knows no requests
-                answer=response_text(request, response),  # type: ignore[arg-type]  # see above
+                request=request_text(request),  # type: ignore[arg-type]
+                answer=response_text(request, response),  # type: ignore[arg-type]
             )
         case RequestReceived() | RequestTimedOut() | WatchBegan():
-            return replace(event, request=request_text(event.request))  # type: ignore[arg-type]  # see above
+            return replace(event, request=request_text(event.request))  # type: ignore[arg-type]
         case EntryApplied(command=KeyRequest() | V3Request() as command):
             return replace(event, command=request_text(command))
         case DeadlineSet() | WatcherTold():
@@ -99,10 +101,10 @@ def intervention_sentence(world: World, decision: Decision) -> str:
             return "The network heals: all links work again."
         case decisions.Crash(member=member, is_clean=True):
             return f"{member_name(member)} shuts down."
-        case _ if isinstance(decision, FileDecision):
-            return _file_sentence(decision)
         case decisions.Crash(member=member, kept=kept, torn=torn):
             return _crash_sentence(member, kept, torn)
+        case _ if isinstance(decision, FileDecision):
+            return _file_sentence(decision)
         case decisions.Restart(member=member):
             return f"{member_name(member)} restarts."
         case decisions.StartMember(member=member):
@@ -116,12 +118,11 @@ def intervention_sentence(world: World, decision: Decision) -> str:
         case decisions.Resume(member=member):
             return f"{member_name(member)} resumes."
         case decisions.Skew(member=member, rate=rate):
-            return (
-                f"{member_name(member)}'s clock now runs at {rate / NORMAL_RATE:g} times normal "
-                "speed."
-            )
+            speed = rate / NORMAL_RATE
+            return f"{member_name(member)}'s clock now runs at {speed:g} times normal speed."
         case decisions.SetWallClock(member=member, wall_ms=wall_ms):
-            return f"{member_name(member)}'s wall clock reads {time_text(wall_ms * 10**6)}."
+            reading = time_text(wall_ns=wall_ms * 1_000_000)
+            return f"{member_name(member)}'s wall clock reads {reading}."
         case decisions.Cancel(member=member, request_id=number):
             return f"The client of request c{number} disconnects from {member_name(member)}."
         case decisions.SetLoad(per_second=0):

@@ -132,9 +132,10 @@ class Setup:
     def __post_init__(self) -> None:
         """Reject an invalid setup."""
         all_members = (*self.members, *self.learners)
-        # Real ids are big numbers.
+        # A live run has real members, whose ids are big numbers.
         has_valid_ids = bool(self.beginnings) or are_valid_ids(all_members)
-        if not self.members or len(set(all_members)) < len(all_members) or not has_valid_ids:
+        has_duplicates = len(set(all_members)) < len(all_members)
+        if not self.members or has_duplicates or not has_valid_ids:
             raise UserError(f"Expected distinct members from S1 to S7, found {all_members}.")
         if self.profile not in PROFILES:
             raise unknown_name_error("profile", self.profile, PROFILES)
@@ -150,7 +151,7 @@ class Setup:
             if not 0 <= low <= high:
                 raise UserError(f"Invalid delay: {low} to {high} ms. Expected 0 <= from <= to.")
         for member in all_members:
-            self.config(member)
+            self.config(member)  # raises if its settings are invalid
 
     def with_delays_of(self, other: Setup) -> Setup:
         """Return this setup with the delays of `other`."""
@@ -192,9 +193,8 @@ class Setup:
         """Build one member's `Config` from `profile`, which defaults to the setup's own."""
         if profile and profile != self.profile:
             return self.with_profile(profile).config(member)
-        settings = dict(self.knobs) | {
-            name: value for owner, name, value in self.member_knobs if owner == member
-        }
+        own_settings = {name: value for owner, name, value in self.member_knobs if owner == member}
+        settings = dict(self.knobs) | own_settings
         config = PROFILES[self.profile]
         try:
             changes: dict[str, Any] = {
@@ -234,8 +234,8 @@ class Setup:
         ]
         lines += [f"broken {rule}" for rule in self.broken_rules]
         lines += [f"timer S{member} {ticks}" for member, ticks in self.first_timers]
-        for name in ("network", "disk", "apply"):
-            low, high = getattr(self, f"{name}_ms")
+        delays = {"network": self.network_ms, "disk": self.disk_ms, "apply": self.apply_ms}
+        for name, (low, high) in delays.items():
             lines.append(f"{name} {low} {high}")
         lines += [f"link S{a} S{b} {low} {high}" for a, b, low, high in self.link_ms]
         lines.append(f"weather {' '.join(map(str, self.weather))}")
@@ -318,6 +318,7 @@ def _convert_setting(name: str, value: SettingValue) -> object:
 
 @cache
 def _setting_types() -> dict[str, str]:
+    """The name of each setting's type, as `Config` annotates it."""
     types = {field.name: str(field.type) for field in fields(Config)}
     del types["rules"], types["parts"]  # these are not settings
     return types
@@ -346,7 +347,7 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
         values[name] = (*values.get(name, ()), value)  # type: ignore[misc]  # tuples, all of them
 
     match words:
-        case ["members", count] if count in tuple("1234567"):
+        case ["members", count] if count in tuple("1234567"):  # `members 3` means S1 S2 S3
             values["members"] = tuple(range(1, int(count) + 1))
         case ["members" | "learners" as name, *members]:
             values[name] = tuple(_parse_member(word) for word in members)

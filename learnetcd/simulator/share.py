@@ -71,7 +71,7 @@ ZLIB_DICTIONARY = "\n".join(
 def make_share_code(setup: Setup, decisions: Iterable[Decision]) -> str:
     """Encode a run as a share code."""
     lines = [*setup.lines(), "run", *(decision.text() for decision in decisions)]
-    packer = zlib.compressobj(9, zdict=ZLIB_DICTIONARY)
+    packer = zlib.compressobj(zlib.Z_BEST_COMPRESSION, zdict=ZLIB_DICTIONARY)
     packed = packer.compress("\n".join(lines).encode()) + packer.flush()
     return PREFIX + base64.urlsafe_b64encode(packed).decode().rstrip("=")
 
@@ -83,15 +83,8 @@ def is_share_code(source: str) -> bool:
 
 def read_code(code: str) -> Recording:
     """Decode a share code, raising `UserError` if it is invalid."""
-    try:
-        letters = "".join(code.split()).removeprefix(PREFIX)  # email may have wrapped the line
-        packed = base64.b64decode(letters + "=" * (-len(letters) % 4), "-_", validate=True)
-        unpacker = zlib.decompressobj(zdict=ZLIB_DICTIONARY)
-        lines = (unpacker.decompress(packed) + unpacker.flush()).decode().split("\n")
-        is_complete = unpacker.eof and "run" in lines
-    except (ValueError, binascii.Error, zlib.error):
-        is_complete = False
-    if not is_complete:
+    lines = _unpack(code)
+    if lines is None or "run" not in lines:
         raise UserError("This share code is corrupt. Check that you copied all of it.")
     start = lines.index("run")
     timeline = Timeline(Setup.parse(lines[:start]))
@@ -102,9 +95,23 @@ def read_code(code: str) -> Recording:
     recording = Recording.from_timeline(timeline, "A shared run")
     if timeline.length == len(decisions):
         return recording
-    # The code is from another version. `Recording.play_until_divergence` replays what it can and
-    # reports why.
+    # A decision was impossible, so the code is from another version. Keep all decisions and drop
+    # the premature end checkpoint, so that `Recording.play_until_divergence` reports why it stops.
     return replace(recording, decisions=decisions, marks=recording.marks[:-1], written_by="")
+
+
+def _unpack(code: str) -> list[str] | None:
+    """Return the lines that a share code holds, or None if it is corrupt or truncated."""
+    letters = "".join(code.split()).removeprefix(PREFIX)  # email may have wrapped the line
+    padding = "=" * (-len(letters) % 4)  # base64 needs a multiple of four characters
+    unpacker = zlib.decompressobj(zdict=ZLIB_DICTIONARY)
+    try:
+        # `urlsafe_b64decode` would skip invalid characters instead of rejecting them.
+        packed = base64.b64decode(letters + padding, altchars="-_", validate=True)
+        text = (unpacker.decompress(packed) + unpacker.flush()).decode()
+    except (ValueError, binascii.Error, zlib.error):
+        return None
+    return text.split("\n") if unpacker.eof else None
 
 
 def open_recording(source: str) -> Recording:

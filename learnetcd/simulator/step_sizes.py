@@ -1,4 +1,4 @@
-"""Step sizes (grains): how far one key press advances, from one effect to the next major change.
+"""Step sizes: how far one key press advances, from one effect to the next major change.
 
     EFFECT    one decision: a delivery, a sync, an apply or a timer
     MESSAGE   until a message arrives or an election timer fires; that member's disk and store
@@ -152,16 +152,17 @@ def _advance_by_change(lookahead: Lookahead) -> None:
     """
     world = lookahead.world
     until = world.now + max_wait_ms(world)
-    before = _member_states(world)
-    violations = world_queries.violations(world)
+    states_before = _member_states(world)
+    violations_before = world_queries.violations(world)
     while (decision := lookahead.next()) is not None and world.now < until:
         is_intervention = not world_queries.is_automatic(world, decision)
         lookahead.decide(decision)
-        if lookahead.landmarks or is_intervention or world_queries.violations(world) != violations:
+        has_new_violation = world_queries.violations(world) != violations_before
+        if lookahead.landmarks or is_intervention or has_new_violation:
             involved = {*lookahead.landmarks, world_queries.member_of(decision)}
             finish_current_millisecond(lookahead, involved)
             return
-        if world_queries.is_quiet(world) and _member_states(world) != before:
+        if world_queries.is_quiet(world) and _member_states(world) != states_before:
             finish_current_millisecond(lookahead, set())
             return
 
@@ -198,6 +199,7 @@ def finish_current_millisecond(lookahead: Lookahead, members: set[int]) -> None:
 
 
 def _finish_local_work(lookahead: Lookahead, members: set[int]) -> None:
+    """Run these members' pending disk and store work, unless a recorded path goes another way."""
     known = sorted(members & set(lookahead.world.member_ids))
     while (decision := world_queries.local_work(lookahead.world, known)) is not None:
         if lookahead.is_replaying and decision != lookahead.next_recorded:

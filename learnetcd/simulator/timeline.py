@@ -49,6 +49,7 @@ BACK_CACHE_SIZE = 50
 """The number of worlds cached for stepping back. Each costs as much as replaying five steps."""
 
 RECENT_FRAME_INTERVAL = 50
+"""The number of steps between the temporary frames that a replay leaves behind."""
 MAX_RECENT_FRAMES = 20
 
 
@@ -102,7 +103,9 @@ class _BranchSegment:
         """The slice `[start:end]` of `all_decisions`, without building that list."""
         fork = self.fork_step
         parent = self.parent
-        shared = parent.decisions_between(start, min(end, fork)) if parent and start < fork else []
+        shared: list[Decision] = []
+        if parent is not None and start < fork:
+            shared = parent.decisions_between(start, min(end, fork))
         own = self.recorded if len(self.recorded) > len(self.decisions) else self.decisions
         return [*shared, *own[max(0, start - fork) : max(0, end - fork)]]
 
@@ -118,7 +121,8 @@ class Timeline:
         self.setup = setup
         self.world = World(setup, judge=checker)
         """The state at `step`, read-only. It changes with the position, so fork it to keep it."""
-        self._segment = _BranchSegment("main", None, 0, frames={0: self.world.fork()})
+        self._segment = _BranchSegment("main", parent=None, fork_step=0)
+        self._segment.frames[0] = self.world.fork()
         self._segments = [self._segment]
         self._spacing = FRAME_INTERVAL
         self._back_cache: dict[int, World] = {}  # cache for stepping back on the current branch
@@ -143,9 +147,8 @@ class Timeline:
     def is_at_end(self) -> bool:
         """Whether no steps lie ahead, and no recording is still being replayed."""
         segment = self._segment
-        return not segment.recorded and self.world.step == segment.fork_step + len(
-            segment.decisions
-        )
+        last_step = segment.fork_step + len(segment.decisions)
+        return not segment.recorded and self.world.step == last_step
 
     @property
     def branch(self) -> str:
@@ -244,10 +247,15 @@ class Timeline:
             return
         segment.frames[world.step] = world.fork(tracer=discard)
         if len(segment.frames) > MAX_FRAMES:
-            self._spacing *= 2
-            for other in self._segments:
-                frames = {at: frame for at, frame in other.frames.items() if not at % self._spacing}
-                other.frames = frames
+            self._thin_keyframes()
+
+    def _thin_keyframes(self) -> None:
+        """Double the spacing of frames, and discard those in between on every branch."""
+        self._spacing *= 2
+        for segment in self._segments:
+            segment.frames = {
+                step: frame for step, frame in segment.frames.items() if step % self._spacing == 0
+            }
 
     def _begin_branch(self, step: int) -> None:
         parent = self._segment.owner(step)
@@ -278,9 +286,13 @@ class Timeline:
         """Step back, but not past the beginning. Repeated calls are fast."""
         step = max(0, self.step - steps)
         if step not in self._back_cache and steps <= BACK_CACHE_SIZE:  # long jumps are not cached
-            self._back_cache = {}
-            self._rebuild_world(step, keep=True)
+            self._fill_back_cache(step)
         self.seek(step)
+
+    def _fill_back_cache(self, step: int) -> None:
+        """Replace the cache with the last worlds of a replay to `step`."""
+        self._back_cache = {}
+        self._rebuild_world(step, fill_back_cache=True)
 
     def recover(self) -> None:
         """Rebuild the current world, which an interrupt may have left in the middle of a step."""
@@ -321,14 +333,14 @@ class Timeline:
         replayed.decide(self.decision(step))
         return traced
 
-    def _rebuild_world(self, step: int, keep: bool = False) -> World:
+    def _rebuild_world(self, step: int, fill_back_cache: bool = False) -> World:
         """Rebuild the world at `step` by replaying from the nearest earlier one."""
         self.ensure_played(step)
         if not 0 <= step <= self.length:
             raise UserError(f"There is no step {step}: {self.branch} ends at {self.length}.")
         world = self._nearest_saved_world(step).fork()
         while True:
-            if keep and world.step > step - BACK_CACHE_SIZE:
+            if fill_back_cache and world.step > step - BACK_CACHE_SIZE:
                 self._back_cache[world.step] = world.fork()
             if world.step == step:
                 return world
@@ -341,13 +353,15 @@ class Timeline:
             return
         self._recent_frames[self._frame_key(world.step)] = world.fork(tracer=discard)
         if len(self._recent_frames) > MAX_RECENT_FRAMES:
-            del self._recent_frames[next(iter(self._recent_frames))]
+            oldest = next(iter(self._recent_frames))
+            del self._recent_frames[oldest]
 
     def _frame_key(self, step: int) -> tuple[int, int]:
         """Identify a step of the current branch. Branches that share the step get the same key."""
         return id(self._segment.owner(step)), step
 
     def _nearest_saved_world(self, step: int) -> World:
+        """The world from which to replay to `step`: a cached one, a frame or the current one."""
         if step in self._back_cache:
             return self._back_cache[step]
         frame = self._keyframe_at(step - step % self._spacing)
@@ -380,7 +394,8 @@ class Timeline:
         self._segment = segment
         self._back_cache = {}
         if self.step > shared:
-            self.world = segment.owner(0).frames[0].fork()  # now on the other branch
+            # The current world is not on the new branch, so `seek` must not replay from it.
+            self.world = self._keyframe_at(0).fork()
         self.seek(step)
 
     def fork(self) -> Timeline:

@@ -123,7 +123,8 @@ def _sync(world: World, machine: Machine, batch: int) -> None:
 
 def _apply(world: World, machine: Machine, through: int) -> None:
     task = _begin_task(world, machine, machine.apply, "anything to apply")
-    if not 0 < through < task.number:
+    is_partial = 0 < through < task.number  # a live run may apply only some of the entries
+    if not is_partial:
         machine.apply = None
     world.feed(machine, ApplyDue(machine.clock(world.now), through or task.number))
     if world.load.has_started:  # in other runs, only `MeasureDatabase` changes the size
@@ -136,7 +137,9 @@ def _fire_timer(world: World, machine: Machine) -> None:
 
 
 def _finish_snapshot(world: World, machine: Machine) -> None:
-    oldest = machine.snapshots[0][0] if machine.snapshots else None
+    oldest: Task | None = None
+    if machine.snapshots:
+        oldest, _ = machine.snapshots[0]
     _begin_task(world, machine, oldest, "a snapshot to save")
     try:
         index = machine.finish_snapshot()
@@ -147,6 +150,7 @@ def _finish_snapshot(world: World, machine: Machine) -> None:
 
 
 def _begin_task(world: World, machine: Machine, task: Task | None, description: str) -> Task:
+    """Begin the step that completes a task, or raise an error that describes the missing task."""
     if task is None:
         raise ImpossibleDecisionError(f"{member_name(machine.id)} does not have {description}.")
     world.begin_step(task.due, task.cause_step)
@@ -180,7 +184,8 @@ def _deliver_snapshot_report(world: World, machine: Machine, peer: int) -> None:
 
 def _submit(world: World, member: int, request_id: int, request: Request, client: str) -> None:
     last_id = world.clients.last_id
-    if request_id <= last_id and not world.setup.beginnings:
+    is_live_run = bool(world.setup.beginnings)  # a real member may admit requests out of order
+    if request_id <= last_id and not is_live_run:
         raise ImpossibleDecisionError(
             f"Request IDs must increase, but c{request_id} follows c{last_id}."
         )
@@ -195,7 +200,8 @@ def _submit(world: World, member: int, request_id: int, request: Request, client
     world.clients.add(
         ClientRecord(request_id, member, request, world.now, world.step, client=client)
     )
-    if alive and not (is_load and node.blocks_clients(world)):
+    is_blocked = is_load and node.blocks_clients(world)
+    if alive and not is_blocked:
         clock = machine.clock(world.now)
         world.feed(machine, RequestSubmitted(clock, request_id, request))
     else:
@@ -212,8 +218,7 @@ def _set_load(world: World, per_second: int, key: str) -> None:
 
 
 def _cancel(world: World, machine: Machine, request_id: int) -> None:
-    waiting = (*world.clients.pending, *world.clients.watching)
-    if request_id not in waiting or world.clients[request_id].member != machine.id:
+    if not world.clients.is_open(request_id) or world.clients[request_id].member != machine.id:
         raise ImpossibleDecisionError(
             f"Request c{request_id} is not pending on {member_name(machine.id)}."
         )

@@ -121,6 +121,7 @@ class World:
         """The layers of a kubeadm node, if there is one. It too is only replaced."""
         self.load = Load()
         self.judge = None if setup.others_outside else judge
+        """The invariant checker, if any. It cannot check a run that lacks some of the members."""
         self.observer: Observer | None = None
         """Called after every input. Forks do not inherit it."""
         self._tracer = tracer
@@ -237,6 +238,7 @@ class World:
         return decision if at <= deadline else None
 
     def _next_due(self) -> tuple[DueKey, Decision] | None:
+        """Find the first of `choices`, with its sort key, without building the whole list."""
         first: tuple[DueKey, Decision] | None = None
         for machine in self._machines.values():
             due = machine.next_due
@@ -251,10 +253,12 @@ class World:
             key = (report.at, REPORT, number)
             if not self.paused(report.member) and (first is None or is_before(key, first[0])):
                 first = (key, Report(report.member, report.peer))
-        if self.load.interval_ms and (first is None or self.load.due < first[0][0]):
-            write = next_write(self)
-            if write is not None:
-                first = ((self.load.due, LOAD, 0), write)
+        if self.load.interval_ms:
+            key = (self.load.due, LOAD, 0)
+            if first is None or is_before(key, first[0]):
+                write = next_write(self)
+                if write is not None:
+                    first = (key, write)
         return first
 
     def arrival(self, packet: Packet) -> Decision:
@@ -275,12 +279,14 @@ class World:
                 due = Due(report.at, Report(report.member, report.peer), report.sent_in)
                 candidates.append(((report.at, REPORT, number), due))
         if self.load.interval_ms and (write := next_write(self)) is not None:
-            candidates.append(((self.load.due, LOAD, 0), Due(self.load.due, write, 0)))
-        oldest: dict[Link, int] = {}
+            due = Due(self.load.due, write, asked_in=0)
+            candidates.append(((self.load.due, LOAD, 0), due))
+        oldest: dict[Link, int] = {}  # the lowest message number on each link
         for packet in sorted(self.network.packets.values(), key=lambda p: (p.number, p.copy)):
             if packet.held or self.is_delivery_suspended(packet.receiver):
                 continue
-            in_order = oldest.setdefault(packet.link, packet.number) == packet.number
+            oldest_number = oldest.setdefault(packet.link, packet.number)
+            in_order = packet.number == oldest_number
             due = Due(packet.arrives_at, self.arrival(packet), packet.sent_in, in_order)
             candidates.append(((packet.arrives_at, ARRIVAL, packet.order), due))
         candidates.sort(key=lambda pair: pair[0])
@@ -322,7 +328,7 @@ class World:
 
     def active_machine(self, member: int) -> Machine:
         """Return a writable machine for a member that is running and not paused."""
-        self.member(member)
+        self.member(member)  # raises if it is down
         if self.paused(member):
             raise ImpossibleDecisionError(f"{member_name(member)} is paused. Resume it first.")
         return self.writable_machine(member)
@@ -383,7 +389,7 @@ class World:
         for effect in effects:
             match effect:
                 case SendMessage(message):
-                    if not (drops_external and message.receiver not in self._machines):
+                    if not drops_external or message.receiver in self._machines:
                         self.network.send(message, now, step)
                 case WriteWal(entries, hard_state):
                     machine.disk.write(entries)
@@ -429,7 +435,7 @@ class World:
 
     def _new_disk(self, member: int, initial: StoredState) -> Disk:
         wal = self.setup.config(member).parts.wal
-        if wal is not None:
+        if wal is not None:  # a student's own WAL
             disk: Disk = wal.disk(initial)
             return disk
         return FileDisk(member, initial) if self.setup.disks == FILES else ValueDisk(initial)
@@ -437,7 +443,8 @@ class World:
     def start(self, member: int) -> None:
         """Start a member from its disk."""
         machine = self.writable_machine(member)
-        machine.is_ready = not (self.step and self.setup.is_strict)
+        # In a strict run, a member that starts later serves no clients until it finds a leader.
+        machine.is_ready = self.step == 0 or not self.setup.is_strict
         self._execute_effects(machine, machine.start(self.now, self._tracer))
         machine.set_timer(self.step)
         machine.update_next_due()

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from itertools import combinations
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import StoredState
@@ -62,7 +63,7 @@ def running_members(world: World) -> list[Member]:
 def raft_of(world: World, member: int) -> Raft:
     """A member's Raft core; `UserError` if the member is down."""
     if member not in world.member_ids:
-        known = ", ".join(member_name(known) for known in members(world))
+        known = ", ".join(map(member_name, members(world)))
         raise UserError(f"There is no member {member_name(member)}. The members are {known}.")
     if not world.alive(member):
         raise UserError(f"{member_name(member)} is down. Restart it first.")
@@ -184,14 +185,17 @@ def logs_conflict(one: Raft, other: Raft) -> bool:
     an index are identical up to that index, so we only check where the shorter log ends.
     """
     index = min(one.log.last_index, other.log.last_index)
-    terms = one.log.term_at(index), other.log.term_at(index)
-    return None not in terms and terms[0] != terms[1]
+    one_term = one.log.term_at(index)
+    other_term = other.log.term_at(index)
+    if one_term is None or other_term is None:
+        return False  # the entry has been compacted
+    return one_term != other_term
 
 
 def has_conflict(world: World) -> bool:
     """Whether the logs of any two running members conflict."""
     cores = [member.raft for member in running_members(world)]
-    return any(logs_conflict(a, b) for position, a in enumerate(cores) for b in cores[:position])
+    return any(logs_conflict(one, other) for one, other in combinations(cores, 2))
 
 
 # --- majorities -----------------------------------------------------------------------------------
@@ -201,19 +205,20 @@ def reachable_voters(world: World, member: int) -> tuple[int, ...]:
     """The running, unpaused voters with a two-way link to the member, including itself."""
     if world.paused(member):
         return ()
-    return tuple(
-        voter
-        for voter in raft_of(world, member).configuration.voters
-        if world.alive(voter) and not world.paused(voter)
-        if not {(member, voter), (voter, member)} & (world.cuts | world.network.mismatches)
-    )
+    blocked = world.cuts | world.network.mismatches
+    reachable = []
+    for voter in raft_of(world, member).configuration.voters:
+        is_active = world.alive(voter) and not world.paused(voter)
+        is_connected = (member, voter) not in blocked and (voter, member) not in blocked
+        if is_active and is_connected:
+            reachable.append(voter)
+    return tuple(reachable)
 
 
 def reaches_a_quorum(world: World, member: int) -> bool:
     """Whether the member can communicate with a majority of the voters."""
-    return len(reachable_voters(world, member)) >= majority(
-        len(raft_of(world, member).configuration.voters)
-    )
+    voters = raft_of(world, member).configuration.voters
+    return len(reachable_voters(world, member)) >= majority(len(voters))
 
 
 def can_commit(world: World) -> bool:
@@ -260,7 +265,10 @@ def local_work(world: World, members: Iterable[int]) -> Decision | None:
         for key, decision, _ in world.machine(member).tasks()
         if isinstance(decision, LOCAL_WORK)
     ]
-    return min(tasks, key=lambda task: task[0])[1] if tasks else None
+    if not tasks:
+        return None
+    _due_key, earliest = min(tasks, key=lambda task: task[0])
+    return earliest
 
 
 def is_quiet(world: World) -> bool:

@@ -57,14 +57,19 @@ class MessageDecision(Decision):
 
 def _format(decision: Decision) -> str:
     """Fill in the template, omitting bracketed parts whose field has its default value."""
-    values = {field.name: format_value(getattr(decision, field.name)) for field in fields(decision)}
-    values |= {f.name: quote(values[f.name]) for f in fields(decision) if f.type == "Phrase"}
-    defaults = {
-        f.name: format_value(f.default) for f in fields(decision) if f.default is not MISSING
-    }
+    values: dict[str, str] = {}
+    defaults: dict[str, str] = {}
+    for field in fields(decision):
+        text = format_value(getattr(decision, field.name))
+        # A `Phrase` may contain spaces, so it is percent-encoded.
+        values[field.name] = quote(text) if field.type == "Phrase" else text
+        if field.default is not MISSING:
+            defaults[field.name] = format_value(field.default)
 
-    def format_optional(part: re.Match[str]) -> str:
-        (name,) = re.findall(r"{(\w+)}", part[1])
-        return "" if values[name] == defaults[name] else part[1]
+    def keep_unless_default(brackets: re.Match[str]) -> str:
+        part = brackets[1]
+        (name,) = re.findall(r"{(\w+)}", part)  # an optional part has exactly one field
+        return "" if values[name] == defaults[name] else part
 
-    return re.sub(r"\[(.*?)\]", format_optional, decision.form).format(**values)
+    template = re.sub(r"\[(.*?)\]", keep_unless_default, decision.form)
+    return template.format(**values)

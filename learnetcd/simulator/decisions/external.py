@@ -13,6 +13,11 @@ from learnetcd.simulator.decisions.decision import Decision
 from learnetcd.simulator.request_syntax import format_request
 from learnetcd.text import printable
 
+Sentence: TypeAlias = str
+"""The type of a field that takes the rest of the line."""
+Phrase: TypeAlias = str
+"""The type of a field that may contain spaces, and is percent-encoded."""
+
 
 @fast_dataclass(frozen=True, slots=True)
 class Submit(Decision):
@@ -151,12 +156,6 @@ class ChangeSettings(Decision):
     member: int = 0
 
 
-Sentence: TypeAlias = str
-"""The type of a field that takes the rest of the line."""
-Phrase: TypeAlias = str
-"""The type of a field that may contain spaces, and is percent-encoded."""
-
-
 @fast_dataclass(frozen=True, slots=True)
 class Note(Decision):
     """Something outside the cluster is reported, such as an apiserver's error. Nothing changes."""
@@ -175,17 +174,20 @@ class Note(Decision):
     outcome: Phrase = field(default="", compare=False)
     """If the call ends here: `OK`, or an error such as `409 Conflict`. For a command, its error."""
     is_quiet: bool = field(default=False, compare=False)
-    """Whether the prompt says the same, so that the note needs no beat."""
+    """Whether the prompt says the same, so that views need not stop to show the note."""
 
     @staticmethod
     def for_command(line: str, error: str = "") -> Note:
         """The note that the user has typed a scene command, which follows unless it is rejected."""
-        return Note(f"$ {printable(' '.join(line.split()))}", outcome=error, is_quiet=True)
+        command = printable(" ".join(line.split()))
+        return Note(f"$ {command}", outcome=error, is_quiet=True)
 
     @property
     def typed_command(self) -> str:
         """The scene command, if the note only says that the user typed it."""
-        return self.sentence[2:] if self.is_quiet and self.sentence.startswith("$ ") else ""
+        if self.is_quiet and self.sentence.startswith("$ "):
+            return self.sentence.removeprefix("$ ")
+        return ""
 
 
 @fast_dataclass(frozen=True, slots=True)

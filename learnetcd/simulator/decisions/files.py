@@ -1,4 +1,7 @@
-"""An operator's changes to files and command lines (see `learnetcd.simulator.files`)."""
+"""An operator's changes to files and command lines (see `learnetcd.simulator.files`).
+
+Besides its `form`, each has a `sentence` that describes it to users. `{name}` is the member's name.
+"""
 
 from __future__ import annotations
 
@@ -105,7 +108,7 @@ class CreateData(Decision):
     added_at: int = 0
     """The log index at which the member was added to the peer's cluster."""
     keeps_database: bool = False
-    """Whether it goes on with a database that the directory has without a WAL."""
+    """Whether the member adopts a database that was left in the directory without a WAL."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -127,6 +130,15 @@ class ForceNewCluster(Decision):
 
 
 FileDecision: TypeAlias = (
-    SaveBackup | RestoreBackup | CopyFile | RemoveFile | LoseData | Configure | CreateData
-) | (CreateDatabase | ForceNewCluster | MoveData)
+    SaveBackup
+    | RestoreBackup
+    | CopyFile
+    | RemoveFile
+    | LoseData
+    | Configure
+    | CreateData
+    | CreateDatabase
+    | ForceNewCluster
+    | MoveData
+)
 FILE_KINDS: tuple[type[Decision], ...] = get_args(FileDecision)

@@ -33,7 +33,7 @@ def parse(line: str) -> Decision:
     if verb == "cut" and rest:
         return Cut(tuple(map(_parse_link, rest.split(" "))))
     kind = _kinds_by_verb().get(verb)
-    if kind is None or kind in (Cut, Submit):
+    if kind is None or kind in (Cut, Submit):  # their forms are examples, not templates
         known = sorted({*_kinds_by_verb(), *VERBS})
         message = f"{line!r} is not a valid decision."
         if hint := did_you_mean(verb, known):
@@ -49,6 +49,7 @@ def parse(line: str) -> Decision:
 
 @cache
 def _kinds_by_verb() -> dict[str, type[Decision]]:
+    """Index the kinds by the first word of their form, which an optional part may follow."""
     return {re.split(r"\[? ", kind.form)[0]: kind for kind in KINDS}
 
 
@@ -80,6 +81,7 @@ def _pattern(verb: str) -> re.Pattern[str]:
     """Compile this verb's template into a regular expression."""
     kind = _kinds_by_verb()[verb]
     types = {field.name: str(field.type) for field in fields(kind)}
+    # Each `[part]` becomes an optional group, and then each `{field}` becomes a named group.
     pattern = re.escape(kind.form).replace(r"\[", "(?:").replace(r"\]", ")?")
 
     def group_for(placeholder: re.Match[str]) -> str:
@@ -97,13 +99,14 @@ def _parse_link(word: str) -> Link:
 
 
 def _parse_submit(line: str) -> Submit:
+    """Parse a client request, such as `put S1 c4@Ann /x 1`. The client's name is optional."""
     verb, *args = split(line)
     head = re.fullmatch(f"S({_NUMBER}) c({_NUMBER})(?:@(.+))?", " ".join(args[:2]))
     try:
         if head is None or len(args) < 3:
             raise ValueError("expected a member, a request ID and a key")
         request = parse_request(verb, args[2:])
-        member, request_id, client = head.groups("")
+        member, request_id, client = head.groups(default="")
         decision = Submit(int(member), int(request_id), request, unquote(client))
         if decision.text() != line:
             raise ValueError(f"expected {decision.text()!r}")

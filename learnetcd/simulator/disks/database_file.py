@@ -23,11 +23,13 @@ class DatabaseFile:
 
     size: int = 0
     in_use: int = EMPTY_BYTES
+    """The number of bytes that are not in free pages."""
     revision: int = 0
     records: int = 0
+    """The number of records at `revision`."""
 
     def measured(self, member: Member) -> DatabaseFile:
-        """The file with a member's current records. Usually, only new ones are read."""
+        """Measure the file again. Unless records were removed, only the new ones are read."""
         keys = member.v3.store.keys
         added = list(keys.changes(self.revision + 1))
         has_only_grown = len(keys.records) == self.records + len(added)
@@ -37,9 +39,10 @@ class DatabaseFile:
 
 def database_sizes(member: Member) -> tuple[int, int]:
     """A member's file size, and the part in use, even in a run that tracks neither."""
-    in_use = estimate_bytes_in_use(member)
-    size = member.v3.database_bytes or in_use
-    return size, member.v3.database_bytes_in_use or min(size, in_use)
+    estimate = estimate_bytes_in_use(member)
+    size = member.v3.database_bytes or estimate
+    in_use = member.v3.database_bytes_in_use or min(size, estimate)
+    return size, in_use
 
 
 def estimate_bytes_in_use(member: Member) -> int:

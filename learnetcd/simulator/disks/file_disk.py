@@ -126,7 +126,7 @@ class FileDisk(BaseDisk):
         storage.write(entries)
         storage.sync()
         if should_purge:
-            storage.purge(KEPT_FILES, KEPT_FILES)
+            storage.purge(max_wals=KEPT_FILES, max_snapshots=KEPT_FILES)
 
     def _open_storage(self) -> Storage:
         """The open storage. After a restart, it is reopened on the first write."""
@@ -146,15 +146,14 @@ class FileDisk(BaseDisk):
         rest = self._records.slice(self.synced + 1, self.written + 1)
         self._records.truncate(self.synced + 1)
         if torn and rest:
-            self._files, survivors = self._cached(
-                (torn, *rest), partial(self._tear_write, rest, torn)
-            )
+            tear = partial(self._tear_write, rest, torn)
+            self._files, survivors = self._cached((torn, *rest), tear)
             self._storage = self._recovered = None
             self.write(survivors)
             self._mark_durable(self.written)
         elif self._storage is not None:
             # Drop unsynced data. There should be none, unless the storage code has a bug.
-            self._files = self._files.after_power_cut(lambda: False)
+            self._files = self._files.after_power_cut(survives=lambda: False)
             self._storage = self._recovered = None
 
     def _cached(self, key: object, compute: Callable[[], Result]) -> Result:
@@ -171,27 +170,21 @@ class FileDisk(BaseDisk):
 
     def _tear_write(self, rest: list[Record], torn: int) -> tuple[MemoryFiles, list[Record]]:
         """Cut the power while writing `rest`. Return the files and the records that survived."""
-        before = len(self._wal_records())
-        calls = self._count_calls(rest)
-        numbers = count(1)
+        old_record_count = len(self._wal_records())
+        call_count = self._count_calls(rest)
+        draw_numbers = count(1)
 
         def random_below(below: int) -> int:
-            return draw(torn, TORN_WRITE_STREAM, next(numbers), below)
+            return draw(torn, TORN_WRITE_STREAM, next(draw_numbers), below)
 
         self._open_storage()  # opening repairs corruption from an earlier crash
-        self._files.faults[len(self._files.calls) + random_below(calls)] = Fault.POWER
+        failing_call = len(self._files.calls) + random_below(call_count)
+        self._files.faults[failing_call] = Fault.POWER
         with suppress(PowerFailureError):
             self._write_and_sync(rest)
-        self._files = self._files.after_power_cut(lambda: random_below(2) == 0)
-        markers = {
-            (record.index, record.term): record for record in rest if isinstance(record, Snapshot)
-        }
-        survivors: list[Record] = []
-        # A disabled rule let a torn record through: see `recovered`.
-        with suppress(MalformedMessageError):
-            for record in self._wal_records()[before:]:
-                survivors.append(decode_record(record.type, record.data, markers.__getitem__))
-        return self._files, survivors
+        self._files = self._files.after_power_cut(survives=lambda: random_below(2) == 0)
+        new_records = self._wal_records()[old_record_count:]
+        return self._files, _decode_survivors(new_records, rest)
 
     def _count_calls(self, records: list[Record]) -> int:
         """Count the file system calls needed to write these records."""
@@ -207,6 +200,7 @@ class FileDisk(BaseDisk):
             records = scan(self._files, self._directory, SEGMENT_BYTES, self._rules).records
         except CorruptDataError:
             return []  # `recovered` reports the reason
+        # A head is a checksum, the metadata, and the record that follows the metadata.
         return [
             record
             for before, record in pairwise(records)
@@ -229,6 +223,7 @@ class FileDisk(BaseDisk):
             raise CorruptDiskError(reason, StoredState(self._initial_snapshot)) from None
         if stored.snapshot.index:
             return stored
+        # Without a snapshot, the files lack the initial membership.
         return StoredState(self._initial_snapshot, stored.hard_state, stored.entries)
 
     def has_torn_record(self) -> bool:
@@ -265,7 +260,21 @@ class FileDisk(BaseDisk):
         return copy
 
     def _copy_files(self) -> MemoryFiles:
-        return self._files.after_power_cut(lambda: True)
+        """Copy the files, by way of a power failure that loses nothing."""
+        return self._files.after_power_cut(survives=lambda: True)
+
+
+def _decode_survivors(on_disk: list[LocatedRecord], written: list[Record]) -> list[Record]:
+    """Decode the part of `written` that reached the disk in a torn write."""
+    snapshots = {
+        (record.index, record.term): record for record in written if isinstance(record, Snapshot)
+    }
+    survivors: list[Record] = []
+    # With a rule disabled, a torn record may get this far. It ends the list.
+    with suppress(MalformedMessageError):
+        for located in on_disk:
+            survivors.append(decode_record(located.type, located.data, snapshots.__getitem__))
+    return survivors
 
 
 def encode_record(record: Record) -> tuple[RecordType, bytes]:
