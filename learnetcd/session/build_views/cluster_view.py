@@ -167,7 +167,9 @@ class ClusterViewBuilder:
             ticks = raft.election_timeout
         machine = self.world.machine(raft.id)
         tick_ms = raft.config.tick_ms
-        due = machine.to_cluster_time(self.world.member(raft.id).started_at + deadline * tick_ms)
+        # A member's own clock may be skewed: it runs at `machine.rate` instead of `NORMAL_RATE`.
+        due_on_own_clock = self.world.member(raft.id).started_at + deadline * tick_ms
+        due = machine.to_cluster_time(due_on_own_clock)
         remaining_ms = max(0, due - self.now)
         return TimerView(
             kind=kind,
@@ -244,7 +246,7 @@ class ClusterViewBuilder:
         )
 
 
-# --- parts of a picture ---------------------------------------------------------------------------
+# --- parts of a view ------------------------------------------------------------------------------
 
 
 def vote_tally(raft: Raft, role: Candidate) -> tuple[tuple[int, bool | None], ...]:
@@ -324,8 +326,11 @@ def _row_values(world: World, member: int) -> dict[str, object]:
 
 def requested_revision(record: ClientRecord) -> int:
     """Return the revision that a v3 read asks for; 0 for the latest, and for any other request."""
-    message = record.request.message if isinstance(record.request, V3Request) else None
-    return max(0, message.revision) if isinstance(message, RangeRequest) else 0
+    match record.request:
+        case V3Request(message=RangeRequest(revision=revision)):
+            return max(0, revision)
+        case _:
+            return 0
 
 
 def result_text(record: ClientRecord) -> str:

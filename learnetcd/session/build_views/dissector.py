@@ -51,7 +51,7 @@ VALUE_FIELDS = {"val", "prev_value"}
 """Fields of a client's request that hold values of keys."""
 
 EMPTY_VALUES = (0, "", b"")
-"""Values of empty fields; `no` is 0, too."""
+"""Values of empty fields; `False` matches too, since it equals 0."""
 
 RECORD_DATA_TYPES: dict[RecordType, type[Protobuf]] = {
     RecordType.METADATA: etcdserverpb.Metadata,
@@ -96,7 +96,7 @@ def dissect_record(data: bytes) -> tuple[PieceView, ...]:
     pieces = [PieceView(data[:LENGTH_BYTES], "length", description)]
     for span in spans(walpb.Record, body):
         pieces += _dissect_field(span, body, RECORD_DATA_TYPES.get(parsed.type))
-    pieces[1] = replace(pieces[1], text=parsed.type.name.lower())
+    pieces[1] = replace(pieces[1], text=parsed.type.name.lower())  # the type, by name
     if padding:
         pieces.append(PieceView(padding, "padding", "to a multiple of 8 bytes"))
     return tuple(pieces)
@@ -141,21 +141,28 @@ def _dissect_field(
     """Yield a field, or for a nested message, its header followed by its fields."""
     raw = data[span.offset : span.offset + span.length]
     inner = span.value if isinstance(span.value, bytes) else b""
-    is_expandable = span.name.endswith("data") and not may_hold_password(inner)
-    is_v3_request = nested_type is None and is_expandable and is_v3(inner)
-    if is_expandable and not is_v3_request:
-        nested_type = nested_type or _payload_type(inner)
-    if not is_v3_request and (nested_type is None or not inner):
-        is_empty = span.value in EMPTY_VALUES and not isinstance(span.value, Enum)
-        text = REDACTED if may_hold_password(inner) else _value_text(span)
-        yield PieceView(raw, _field_name(span.name), text, is_empty)
+    name = _field_name(span.name)
+    is_secret = may_hold_password(inner)
+    # A `data` field does not declare what it holds, so its type is inferred from its bytes.
+    if nested_type is None and name.endswith("data") and not is_secret:
+        if is_v3(inner):
+            yield _header_piece(raw, inner, name)
+            yield from dissect_v3_message(InternalRaftRequest, inner, f"{name}.")
+            return
+        nested_type = _payload_type(inner)
+    if nested_type is not None and inner:
+        yield _header_piece(raw, inner, name)
+        yield from _dissect_nested_message(nested_type, inner, name)
         return
-    description = f"{len(inner)} bytes: the fields that follow"
-    yield PieceView(raw[: len(raw) - len(inner)], _field_name(span.name), description)
-    if nested_type is None:
-        yield from dissect_v3_message(InternalRaftRequest, inner, f"{_field_name(span.name)}.")
-    else:
-        yield from _dissect_nested_message(nested_type, inner, _field_name(span.name))
+    is_empty = span.value in EMPTY_VALUES and not isinstance(span.value, Enum)
+    text = REDACTED if is_secret else _value_text(span)
+    yield PieceView(raw, name, text, is_empty)
+
+
+def _header_piece(raw: bytes, inner: bytes, name: str) -> PieceView:
+    """The tag and length that precede the nested message `inner` in the field `raw`."""
+    header = raw[: len(raw) - len(inner)]
+    return PieceView(header, name, f"{len(inner)} bytes: the fields that follow")
 
 
 def _dissect_nested_message(message: type[Protobuf], data: bytes, name: str) -> Iterator[PieceView]:
@@ -193,7 +200,7 @@ def _payload_type(data: bytes) -> type[Protobuf] | None:
         return etcdserverpb.Request
     for change in (raftpb.ConfChange, raftpb.ConfChangeV2):
         try:
-            spans(change, data)
+            spans(change, data)  # decoded only to see whether the bytes are of this type
         except MalformedMessageError:
             continue
         return change

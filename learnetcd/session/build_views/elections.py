@@ -28,7 +28,7 @@ BALLOTS = (ElectionStarted, VoteGranted, BecameLeader)
 
 
 class ElectionEvent(NamedTuple):
-    """One of those events."""
+    """A *ballot*: one of the `BALLOTS` events, with when and where it happened."""
 
     step: int
     at_ms: int
@@ -55,16 +55,16 @@ def tally(ballots: Iterable[ElectionEvent], term: int, last_step: int) -> Electi
 
 def terms_without_leader(ballots: Iterable[ElectionEvent]) -> Iterator[LandmarkView]:
     """A mark for each leaderless term, placed where the first election of a later term starts."""
-    first: dict[int, ElectionEvent] = {}
+    first_by_term: dict[int, ElectionEvent] = {}
     terms_with_leader = set()
     for ballot in ballots:
         match ballot.event:
             case ElectionStarted(pre_vote=False, term=term):
-                first.setdefault(term, ballot)
+                first_by_term.setdefault(term, ballot)
             case BecameLeader(term=term):
                 terms_with_leader.add(term)
-    for term, later in pairwise(sorted(first)):
+    for term, later in pairwise(sorted(first_by_term)):
         if term not in terms_with_leader:
-            step, at_ms, _, _ = first[later]
+            next_election = first_by_term[later]
             text = f"Term {term} had no leader, because no candidate won a majority."
-            yield LandmarkView(step, at_ms, "leaderless", text)
+            yield LandmarkView(next_election.step, next_election.at_ms, "leaderless", text)

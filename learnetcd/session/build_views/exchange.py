@@ -31,6 +31,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api import key_responses, request_lines
 from learnetcd.session.build_views.grpc_exchange import equivalent_v3_commands, grpc_view
 from learnetcd.session.views import ExchangeView, PieceView
+from learnetcd.session.views.pieces import NO_EXCHANGE
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.file_disk import CLUSTER_ID
 from learnetcd.simulator.formatting import notifications_text, request_text, response_text
@@ -80,12 +81,15 @@ def exchange_view(
     the request.
     """
     if isinstance(record.request, V3Request):
-        view = grpc_view(record, record.request, url, bool(flags), headers)
-        has_no_response = record.answer is not None and view.asked and not view.told
-        return replace(view, silence=no_response_reason(record)) if has_no_response else view
+        # The only flags in use lengthen the v2 timeouts, for which v3 has a flag of its own.
+        view = grpc_view(record, record.request, url, long_timeout=bool(flags), headers=headers)
+        has_ended = record.answer is not None
+        if has_ended and view.asked and not view.told:
+            return replace(view, silence=no_response_reason(record))
+        return view
     request = request_lines.http_request(record.request)
     if request is None:
-        return ExchangeView("", "", (), ())
+        return NO_EXCHANGE
     request_bytes = request_lines.as_bytes(request, url.removeprefix("http://"))
     return annotate_exchange(
         record.request, url, flags, request_bytes, response_bytes(record), record
@@ -137,7 +141,7 @@ def response_bytes(record: ClientRecord) -> bytes:
     if result.event is None and result.error is None and not is_watching:
         return b""
     header = ("X-Etcd-Cluster-Id", f"{CLUSTER_ID:x}")
-    response = key_responses.to_http_response(header, False, result)
+    response = key_responses.to_http_response(header, omit_node=False, response=result)
     head = response.head()
     if is_watching:
         head += "Transfer-Encoding: chunked\r\n"
@@ -169,7 +173,10 @@ def no_response_reason(record: ClientRecord) -> str:
 
 
 def annotate_lines(data: bytes, first: str, body: str) -> Iterator[PieceView]:
-    """Yield the lines of a request or response, each with its meaning."""
+    """Yield the lines of a request or response, each with its meaning.
+
+    `first` is the meaning of the first line, by default that of its status. `body` is the body's.
+    """
     head, blank, rest = data.partition(CRLF + CRLF)
     if head:
         start_line, *headers = head.split(CRLF)
@@ -185,7 +192,8 @@ def annotate_lines(data: bytes, first: str, body: str) -> Iterator[PieceView]:
 
 def describe_header(line: bytes) -> str:
     """The meaning of a header."""
-    return HEADER_DESCRIPTIONS.get(line.partition(b":")[0].strip().lower().decode("latin-1"), "")
+    name, _, _ = line.partition(b":")
+    return HEADER_DESCRIPTIONS.get(name.strip().lower().decode("latin-1"), "")
 
 
 def describe_status_line(line: bytes) -> str:

@@ -19,6 +19,7 @@ they appear on the wire.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from learnetcd.core.member.api_v3.v3_descriptions import describe_response
 from learnetcd.core.member.api_v3.v3_request import AccountRequest, V3Request
@@ -31,6 +32,7 @@ from learnetcd.etcd.v3.frames import HEAD, frame_message
 from learnetcd.etcd.v3.headers import CONTENT_TYPE, GRPC_HEADERS, trailers
 from learnetcd.session.build_views.dissector import dissect_v3_message
 from learnetcd.session.views import ExchangeView, PieceView
+from learnetcd.session.views.pieces import NO_EXCHANGE
 from learnetcd.simulator.clients import ClientRecord
 
 HEADER_DESCRIPTIONS = {
@@ -52,9 +54,7 @@ STATUS_DESCRIPTIONS = {
 }
 
 
-REDACTED_EXCHANGE = ExchangeView(
-    "", "", (), (), silence="hidden, because it may contain a password"
-)
+REDACTED_EXCHANGE = replace(NO_EXCHANGE, silence="hidden, because it may contain a password")
 
 
 def grpc_view(
@@ -69,15 +69,12 @@ def grpc_view(
         return REDACTED_EXCHANGE
     call = request_lines.rpc_for_request(request.message)
     if call is None:
-        return ExchangeView("", "", (), ())
+        return NO_EXCHANGE
     method, sent = call
     headers = headers or {":path": method.path, "content-type": CONTENT_TYPE}
     request_pieces = (*header_pieces(headers, str(request)), *message_pieces(sent))
-    return ExchangeView(
-        *equivalent_v3_commands(request, url, long_timeout),
-        request_pieces,
-        tuple(response_pieces(record)),
-    )
+    curl, etcdctl = equivalent_v3_commands(request, url, long_timeout)
+    return ExchangeView(curl, etcdctl, request_pieces, tuple(response_pieces(record)))
 
 
 def equivalent_v3_commands(request: V3Request, url: str, long_timeout: bool) -> tuple[str, str]:
@@ -94,12 +91,12 @@ def response_pieces(record: ClientRecord) -> Iterator[PieceView]:
     if result is None or not (isinstance(result, V3MemberResponse) or result.error):
         return  # the request is pending, or the connection was lost
     response = result.response if isinstance(result, V3MemberResponse) else None
-    yield from header_pieces(dict(GRPC_HEADERS), "")
+    yield from header_pieces(dict(GRPC_HEADERS), path="")
     for message in (response, *record.notices):
         if isinstance(message, Message):
             yield from message_pieces(message)
     if result.outcome is not Outcome.WAITING:
-        yield from header_pieces(dict(trailers(status_of(result))), "")
+        yield from header_pieces(dict(trailers(status_of(result))), path="")
 
 
 def status_of(result: MemberResponse) -> Status:
@@ -128,10 +125,10 @@ def header_pieces(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
 def message_pieces(message: Message) -> Iterator[PieceView]:
     """Yield a message's frame header, followed by each of its fields."""
     frame = frame_message(message.encode())
+    compressed_flag = frame[:1]
+    length = frame[1 : HEAD.size]
     data = frame[HEAD.size :]
-    yield PieceView(frame[:1], "compressed", "no")
+    yield PieceView(compressed_flag, "compressed", "no")
     description = describe_response(message) if isinstance(message, WatchResponse) else ""
-    yield PieceView(
-        frame[1 : HEAD.size], "length", f"{len(data)} bytes follow {description}".rstrip()
-    )
+    yield PieceView(length, "length", f"{len(data)} bytes follow {description}".rstrip())
     yield from dissect_v3_message(type(message), data)

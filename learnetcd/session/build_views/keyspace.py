@@ -28,7 +28,7 @@ from learnetcd.core.store.watch import Watcher
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd.simulator.formatting import event_text
 
-EMPTY_KEYSPACE = KeyspaceView(0, (), (), ())
+EMPTY_KEYSPACE = KeyspaceView(etcd_index=0, keys=(), watchers=(), events=())
 
 
 def keyspace_view(member: Member, count: int) -> KeyspaceView:
@@ -46,14 +46,14 @@ def keyspace_view(member: Member, count: int) -> KeyspaceView:
 
 
 def client_nodes(store: Store) -> islice[Node]:
-    """The nodes below `/1`, each directory before its contents."""
+    """The nodes that clients can see, each directory before its contents."""
     root = find(store.root, namespace.CLIENTS)
     nodes = () if root is None else walk_nodes(root)
     return islice(nodes, 1, None)  # without the root itself
 
 
 def key_view(node: Node, wall_ns: int) -> KeyView:
-    """One key."""
+    """Build the view of a key, with its remaining TTL at the time `wall_ns`."""
     seconds_left = node.with_ttl_at(wall_ns).ttl if node.expires_ns is not None else None
     path = namespace.to_client_path(node.key)
     return KeyView(
@@ -72,7 +72,8 @@ def last_events(store: Store, count: int) -> list[str]:
     """The most recent events, newest first, excluding those for internal keys."""
     history = store.history
     texts = []
-    for index in range(history.last_index, max(history.start_index, 1) - 1, -1):
+    oldest = max(history.start_index, 1)
+    for index in reversed(range(oldest, history.last_index + 1)):
         event: Event = history.event(index)
         if namespace.is_client_key(event.node.key):
             texts.append(f"{index} {event_text(namespace.to_client_event(event))}")

@@ -26,9 +26,9 @@ class BranchLandmarks:
     times: dict[int, int] = field(default_factory=dict)
     """The times at which other branches diverge, by step."""
     cached_marks: tuple[object, tuple[LandmarkView, ...]] = (None, ())
-    """The marks of the whole timeline, and what they depend on."""
+    """The cache key and the result of the latest call of `all_marks`."""
     narrator: StepNarrator | None = None
-    """Has replayed the branch up to `replayed_to`."""
+    """The narrator that has replayed the branch up to `replayed_to`."""
 
     def record_step(self, narrated: StepNarration, world: World) -> None:
         """Keep the marks of the next step; the world is the one after it."""
@@ -56,12 +56,14 @@ class BranchLandmarks:
         )
 
     def all_marks(self, timeline: Timeline) -> tuple[LandmarkView, ...]:
-        """The marks in order, with leaderless terms and forks. This is the timeline's branch."""
-        depends_on = self.replayed_to, [branch.name for branch in timeline.branches()]
-        if self.cached_marks[0] != depends_on:
-            marks = (*self.marks, *terms_without_leader(self.ballots), *self._forks(timeline))
-            self.cached_marks = depends_on, tuple(sorted(marks, key=lambda mark: mark.step))
-        return self.cached_marks[1]
+        """The marks in order, with leaderless terms and forks. `timeline` is on this branch."""
+        key = (self.replayed_to, [branch.name for branch in timeline.branches()])
+        cached_key, marks = self.cached_marks
+        if key != cached_key:
+            unsorted = (*self.marks, *terms_without_leader(self.ballots), *self._forks(timeline))
+            marks = tuple(sorted(unsorted, key=lambda mark: mark.step))
+            self.cached_marks = (key, marks)
+        return marks
 
     def _forks(self, timeline: Timeline) -> Iterator[LandmarkView]:
         """A mark for each other branch, at the last step that it shares with the current one."""

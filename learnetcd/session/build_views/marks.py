@@ -47,12 +47,14 @@ def lazy_entry_views(
     shows_changes: bool,
     api: str,
 ) -> Entries:
-    """The entries of a living member, compared with its log `before` to mark what changed."""
+    """The entries of a running member, compared with its log `before` to mark what changed."""
 
     def build_entry_views(first: int, last: int) -> tuple[EntryView, ...]:
         first = max(first, log.first_index)
         last = min(last, log.last_index)
-        return tuple(map(build_entry_view, log.entries(first, last))) if first <= last else ()
+        if first > last:
+            return ()
+        return tuple(map(build_entry_view, log.entries(first, last)))
 
     def build_entry_view(entry: Entry) -> EntryView:
         mark = mark_of(log, entry.index)
@@ -73,18 +75,17 @@ def stored_entry_views(
     stored: StoredState, is_ruled_out: Callable[[Entry], bool], api: str
 ) -> Entries:
     """The entries on the disk of a member that is down."""
-    return lambda first, last: tuple(
-        EntryView(
-            entry.index,
-            entry.term,
-            payload_text(entry.payload, api),
-            Mark.DURABLE,
-            is_ruled_out(entry),
-            changed=False,
-        )
-        for entry in stored.entries
-        if first <= entry.index <= last
-    )
+
+    def build_entry_views(first: int, last: int) -> tuple[EntryView, ...]:
+        in_range = [entry for entry in stored.entries if first <= entry.index <= last]
+        return tuple(map(build_entry_view, in_range))
+
+    def build_entry_view(entry: Entry) -> EntryView:
+        text = payload_text(entry.payload, api)
+        conflicts = is_ruled_out(entry)
+        return EntryView(entry.index, entry.term, text, Mark.DURABLE, conflicts, changed=False)
+
+    return build_entry_views
 
 
 # --- disks --------------------------------------------------------------------------------------
@@ -108,7 +109,8 @@ def record_views(disk: Disk, count: int) -> tuple[RecordView, ...]:
 def file_views(disk: Disk) -> tuple[FileView, ...]:
     """The files that a real member would have for this disk."""
     records = disk.last_records(ALL_RECORDS)
-    contents = f"records {records[0][0]} to {records[-1][0]}" if records else "no records"
+    numbers = [number for number, _ in records]
+    contents = f"records {numbers[0]} to {numbers[-1]}" if numbers else "no records"
     log = FileView(f"wal/{SegmentName(0, 0)}", f"{contents}, as a real member would write them")
     snapshots = [record for _, record in records if isinstance(record, Snapshot)]
     return log, *(snapshot_file(record.term, record.index) for record in snapshots)

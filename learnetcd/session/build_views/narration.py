@@ -16,7 +16,7 @@ from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.timeline import Timeline
 
 CACHED_STEPS = 512
-"""The steps whose sentences are cached."""
+"""The longest range of steps whose sentences are cached. The cache holds several such ranges."""
 
 
 class TimelineNarrator:
@@ -42,6 +42,10 @@ class TimelineNarrator:
             sentence for narrated in self._replay(first, last) for sentence in narrated.sentences
         )
 
+    def prefetch(self, first: int, last: int) -> None:
+        """Cache these steps in one replay, so that asking for them one by one is fast."""
+        self.narration(first, last)
+
     def cause(self, step: int) -> int:
         """The step that caused this step of the current branch, or 0 for an outside action."""
         return self._replay(step, step)[0].cause
@@ -59,7 +63,7 @@ class TimelineNarrator:
         return self._current_branch_landmarks().stops
 
     def _current_branch_landmarks(self) -> BranchLandmarks:
-        """The marks of the current branch, up to its end; of a recording, what was played."""
+        """Bring the current branch's marks up to its last played step, and return them."""
         branch_marks = self._landmarks_of(self.timeline.branch)
         last = self.timeline.played_to
         if branch_marks.replayed_to < last:
@@ -73,9 +77,9 @@ class TimelineNarrator:
     def step_of(self, event_id: tuple[int, int, int]) -> int | None:
         """The step of an event of the current branch, if it is in the cache."""
         for (branch, step), narrated in self._step_cache.items():
-            if branch == self.timeline.branch and any(
-                sentence.event_id == event_id for sentence in narrated.sentences
-            ):
+            if branch != self.timeline.branch:
+                continue
+            if any(sentence.event_id == event_id for sentence in narrated.sentences):
                 return step
         return None
 
@@ -88,7 +92,7 @@ class TimelineNarrator:
     def _landmarks_of(self, branch: str) -> BranchLandmarks:
         """The marks of a branch; a new branch starts with what it shares with its parent."""
         if branch not in self._branches:
-            record = next(one for one in self.timeline.branches() if one.name == branch)
+            record = next(other for other in self.timeline.branches() if other.name == branch)
             parent = self._landmarks_of(record.parent) if record.parent else BranchLandmarks()
             self._branches[branch] = parent.up_to(record.fork_step)
         return self._branches[branch]
@@ -110,7 +114,7 @@ class TimelineNarrator:
 
     def _replay(self, first: int, last: int) -> list[StepNarration]:
         """Narrate a range of steps, from the cache or by replaying them."""
-        if last - first >= CACHED_STEPS:
+        if last - first >= CACHED_STEPS:  # too many to cache
             narrator = StepNarrator(self.timeline.world_at(first - 1))
             return [narrator.narrate(self.timeline.decision(n)) for n in range(first, last + 1)]
         branch = self.timeline.branch

@@ -71,24 +71,24 @@ class RequestOutcomes:
             return note.removesuffix(".")
         if is_read(record.request) and not _goes_through_the_log(record):
             return self._describe_read(record)
-        found = self.find_entry(record)
-        if record.outcome == "refused" and not (found and wrote_despite_error(record)):
+        logged = self.find_entry(record)
+        if record.outcome == "refused" and not (logged and wrote_despite_error(record)):
             return "rejected: nothing changed"
-        if found and found.status is EntryStatus.LOST:
-            return f"lost, although it was committed at {found.entry.index}"
-        if found and found.status is EntryStatus.COMMITTED:
-            return f"committed at {found.entry.index}"
+        if logged and logged.status is EntryStatus.LOST:
+            return f"lost, although it was committed at {logged.entry.index}"
+        if logged and logged.status is EntryStatus.COMMITTED:
+            return f"committed at {logged.entry.index}"
         if record.outcome == "done":
             return "committed"  # its entry is older than the range that was searched
-        if found:
-            return self._describe_uncommitted(found)
+        if logged:
+            return self._describe_uncommitted(logged)
         if record.answer is not None and not self._covers_all_commits:
             return "not among the recent entries"
         return "not in any log"
 
     def find_entry(self, record: ClientRecord) -> RequestEntry | None:
         """The entry of a request. If the network has duplicated it, the one that got furthest."""
-        found = []
+        copies = []
         for entry, source in self._entries.get(record.request_id, {}).items():
             status = self.truth.status(entry, source)
             logs = self.truth.logs.items()
@@ -98,8 +98,9 @@ class RequestOutcomes:
                     return None  # compacted, so that nothing is left to compare it with
                 if not self._can_return(entry):
                     status = EntryStatus.RULED_OUT
-            found.append(RequestEntry(entry, status, holders))
-        return min(found, key=lambda one: list(EntryStatus).index(one.status), default=None)
+            copies.append(RequestEntry(entry, status, holders))
+        best_first = list(EntryStatus)
+        return min(copies, key=lambda copy: best_first.index(copy.status), default=None)
 
     def _can_return(self, entry: Entry) -> bool:
         """Whether an entry is in flight, or a crash before an fsync could undo its removal."""
@@ -108,16 +109,16 @@ class RequestOutcomes:
         disks = (world_queries.stored_state(self.world, member) for member in self.world.member_ids)
         return any(entry in disk.entries[-SEARCH_LIMIT:] for disk in disks)
 
-    def _describe_uncommitted(self, found: RequestEntry) -> str:
-        if found.status is EntryStatus.RULED_OUT and found.holders:
+    def _describe_uncommitted(self, logged: RequestEntry) -> str:
+        if logged.status is EntryStatus.RULED_OUT and logged.holders:
             return "will be overwritten: it conflicts with a committed entry"
-        if found.status is EntryStatus.RULED_OUT:
+        if logged.status is EntryStatus.RULED_OUT:
             return "overwritten"
-        if not found.holders and found.entry in self._entries_in_flight:
+        if not logged.holders and logged.entry in self._entries_in_flight:
             return "in flight, so it may still commit"
-        if not found.holders:
+        if not logged.holders:
             return "not in any log, but it could still return"
-        stored = f"stored on {len(found.holders)} of {len(self.world.member_ids)}"
+        stored = f"stored on {len(logged.holders)} of {len(self.world.member_ids)}"
         if self.truth.is_complete:
             return f"{stored}, not committed"
         return f"{stored}, not known to be committed"
@@ -151,7 +152,7 @@ class RequestOutcomes:
 
     @cached_property
     def _entries_in_flight(self) -> dict[Entry, int]:
-        """Each with its sender, which may have crashed before it saved the entry."""
+        """The entries in messages, with their senders, which may not have saved them."""
         return {
             entry: packet.sender
             for packet in self.world.packets()
@@ -161,6 +162,7 @@ class RequestOutcomes:
 
     @property
     def _covers_all_commits(self) -> bool:
+        """Whether the search saw every committed entry, so a missing request never committed."""
         commit_index = self.truth.commit_index
         logs = self.truth.logs.values()
         is_compacted = all(log.first_index > 1 or log.last_index < commit_index for log in logs)
@@ -199,9 +201,8 @@ def locate_entries(world: World) -> dict[int, list[tuple[int, int]]]:
     for member in world.member_ids:
         if world.alive(member):
             log = world.member(member).raft.log
-            entries = log.entries(
-                max(log.first_index, log.last_index - SEARCH_LIMIT), log.last_index
-            )
+            first = max(log.first_index, log.last_index - SEARCH_LIMIT)
+            entries = log.entries(first, log.last_index)
         else:
             entries = world_queries.stored_state(world, member).entries[-SEARCH_LIMIT:]
         for entry in entries:

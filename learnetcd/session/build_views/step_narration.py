@@ -93,46 +93,55 @@ class StepNarrator:
         """Execute one decision and return only its marks, which is much faster than `narrate`."""
         world = self.world
         self._events = []
-        violations = len(world_queries.violations(world))
+        known_violations = len(world_queries.violations(world))
         action_text = intervention_sentence(world, decision) if isinstance(decision, FAULTS) else ""
         world.decide(decision)
-        marks = tuple(self._landmarks(decision, action_text, violations))
+        marks = tuple(self._landmarks(decision, action_text, known_violations))
         return StepNarration((), marks, tuple(self._events), world.cause)
 
     def narrate(self, decision: Decision) -> StepNarration:
         """Execute one decision and narrate it."""
         world = self.world
         inputs = {member: world.machine(member).inputs for member in world.member_ids}
-        violations = len(world_queries.violations(world))
+        known_violations = len(world_queries.violations(world))
         action_text = intervention_sentence(world, decision)
         fallback_text = arrival_sentence(world, decision)
         narrated = self.find_landmarks(decision)
         sentences = []
         ordinals = dict.fromkeys(world.member_ids, 0)
         if action_text:
-            sentences.append(self._narrate_event(0, action_text, (0, world.step, 0)))
-        for member, event in self._events:
+            sentences.append(self._narrate_outside(action_text))
+        for member, event in narrated.events:
             ordinals[member] += 1
             event_id = (member, inputs.get(member, 0) + 1, ordinals[member])
             if isinstance(decision, Restart | StartMember):
                 event_id = (0, world.step, ordinals[member])  # a start is not an input
             sentences.append(self._narrate_event(member, event, event_id))
         if not sentences:
-            quiet = self._narrate_event(0, fallback_text, (0, world.step, 0))
+            quiet = self._narrate_outside(fallback_text)
             sentences.append(replace(quiet, aside=True))
-        sentences += self._narrate_violations(violations)
+        sentences += self._narrate_violations(known_violations)
         return replace(narrated, sentences=tuple(sentences))
 
-    def _narrate_event(
-        self, member: int, event: TraceEvent | str, event_id: tuple[int, int, int]
-    ) -> Narration:
-        step = self.world.step
-        now = self.world.now
-        if isinstance(event, str):
-            return Narration(step, now, member, event, "", "", landmark=False, event_id=event_id)
+    def _narrate_outside(self, text: str, number: int = 0) -> Narration:
+        """A sentence that comes from no member. Its ID has the step in place of an input number."""
         return Narration(
-            step=step,
-            at_ms=now,
+            step=self.world.step,
+            at_ms=self.world.now,
+            member=0,
+            text=text,
+            citation="",
+            source="",
+            landmark=False,
+            event_id=(0, self.world.step, number),
+        )
+
+    def _narrate_event(
+        self, member: int, event: TraceEvent, event_id: tuple[int, int, int]
+    ) -> Narration:
+        return Narration(
+            step=self.world.step,
+            at_ms=self.world.now,
             member=member,
             text=event_sentence(event, member),
             citation=event.citation,
@@ -142,15 +151,15 @@ class StepNarrator:
             aside=event.aside,
         )
 
-    def _narrate_violations(self, known_count: int) -> Iterator[Narration]:
-        """The invariants that broke in this step; the judge finds them, not a member."""
-        new = world_queries.violations(self.world)[known_count:]
+    def _narrate_violations(self, known_violations: int) -> Iterator[Narration]:
+        """Yield a sentence for each violation that the invariant checker found in this step."""
+        new = world_queries.violations(self.world)[known_violations:]
         for number, violation in enumerate(new, VIOLATION_ID_BASE):
             text = f"VIOLATED: {violation.title}: {violation}."
-            yield replace(self._narrate_event(0, text, (0, self.world.step, number)), landmark=True)
+            yield replace(self._narrate_outside(text, number), landmark=True)
 
     def _landmarks(
-        self, decision: Decision, action_text: str, violations: int
+        self, decision: Decision, action_text: str, known_violations: int
     ) -> list[LandmarkView]:
         world = self.world
 
@@ -164,7 +173,7 @@ class StepNarrator:
         for member, event in self._events:
             if event.landmark:
                 marks.append(mark(landmark_kind(event), event_sentence(event, member)))
-        for violation in world_queries.violations(world)[violations:]:
+        for violation in world_queries.violations(world)[known_violations:]:
             marks.append(mark("violation", f"{violation.title}: {violation}"))
         return marks
 

@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import lru_cache
 from heapq import nsmallest
-from itertools import islice, zip_longest
+from itertools import islice
 
 from learnetcd.core.kubernetes import objects
 from learnetcd.core.member.api_v3.v3_descriptions import (
@@ -55,15 +55,16 @@ def store_view(member: Member, count: int) -> V3StoreView:
     comparisons = () if v3.last_branch is None else v3.last_branch.comparisons
     # The latest change and its watchers are always included, however large the store is.
     latest = list(islice(keys.changes(keys.revision), count))
-    names = dict.fromkeys(record.kv.key for record in latest)
-    names.update((key, None) for key, _ in islice(keys.newest, count))
+    names = [record.kv.key for record in latest]
+    names += [key for key, _ in islice(keys.newest, count)]
+    shown = list(dict.fromkeys(names))[:count]  # without duplicates
     notified: set[int] = set()
     for record in latest:
         notified.update(v3.watchers.notified_watchers(record))
     return V3StoreView(
         revision=keys.revision,
         compacted=max(0, keys.compact_revision),
-        keys=tuple(key_view(keys, key) for key in sorted(islice(names, count))),
+        keys=tuple(key_view(keys, key) for key in sorted(shown)),
         leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
         watchers=_watcher_views(member, notified, count),
         branch=branch,
@@ -87,20 +88,25 @@ def _watcher_views(member: Member, notified: set[int], count: int) -> tuple[V3Wa
 
 def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
     """Build the view of a key and its most recent versions."""
-    past = list(islice(keys.history(key), MAX_VERSIONS + 1))
-    values = [record.kv.value for record in past]
-    described = [
-        describe_version(key, *pair) for pair in zip_longest(values, values[1:], fillvalue=b"")
-    ]
-    return V3KeyView(
-        format_bytes(key),
-        tuple(
+    # A version is described relative to its predecessor, so fetch one more than is shown.
+    newest_first = list(islice(keys.history(key), MAX_VERSIONS + 1))
+    previous_values = [record.kv.value for record in newest_first[1:]] + [b""]
+    versions = []
+    object_name = ""
+    for record, previous_value in zip(newest_first, previous_values, strict=True):
+        name, text = describe_version(key, record.kv.value, previous_value)
+        versions.append(
             VersionView(record.revision.main, text, record.kv.version, is_object=bool(name))
-            for record, (name, text) in zip(past[:MAX_VERSIONS], described, strict=False)
-        ),
-        past[0].kv.lease,
-        is_cut=len(past) <= MAX_VERSIONS and past[-1].kv.version > 1,
-        object_name=next((name for name, _ in described if name), ""),
+        )
+        if not object_name:
+            object_name = name
+    newest, oldest = newest_first[0], newest_first[-1]
+    return V3KeyView(
+        key=format_bytes(key),
+        versions=tuple(versions[:MAX_VERSIONS]),
+        lease=newest.kv.lease,
+        is_cut=len(versions) <= MAX_VERSIONS and oldest.kv.version > 1,
+        object_name=object_name,
     )
 
 
@@ -125,7 +131,8 @@ def describe_accounts(accounts: Accounts) -> Iterator[str]:
     if accounts.enabled:
         yield "authentication is enabled"
     for name, user in accounts.users:
-        yield f"user {format_bytes(name)}: {printable(', '.join(user.roles)) or 'no role'}"
+        roles = printable(", ".join(user.roles))
+        yield f"user {format_bytes(name)}: {roles or 'no role'}"
     for name, role in accounts.roles:
         permissions = ", ".join(map(describe_permission, role.keyPermission))
         yield f"role {format_bytes(name)}: {permissions or 'no keys'}"

@@ -49,6 +49,9 @@ MAX_SENTENCES = 16
 LOOKBACK_STEPS = 100
 """Most causes lie within this many steps of their effect."""
 
+MAX_SEND_LINES = 3
+"""How many sentences are shown of the step that sent a message."""
+
 MAX_VISIBLE_BYTES = 32
 """How many bytes of a message are shown."""
 
@@ -60,7 +63,7 @@ def explain_event(
 ) -> Explanation:
     """Explain a trace sentence by listing the steps that led to it."""
     step = find_step(timeline, narrator, event_id)
-    narrator.narration(step - LOOKBACK_STEPS, step)  # one replay puts most causes into the cache
+    narrator.prefetch(step - LOOKBACK_STEPS, step)
     narrated = narrator.narration(step, step)
     sentence = next((item for item in narrated if item.event_id == event_id), narrated[0])
     lines: list[Line] = [_format_narration(item) for item in narrated if item is not sentence]
@@ -128,7 +131,7 @@ def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) ->
     lines: list[Line] = []
     if packet.sent_in:
         narrated = narrator.narration(packet.sent_in, packet.sent_in)
-        lines += [_format_narration(item) for item in narrated if not item.aside][:3]
+        lines += [_format_narration(item) for item in narrated if not item.aside][:MAX_SEND_LINES]
     if copy:
         lines.append((" ", f"it is copy {copy} of message {number}", ""))
     if not isinstance(packet.message, InstallSnapshot):  # a snapshot is as large as the store
@@ -136,7 +139,8 @@ def explain_message(world: World, narrator: TimelineNarrator, key: PacketKey) ->
     lines += _predict_delivery(world, key)
     link = f"{member_name(sender)}→{member_name(receiver)}"
     title = f"{message_text(packet.message)}, {link}"
-    return Explanation(f"{title}, sent {world.now - packet.sent_at:,} ms ago.", tuple(lines))
+    age_ms = world.now - packet.sent_at
+    return Explanation(f"{title}, sent {age_ms:,} ms ago.", tuple(lines))
 
 
 def _wire_bytes_line(message: Message) -> Line:
@@ -208,9 +212,8 @@ def explain_client(timeline: Timeline, narrator: TimelineNarrator, request_id: i
     record = world.clients.get(request_id)
     if record is None:
         raise UserError(f"There is no request c{request_id}.")
-    subject = (
-        f"Request c{request_id} to {member_name(record.member)} ({request_text(record.request)})"
-    )
+    name = member_name(record.member)
+    subject = f"Request c{request_id} to {name} ({request_text(record.request)})"
     outcomes = RequestOutcomes(world)
     actual = outcomes.describe(record)
     reality: list[Line] = [(" ", f"actual outcome: {actual}", "")] if actual else []
@@ -220,8 +223,10 @@ def explain_client(timeline: Timeline, narrator: TimelineNarrator, request_id: i
         return Explanation(title, (*wait.lines, *reality), finding=wait.awaited)
     if record.answer.outcome is Outcome.WAITING:
         return _explain_watcher(record, subject)
-    parts = (outcome_text(record.outcome), result_text(record))
-    title = f"{subject} returned: {', '.join(dict.fromkeys(parts))}."  # avoid repeating "done"
+    outcome = outcome_text(record.outcome)
+    result = result_text(record)
+    summary = outcome if result == outcome else f"{outcome}, {result}"
+    title = f"{subject} returned: {summary}."
     lines = (*_explain_response(narrator, record), *_explain_timeout(timeline, record), *reality)
     if record.outcome == "unknown" and record.answer.error is None:
         title = f"{subject} got no response, so its outcome is unknown."

@@ -49,32 +49,32 @@ def explain_entry(world: World, member: int, index: int) -> Explanation:
     status = truth.status(entry, member)
     match status:
         case EntryStatus.LOST:
-            found = _explain_lost(truth, entry)
+            explanation = _explain_lost(truth, entry)
         case EntryStatus.RULED_OUT:
-            found = _explain_ruled_out(truth, member, entry)
+            explanation = _explain_ruled_out(truth, member, entry)
         case _ if not world.alive(member):
-            found = _explain_down_member(truth, member, entry, status)
+            explanation = _explain_down_member(truth, member, entry, status)
         case EntryStatus.UNCOMMITTED:
-            found = _explain_uncommitted(truth, member, entry)
+            explanation = _explain_uncommitted(truth, member, entry)
         case _ if index > log.commit_index:
-            found = _explain_unknown_commit(truth, member, entry)
+            explanation = _explain_unknown_commit(truth, member, entry)
         case _:
-            found = _explain_known_commit(truth, member, entry)
-    return replace(found, finding=status)
+            explanation = _explain_known_commit(truth, member, entry)
+    return replace(explanation, finding=status)
 
 
 def explain_stalled_entry(world: World, member: int, index: int) -> Explanation:
     """Explain why an entry is missing, not committed or not applied."""
-    found = explain_entry(world, member, index)
-    if found.finding != EntryStatus.COMMITTED or not world.alive(member):
-        return found
+    explanation = explain_entry(world, member, index)
+    if explanation.finding != EntryStatus.COMMITTED or not world.alive(member):
+        return explanation
     log = world.member(member).raft.log
     if not log.applied_index < index <= log.commit_index:
-        return found
+        return explanation
     text = payload_text(log.entry(index).payload)
     title = f"{text} is committed on {member_name(member)}, but not applied yet."
     remark = (" ", "it will be applied to the store next", "Raft Figure 2, lastApplied")
-    return replace(found, title=title, lines=(remark,))
+    return replace(explanation, title=title, lines=(remark,))
 
 
 def _explain_known_commit(truth: GroundTruth, member: int, entry: Entry) -> Explanation:
@@ -98,21 +98,16 @@ def _explain_known_commit(truth: GroundTruth, member: int, entry: Entry) -> Expl
 
 
 def _explain_leader_commit(raft: Raft, index: int) -> list[Line]:
-    """Committed by counting, indirectly by a later entry (Raft §5.4.2), or by an earlier leader."""
+    """Say what committed an entry: a quorum, a later entry (Raft §5.4.2) or an earlier leader."""
     verdict = raft.config.rules.commit.verdict(collect_commit_facts(raft, index))
     if verdict.allowed:
         return list(verdict_lines(verdict))
     log = raft.log
-    current_term_index = next(
-        (i for i in range(index, log.commit_index + 1) if log.term_at(i) == raft.term), None
-    )
-    if current_term_index is not None:
-        text = (
-            f"committing entry {current_term_index}, from term {raft.term}, also committed all "
-            "earlier entries"
-        )
-    else:
-        text = f"it was committed before {member_name(raft.id)} became leader"
+    for later in range(index, log.commit_index + 1):
+        if log.term_at(later) == raft.term:
+            cause = f"committing entry {later}, from term {raft.term}"
+            return [("+", f"{cause}, also committed all earlier entries", verdict.rule.citation)]
+    text = f"it was committed before {member_name(raft.id)} became leader"
     return [("+", text, verdict.rule.citation)]
 
 
@@ -128,17 +123,17 @@ def _explain_unknown_commit(truth: GroundTruth, member: int, entry: Entry) -> Ex
         leaderless = ("-", f"{name} will learn that from the next leader", "Raft §5.3")
         return Explanation(title, (earlier, leaderless))
     leader = world.member(truth.leader).raft
-    sender = member_name(leader.id)
+    leader_name = member_name(leader.id)
     if leader.log.commit_index < entry.index:
-        rule = f"{sender} finds out when it commits an entry of its own term"
+        rule = f"{leader_name} finds out when it commits an entry of its own term"
         lines = [earlier, ("-", rule, "Raft §5.4.2, §8")]
         return _with_next_commit(truth, leader, Explanation(title, tuple(lines)))
     if (leader.id, member) in world.cuts:
-        delivery = f"the link from {sender} to {name} is cut"
+        delivery = f"the link from {leader_name} to {name} is cut"
     else:
-        delivery = f"{sender}'s messages will carry commit index {leader.log.commit_index}"
+        delivery = f"{leader_name}'s messages will carry commit index {leader.log.commit_index}"
     lines = [
-        ("+", f"the leader, {sender}, has committed it", "Raft §5.3"),
+        ("+", f"the leader, {leader_name}, has committed it", "Raft §5.3"),
         ("-", f"{name} has not learned that yet", "Raft Figure 2, AppendEntries step 5"),
         (" ", delivery, ""),
     ]
@@ -174,17 +169,10 @@ def _explain_down_member(
     name = member_name(member)
     title = f"{name} is down. Its disk has {entry_text(entry)} at index {entry.index}."
     if status is EntryStatus.COMMITTED:
-        return Explanation(
-            title, (("+", "it is committed: a crash does not undo that", "Raft §5.4"),)
-        )
-    lines = (
-        ("-", f"it is {_not_committed(truth)}", "Raft §5.3"),
-        (
-            " ",
-            f"{name} is down, but any leader that has the entry can still commit it",
-            "Raft §5.4",
-        ),
-    )
+        committed = ("+", "it is committed: a crash does not undo that", "Raft §5.4")
+        return Explanation(title, (committed,))
+    outlook = f"{name} is down, but any leader that has the entry can still commit it"
+    lines = (("-", f"it is {_not_committed(truth)}", "Raft §5.3"), (" ", outlook, "Raft §5.4"))
     return Explanation(title, lines)
 
 
@@ -218,65 +206,71 @@ def _explain_uncommitted(truth: GroundTruth, member: int, entry: Entry) -> Expla
         lines.append(("-", f"{_no_leader(truth)}, and only a leader can commit", "Raft §5.3"))
         return Explanation(title, tuple(lines))
     leader = world.member(truth.leader).raft
-    sender = member_name(leader.id)
+    leader_name = member_name(leader.id)
     if leader.log.matches(entry.index, entry.term):
         return _with_commit_rule(truth, leader, entry.index, Explanation(title, tuple(lines)))
     if world_queries.logs_conflict(world.member(member).raft, leader):
         lines.append(
-            ("-", f"it conflicts with the log of {sender}, the newest leader", "Raft §5.3")
+            ("-", f"it conflicts with the log of {leader_name}, the newest leader", "Raft §5.3")
         )
     else:
-        ends = f"the leader, {sender}, does not have it: its log ends at {leader.log.last_index}"
+        last_index = leader.log.last_index
+        ends = f"the leader, {leader_name}, does not have it: its log ends at {last_index}"
         lines.append(("-", ends, "Raft §5.3"))
-    undecided = f"it will be overwritten if {sender} commits an entry of term {leader.term}"
+    undecided = f"it will be overwritten if {leader_name} commits an entry of term {leader.term}"
     lines.append((" ", undecided, "Raft §5.4.2, Figure 8"))
     return Explanation(title, tuple(lines))
 
 
 def _with_commit_rule(
-    truth: GroundTruth, leader: Raft, index: int, found: Explanation
+    truth: GroundTruth, leader: Raft, index: int, explanation: Explanation
 ) -> Explanation:
     """Add the leader's commit rule, applied to what it knows, and what it would take."""
     verdict = leader.config.rules.commit.verdict(collect_commit_facts(leader, index))
-    found = replace(found, lines=found.lines + verdict_lines(verdict), verdict=verdict)
+    lines = explanation.lines + verdict_lines(verdict)
+    explanation = replace(explanation, lines=lines, verdict=verdict)
     if [clause.name for clause in verdict.unmet] == ["a quorum has stored it"]:
-        return _with_missing_acks(truth, leader, index, found)
+        return _with_missing_acks(truth, leader, index, explanation)
     if verdict.unmet:
-        return _with_next_commit(truth, leader, found)
-    return found
+        return _with_next_commit(truth, leader, explanation)
+    return explanation
 
 
-def _with_next_commit(truth: GroundTruth, leader: Raft, found: Explanation) -> Explanation:
+def _with_next_commit(truth: GroundTruth, leader: Raft, explanation: Explanation) -> Explanation:
     """Add what a leader needs for the first commit of its term, which covers all older entries."""
     log = leader.log
     if log.last_term != leader.term:
         advice = f"write to {member_name(leader.id)}: committing a new entry also commits this one"
-        return replace(found, lines=(*found.lines, (" ", advice, "")))
+        return replace(explanation, lines=(*explanation.lines, (" ", advice, "")))
     index = log.last_index
     while index > log.first_index and log.term_at(index - 1) == leader.term:
         index -= 1
     waiting = f"it waits for entry {index}, the first of term {leader.term}"
-    found = replace(found, lines=(*found.lines, (" ", waiting, "")))
-    return _with_missing_acks(truth, leader, index, found)
+    explanation = replace(explanation, lines=(*explanation.lines, (" ", waiting, "")))
+    return _with_missing_acks(truth, leader, index, explanation)
 
 
 def _with_missing_acks(
-    truth: GroundTruth, leader: Raft, index: int, found: Explanation
+    truth: GroundTruth, leader: Raft, index: int, explanation: Explanation
 ) -> Explanation:
     """Add the members whose acknowledgments of an entry the leader still needs."""
     copies = collect_commit_facts(leader, index).copies
-    lines = list(found.lines)
+    lines = list(explanation.lines)
     missing: set[int] = set()
-    for voters in filter(None, (leader.configuration.voters, leader.configuration.outgoing)):
+    # A joint configuration needs a majority of each half. Otherwise `outgoing` is empty.
+    for voters in (leader.configuration.voters, leader.configuration.outgoing):
+        if not voters:
+            continue
         silent = [voter for voter in voters if voter not in copies]
-        count = majority(len(voters)) - (len(voters) - len(silent))
+        acknowledged = len(voters) - len(silent)
+        count = majority(len(voters)) - acknowledged
         able = tuple(voter for voter in silent if not truth.has_later_term(voter, leader.id))
         if count > 0:
             lines.append((" ", _describe_needed_acks(able or tuple(silent), count), ""))
             missing.update(silent)
     lines += [_replication_status(truth, leader.id, voter, index) for voter in sorted(missing)]
     needs = tuple(voter for voter in sorted(missing) if not truth.has_later_term(voter, leader.id))
-    return replace(found, lines=tuple(lines), needs=needs)
+    return replace(explanation, lines=tuple(lines), needs=needs)
 
 
 def _not_committed(truth: GroundTruth) -> str:
@@ -294,12 +288,13 @@ def _no_leader(truth: GroundTruth) -> str:
 
 
 def _describe_needed_acks(members: tuple[int, ...], count: int) -> str:
-    """`S2 or S3 must acknowledge it`, `2 of S2, S3, S4 must acknowledge it`."""
+    """Say that `count` of these members must respond: `S2 or S3 must acknowledge it`."""
     names = [member_name(member) for member in members]
     if count >= len(names):
         subject = " and ".join(names)
     elif count == 1:
-        subject = " or ".join([", ".join(names[:-1]), names[-1]]) if len(names) > 1 else names[0]
+        *others, last = names
+        subject = f"{', '.join(others)} or {last}"
     else:
         subject = f"{count} of {', '.join(names)}"
     return f"{subject} must acknowledge it"
@@ -309,7 +304,7 @@ def _replication_status(truth: GroundTruth, leader: int, member: int, index: int
     """Describe how far the entry, or its acknowledgment, has traveled."""
     world = truth.world
     name = member_name(member)
-    sender = member_name(leader)
+    leader_name = member_name(leader)
     if member == leader:
         return (" ", f"{name}: its own fsync has not completed", "Thesis §10.2.1")
     if world.setup.others_outside and member not in world.member_ids:
@@ -319,11 +314,8 @@ def _replication_status(truth: GroundTruth, leader: int, member: int, index: int
     if world.paused(member):
         return (" ", f"{name}: it is paused", "")
     if truth.has_later_term(member, leader):
-        return (
-            " ",
-            f"{name}: it is in a later term, so it rejects {sender}'s entries",
-            "Raft §5.1",
-        )
+        rejects = f"it is in a later term, so it rejects {leader_name}'s entries"
+        return (" ", f"{name}: {rejects}", "Raft §5.1")
     for packet in world.packets():
         message = packet.message
         stopped = packet.held or world.network.blocked(packet)
@@ -338,9 +330,10 @@ def _replication_status(truth: GroundTruth, leader: int, member: int, index: int
     ours = world.member(leader).raft.log
     if theirs.term_at(index) == ours.term_at(index) and theirs.durable_index < index:
         return (" ", f"{name}: its fsync has not completed", "Raft Figure 2")
-    progress = getattr(world_queries.raft_of(world, leader).role, "progress", {}).get(member)
+    role = world_queries.raft_of(world, leader).role
+    progress = role.progress.get(member) if isinstance(role, Leader) else None
     if progress is None:
-        return (" ", f"{name}: {sender} does not replicate to it", "")
+        return (" ", f"{name}: {leader_name} does not replicate to it", "")
     indexes = f"match index {progress.match_index}, next index {progress.next_index}"
     return (" ", f"{name}: {indexes}", "")
 

@@ -33,23 +33,27 @@ MAX_CAUSES = 24
 def origins(
     timeline: Timeline, narrator: TimelineNarrator, event_id: tuple[int, int, int]
 ) -> tuple[CauseView, ...]:
-    """The steps that led to a sentence of the story, the earliest first; the last is its own."""
-    found: dict[int, CauseView] = {}
-    pending = [find_step(timeline, narrator, event_id)]
-    narrator.narration(pending[0] - LOOKBACK_STEPS, pending[0])  # replay once to fill the cache
-    while pending and len(found) < MAX_CAUSES:
+    """The steps that led to a trace event, in order, ending with the event's own step."""
+    event_step = find_step(timeline, narrator, event_id)
+    narrator.prefetch(event_step - LOOKBACK_STEPS, event_step)
+    causes: dict[int, CauseView] = {}
+    pending = {event_step}
+    while pending and len(causes) < MAX_CAUSES:
         step = max(pending)  # latest first, so the oldest steps are the ones omitted
         pending.remove(step)
-        found[step] = cause = _find_causing_step(timeline, narrator, step)
-        pending += {cause.follows, *cause.counts} - {0, *found, *pending}
-    return tuple(found[step] for step in sorted(found))
+        cause = _cause_view(timeline, narrator, step)
+        causes[step] = cause
+        for earlier in (cause.follows, *cause.counts):
+            if earlier and earlier not in causes:  # 0 means that an outside action has no cause
+                pending.add(earlier)
+    return tuple(causes[step] for step in sorted(causes))
 
 
 INPUT_KINDS = {Deliver: "message", Sync: "disk", FireTimer: "timer", ApplyCommitted: "apply"}
 """The kind of input of each kind of decision."""
 
 
-def _find_causing_step(timeline: Timeline, narrator: TimelineNarrator, step: int) -> CauseView:
+def _cause_view(timeline: Timeline, narrator: TimelineNarrator, step: int) -> CauseView:
     decision = timeline.decision(step)
     narrated = drop_routine_sentences(narrator.narration(step, step))
     return CauseView(
@@ -67,7 +71,7 @@ def _quorum_steps(narrator: TimelineNarrator, step: int) -> tuple[int, ...]:
     """The earlier steps that delivered the votes or acknowledgments counted in this one."""
     for member, event in narrator.trace_events(step):
         if isinstance(event, BecameLeader | EntryCommitted):
-            narrator.narration(step - LOOKBACK_STEPS, step)  # replay in one pass to fill the cache
+            narrator.prefetch(step - LOOKBACK_STEPS, step)
         if isinstance(event, BecameLeader):
             return tuple(dict.fromkeys(_vote_steps(narrator, step, member)))
         if isinstance(event, EntryCommitted):
@@ -88,7 +92,7 @@ def _vote_steps(narrator: TimelineNarrator, step: int, candidate: int) -> Iterat
 def _acknowledgment_steps(
     narrator: TimelineNarrator, step: int, leader: int, index: int
 ) -> Iterator[int]:
-    """The steps in which it learned that a member, or its own disk, holds the log up to `index`."""
+    """The steps in which the leader learned that a peer or its own disk has entry `index`."""
     for earlier in range(step - 1, max(0, step - LOOKBACK_STEPS), -1):
         for member, event in narrator.trace_events(earlier):
             if member != leader:

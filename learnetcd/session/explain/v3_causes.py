@@ -106,7 +106,7 @@ def explain_txn_branch(narrator: TimelineNarrator, record: ClientRecord) -> Iter
             break
     if branch is None:
         return  # the request was rejected before any comparison
-    for holds, description in sorted(branch.comparisons):
+    for holds, description in sorted(branch.comparisons):  # the false ones first
         symbol = "+" if holds else "-"
         yield symbol, description, COMPARE.citation
     reason = "all comparisons are true" if branch.succeeded else "a comparison is false"

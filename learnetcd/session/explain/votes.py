@@ -253,11 +253,13 @@ def _other_candidate(world: World, voter: int) -> int:
         for member in world_queries.running_members(world)
         if isinstance(member.raft.role, Candidate) and member.id not in (voter, raft.vote)
     ]
-    return max(candidates, key=lambda candidate: candidate.term).id if candidates else NO_MEMBER
+    if not candidates:
+        return NO_MEMBER
+    return max(candidates, key=lambda candidate: candidate.term).id
 
 
 def _requested_term(candidate: Raft) -> int:
-    """The term of the request that it would send now."""
+    """The term of the vote request that a member would send now."""
     has_new_term = isinstance(candidate.role, Candidate) and not candidate.role.pre_vote
     return candidate.term if has_new_term else candidate.term + 1
 

@@ -62,9 +62,9 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     if world.paused(record.member):
         return Wait(Awaited.RESUME, [("-", f"{name} is paused", "")])
     member = world.member(record.member)
-    if record.request_id in member.asked_reads:
+    if record.request_id in member.asked_reads:  # it has no read index yet
         return _wait_for_read_index(outcomes.truth, record)
-    if record.request_id in member.fresh_reads:
+    if record.request_id in member.fresh_reads:  # it has one, which the store must reach
         index = member.fresh_reads[record.request_id]
         behind = f"its read index is {index}, but {name} has applied only {member.applied_index}"
         reasons = explain_stalled_entry(world, record.member, index).lines
@@ -76,25 +76,25 @@ def explain_wait(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
 
 def _wait_for_entry(outcomes: RequestOutcomes, record: ClientRecord) -> Wait:
     world = outcomes.world
-    found = outcomes.find_entry(record)
-    if found and found.status is EntryStatus.COMMITTED:
-        if found.entry.index <= world_queries.last_compacted(world, record.member):
+    logged = outcomes.find_entry(record)
+    if logged and logged.status is EntryStatus.COMMITTED:
+        if logged.entry.index <= world_queries.last_compacted(world, record.member):
             skipped = "it received the entry within a snapshot, so the request will time out"
             return Wait(Awaited.TIMEOUT, [("-", skipped, "Raft §7")])
-        here = explain_stalled_entry(world, record.member, found.entry.index)
+        here = explain_stalled_entry(world, record.member, logged.entry.index)
         return Wait(Awaited.APPLY, [(" ", here.title, ""), *here.lines])
-    if found and found.status is EntryStatus.UNCOMMITTED:
-        if not found.holders:
+    if logged and logged.status is EntryStatus.UNCOMMITTED:
+        if not logged.holders:
             remains = "no log has the entry, but a message in flight or a disk still does"
             return Wait(Awaited.MESSAGE, [(" ", remains, "")])
-        holder = max(
-            found.holders, key=lambda one: (one == outcomes.truth.leader, world.alive(one))
-        )
-        there = explain_stalled_entry(world, holder, found.entry.index)
+        # Explain it at the leader if possible, or else at a member that is running.
+        leader = outcomes.truth.leader
+        holder = max(logged.holders, key=lambda member: (member == leader, world.alive(member)))
+        there = explain_stalled_entry(world, holder, logged.entry.index)
         return Wait(Awaited.COMMIT, list(there.lines))
     if wait := _wait_for_append(outcomes.truth, record):
         return wait
-    if found:
+    if logged:
         doomed = "its entry conflicts with a later leader's log, so the request will time out"
         return Wait(Awaited.TIMEOUT, [("-", doomed, "Raft §5.3")])
     if world.setup.others_outside:
@@ -129,10 +129,9 @@ def _wait_for_read_index(truth: GroundTruth, record: ClientRecord) -> Wait:
     world = truth.world
     for packet in world.packets():
         message = packet.message
-        if (
-            isinstance(message, ForwardRead | ForwardReadReply)
-            and message.context == record.request_id
-        ):
+        if not isinstance(message, ForwardRead | ForwardReadReply):
+            continue
+        if message.context == record.request_id:
             return Wait(Awaited.MESSAGE, [_describe_flight(world, packet)])
     for member in world_queries.running_members(world):
         if record.request_id in _queued_reads(member.raft):
@@ -171,12 +170,9 @@ def _wait_at_leader(truth: GroundTruth, leader: Raft) -> Wait:
 
 def _explain_first_commit(world: World, leader: Raft) -> list[Line]:
     name = member_name(leader.id)
+    no_commit = f"the leader, {name}, has not committed an entry in term {leader.term} yet"
     lines: list[Line] = [
-        (
-            "-",
-            f"the leader, {name}, has not committed an entry in term {leader.term} yet",
-            "Raft §8",
-        ),
+        ("-", no_commit, "Raft §8"),
         (" ", "until then, it cannot know which earlier entries are committed", READ_INDEX),
     ]
     if leader.log.last_term != leader.term:

@@ -6,8 +6,8 @@
     why(a sentence)           the step that caused it, the cause of that step ...
 
 An explanation runs the same code that the member uses to decide, so it cannot contradict the
-member's behavior. A rule is a tuple of clauses (`core/raft/rules.py`), and `commit_facts` and
-`vote_facts` gather its inputs. Where a member's knowledge differs from `ground_truth`, the
+member's behavior. A rule is a tuple of clauses (`core/raft/rules.py`), and `collect_commit_facts`
+and `vote_facts` gather its inputs. Where a member's knowledge differs from `ground_truth`, the
 explanation gives both.
 
 This module only dispatches each question:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from learnetcd.session.views.member import MemberView
-from learnetcd.session.views.pieces import ExchangeView, WireView
+from learnetcd.session.views.pieces import NO_EXCHANGE, ExchangeView, WireView
 from learnetcd.simulator.invariants.titles import title_of
 
 
@@ -50,9 +50,7 @@ class ClientView:
     """The value read, or the reason; for a watcher its last events."""
     truth: str
     """The real outcome, which the client can't see: "committed at 4", "overwritten"."""
-    exchange: Callable[[], ExchangeView] = field(
-        default=lambda: ExchangeView("", "", (), ()), compare=False
-    )
+    exchange: Callable[[], ExchangeView] = field(default=lambda: NO_EXCHANGE, compare=False)
     """Its request and response over HTTP."""
 
 
@@ -79,6 +77,7 @@ class Choice:
     decision: object
     """The value to pass to `Session.choose`."""
     in_ms: int
+    """The time until it is due."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +148,9 @@ class ClusterView:
     """The partition in command syntax (`1|23`), or empty if there is none."""
     broken_rules: tuple[str, ...]
     safe: int
+    """The number of invariants that hold."""
     invariants: int
+    """The number of invariants that are checked."""
     violated: tuple[str, ...]
     """The stable names of the violated invariants. Display `violated_titles` instead."""
     is_part: bool = False

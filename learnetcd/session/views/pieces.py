@@ -42,3 +42,7 @@ class ExchangeView:
     """The response received so far, line by line."""
     silence: str = ""
     """Why no response will ever come."""
+
+
+NO_EXCHANGE = ExchangeView(curl="", etcdctl="", asked=(), told=())
+"""The exchange of a request that has no HTTP equivalent."""

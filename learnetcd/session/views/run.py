@@ -12,11 +12,14 @@ class Narration:
     step: int
     at_ms: int
     member: int
-    """0: the world (a cut, a client)."""
+    """The member that it is about, or 0 for an outside event, such as a partition."""
     text: str
     citation: str
+    """Where the rule comes from: `Raft §5.2`."""
     source: str
+    """The symbol in learnetcd's code that implements it."""
     landmark: bool
+    """Whether it is a major event, such as an election or a commit."""
     event_id: tuple[int, int, int]
     """(member, input number, ordinal)."""
     aside: bool = False
@@ -43,7 +46,7 @@ class MessageView:
     copy_number: int
     """0 for the message itself, 1 for its first copy, and so on."""
     label: str
-    """In a word or two: `vote yes`, `append [z=4]`."""
+    """In a word or two: `vote granted`, `match 4`."""
     text: str
     """`AppendEntries t2 after 3@2 [z=4] commit 2`."""
     sent_step: int
@@ -73,7 +76,7 @@ class MarkerView:
 
     step: int
     member: int
-    """0: the world (a cut, a rule switched off, a violation)."""
+    """The member that it labels, or 0 for the whole cluster, as for a partition or a violation."""
     kind: str
     """"role", "commit", "client", "fault" or "violation"."""
     text: str
@@ -87,7 +90,7 @@ class StepView:
     step: int
     at_ms: int
     member: int
-    """The member that moved; 0: the world."""
+    """The member that took the step, or 0 if the step concerns no single member."""
     cause: int
     """The step that caused this one, or 0 for an outside action."""
 
@@ -99,7 +102,7 @@ class CauseView:
     step: int
     at_ms: int
     member: int
-    """The member that moved; 0: the world."""
+    """The member that took the step, or 0 if the step concerns no single member."""
     how: str
     """Its input: `message`, `timer`, `disk`, ... """
     sentences: tuple[str, ...]
@@ -122,6 +125,7 @@ class SpanView:
     messages: tuple[MessageView, ...]
     """All messages that were in flight at any point in the span, in sending order."""
     signs: tuple[MarkerView, ...]
+    """The labels for role changes, commits, clients, faults and violations."""
     sentences: tuple[Narration, ...]
 
     @property

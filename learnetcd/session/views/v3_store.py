@@ -21,7 +21,7 @@ class VersionView:
 
     @property
     def when(self) -> str:
-        """`version 3 at 4`: the third put of the key, in revision 4."""
+        """When the change happened: `version 3 at 4` is the key's third put, in revision 4."""
         if self.is_object:
             return f"resourceVersion {self.revision}"
         if not self.version:
@@ -37,7 +37,7 @@ class V3KeyView:
     versions: tuple[VersionView, ...]
     """The versions, newest first. A long history is truncated."""
     lease: int
-    """0 without one."""
+    """The ID of its lease, or 0 if it has none."""
     is_cut: bool
     """Whether older versions have been compacted."""
     object_name: str = ""
@@ -57,7 +57,7 @@ class LeaseView:
 
     @property
     def clock(self) -> str:
-        """`1 of 2 s left`; `granted for 2 s`, where the time is not measured."""
+        """The TTL in words: `1 of 2 s left` at the leader, `granted for 2 s` elsewhere."""
         if self.left is None:
             return f"granted for {self.ttl} s"
         return f"{self.left} of {self.ttl} s left"
@@ -70,7 +70,7 @@ class V3WatcherView:
     id: int
     """The number of the client's request."""
     keys: str
-    """`x`, `a to c`."""
+    """The key or range that it watches: `x`, `a to c`."""
     seen: int
     """The watcher has received every relevant event up to this revision."""
     is_woken: bool = False
@@ -104,7 +104,7 @@ class V3StoreView:
 
     @property
     def title(self) -> str:
-        """`revision 4, kept from 3`."""
+        """The store's heading: `revision 4, compacted at 3`."""
         if not self.revision:
             return "its v3 store is not visible from here"
         if self.compacted:
