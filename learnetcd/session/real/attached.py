@@ -47,6 +47,10 @@ Json = dict[str, Any]
 MAX_STATUS_REPORTS = 200
 """How many status reports are retained for `past`; each takes up to 80 kB per member."""
 
+MALFORMED_JSON_ERRORS = (LookupError, TypeError, ValueError, AttributeError)
+"""What reading a response can raise if it does not have the expected structure."""
+CANNOT_PARSE = "this version of learnetcd cannot parse its response"
+
 
 @dataclass(frozen=True, slots=True)
 class GateInput:
@@ -72,7 +76,7 @@ class AttachedSession(ReadOnlySession):
         self._attachment = Attachment(tuple(unique_urls), credentials or Credentials())
         self._last_event_number = 0
         self._last_update = -1
-        self._last: dict[str, MemberView] = {}
+        self._last_views: dict[str, MemberView] = {}
         """The last status of each member, by its URL."""
         self._errors: dict[str, str] = {}
         """The last reported problem of each server, by its URL."""
@@ -120,24 +124,30 @@ class AttachedSession(ReadOnlySession):
         """Process newly received events. `view` doesn't do this, so that views remain stable."""
         attachment = self._attachment
         self._last_update = attachment.update_count
-        self._members = self._member_views()
+        self._update_members()
         for server, view in self._members:
             self._report_server_state(server, view)
-        events = [event for event in list(attachment.events) if event[0] > self._last_event_number]
-        for number, server, line in events:
-            if (missed := number - self._last_event_number - 1) > 0:
-                self._events.add_sentence(f"Missed {missed} events, which arrived too fast.", 0)
-            self._last_event_number = number
-            known = self._last.get(server.url)
-            name, member = (known.name, known.id) if known else (server.url, 0)
-            try:
-                trace_line = etcd_status.event_to_trace_line(line, name) if server.is_etcd else line
-                self._events.add_event(trace_line, name, member)
-            except (LookupError, TypeError, ValueError, AttributeError):
-                server.error = "this version of learnetcd cannot parse its response"
+        for number, server, line in list(attachment.events):  # copied: another thread appends
+            if number > self._last_event_number:
+                self._add_event(number, server, line)
         if self._status_reports and self._status_reports[-1].step == self._events.length:
             self._status_reports.pop()  # keep only the latest status report for each event
         self._status_reports.append(self._current_status())
+
+    def _add_event(self, number: int, server: WatchedServer, line: Json) -> None:
+        """Add an event as a step, after a notice if the events before it were missed."""
+        missed = number - self._last_event_number - 1
+        if missed:
+            self._events.add_sentence(f"Missed {missed} events, which arrived too fast.", member=0)
+        self._last_event_number = number
+        view = self._last_views.get(server.url)
+        name = view.name if view else server.url
+        member = view.id if view else 0
+        try:
+            trace_line = etcd_status.event_to_trace_line(line, name) if server.is_etcd else line
+            self._events.add_event(trace_line, name, member)
+        except MALFORMED_JSON_ERRORS:
+            server.error = CANNOT_PARSE
 
     def _current_status(self) -> StatusReport:
         views = tuple(view for _, view in self._members)
@@ -164,18 +174,20 @@ class AttachedSession(ReadOnlySession):
         """The last status of all servers."""
         return self._build_view(self._current_status(), self._events.now_ms)
 
-    def _member_views(self) -> list[tuple[WatchedServer, MemberView]]:
+    def _update_members(self) -> None:
+        """Rebuild each server's view. One without a status keeps its last view, marked as down."""
         statuses = [(server, server_status(server)) for server in self._attachment.servers]
         terms = committed_terms([status for _, status in statuses if status is not None])
-        found = []
+        members = []
         for number, (server, status) in enumerate(statuses, 1):
-            known = self._last.get(server.url)
+            previous = self._last_views.get(server.url)
             if status is not None:
-                known = self._last[server.url] = view_with_changes(status, terms, known)
+                view = view_with_changes(status, terms, previous)
+                self._last_views[server.url] = view
             else:
-                known = replace(known or placeholder_view(number), alive=False, role="down")
-            found.append((server, known))
-        return sorted(found, key=lambda pair: pair[1].name)
+                view = replace(previous or placeholder_view(number), alive=False, role="down")
+            members.append((server, view))
+        self._members = sorted(members, key=lambda pair: pair[1].name)
 
     @locked
     def state_lines(self) -> tuple[str, ...]:
@@ -192,10 +204,12 @@ class AttachedSession(ReadOnlySession):
     def choices(self) -> tuple[Choice, ...]:
         """List the inputs waiting at held gates, followed by a line for each running server."""
         reachable = [(server, view.name) for server, view in self._members if not server.error]
-        waiting = [
-            choice for server, name in reachable for choice in held_gate_choices(server, name)
-        ]
-        return (*waiting, *(Choice(f"{name} runs on its own", None, 0) for _, name in reachable))
+        choices: list[Choice] = []
+        for server, name in reachable:
+            choices += held_gate_choices(server, name)
+        for _, name in reachable:
+            choices.append(Choice(f"{name} runs on its own", decision=None, in_ms=0))
+        return tuple(choices)
 
     # -- stepping ---------------------------------------------------------------------------------
 
@@ -207,7 +221,7 @@ class AttachedSession(ReadOnlySession):
             if isinstance(choice.decision, GateInput):
                 self._control_gate(choice.decision.server, choice.decision.gate, "step")
                 return
-        self.full()
+        raise UserError(self.read_only_reason)
 
     def next_change(self) -> RunOutcome:
         """Admit the first input waiting at a held gate."""
@@ -219,7 +233,7 @@ class AttachedSession(ReadOnlySession):
         """Admit the next input at the selected gate."""
         waiting = choice.decision if isinstance(choice, Choice) else choice
         if not isinstance(waiting, GateInput):
-            self.full()
+            raise UserError(self.read_only_reason)
         self._control_gate(waiting.server, waiting.gate, "step")
 
     @locked
@@ -229,11 +243,11 @@ class AttachedSession(ReadOnlySession):
 
     def back(self, grain: StepSize = StepSize.MESSAGE) -> NoReturn:
         """Raise `UserError`: running servers can't be rewound. Use `past` instead."""
-        self.full()
+        raise UserError(self.read_only_reason)
 
     def seek(self, step: int) -> NoReturn:
         """Raise `UserError`: only the current state is shown. Use `past` for earlier steps."""
-        self.full()
+        raise UserError(self.read_only_reason)
 
     @locked
     def hold_gate(self, member: int, gate: str) -> None:
@@ -263,18 +277,17 @@ class AttachedSession(ReadOnlySession):
 
 
 def server_status(server: WatchedServer) -> Json | None:
-    """Return a server's reported status, or None if it is unavailable."""
+    """Return a server's status, or None if it is unavailable. A bad one sets `server.error`."""
     if server.error or not server.responses:
         return None
     try:
-        status = (
-            etcd_status.parse_status(server.responses)
-            if server.is_etcd
-            else dict(server.responses[MEMBER])
-        )
+        if server.is_etcd:
+            status = etcd_status.parse_status(server.responses)
+        else:
+            status = dict(server.responses[MEMBER])
         build_member_view(status, {}).keyspace(0)  # check that it can be rendered
-    except (LookupError, TypeError, ValueError, AttributeError):
-        server.error = "this version of learnetcd cannot parse its response"
+    except MALFORMED_JSON_ERRORS:
+        server.error = CANNOT_PARSE
         return None
     return status
 

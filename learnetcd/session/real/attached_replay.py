@@ -47,8 +47,8 @@ class AttachedReplay(ReadOnlySession):
         """Start at the last event. `status_reports` must be ordered and non-empty."""
         super().__init__(events)
         self._status_reports = tuple(status_reports)
-        self._steps = [report.step for report in status_reports]
-        self._first = max(events.first, self._steps[0])
+        self._report_steps = [report.step for report in status_reports]
+        self._first = max(events.first, self._report_steps[0])
         self._last = events.length
         self._step = self._last
         self._passed_ms = 0
@@ -63,7 +63,8 @@ class AttachedReplay(ReadOnlySession):
     def view(self) -> ClusterView:
         """The servers as of the last status report before this event."""
         step = self._step
-        report = self._status_reports[max(0, bisect_right(self._steps, step) - 1)]
+        reports_so_far = bisect_right(self._report_steps, step)
+        report = self._status_reports[max(0, reports_so_far - 1)]
         sentences = self._events.between(step, step)
         now_ms = sentences[0].at_ms if sentences else self._events.now_ms
         return self._build_view(StatusReport(step, report.members, report.clients), now_ms)
@@ -91,7 +92,8 @@ class AttachedReplay(ReadOnlySession):
     @locked
     def forward(self, grain: StepSize = StepSize.MESSAGE) -> None:
         """Advance to the next event or landmark."""
-        self.seek(min(self._stop_steps(grain, +1), default=self._last))
+        later = [step for step in self._stops(grain) if step > self._step]
+        self.seek(min(later, default=self._last))
 
     @locked
     def next_change(self) -> RunOutcome:
@@ -104,14 +106,14 @@ class AttachedReplay(ReadOnlySession):
     @locked
     def back(self, grain: StepSize = StepSize.MESSAGE) -> None:
         """Go back to the previous event or landmark."""
-        self.seek(max(self._stop_steps(grain, -1), default=self._first))
+        earlier = [step for step in self._stops(grain) if step < self._step]
+        self.seek(max(earlier, default=self._first))
 
-    def _stop_steps(self, step_size: StepSize, direction: int) -> list[int]:
-        """Return the steps in direction `direction` at which this step size stops."""
-        here = self._step
-        if step_size is not StepSize.CHANGE:
-            return [here + direction] if self._first <= here + direction <= self._last else []
-        return [mark.step for mark in self.landmarks() if (mark.step - here) * direction > 0]
+    def _stops(self, step_size: StepSize) -> Sequence[int]:
+        """Return the steps at which this step size stops."""
+        if step_size is StepSize.CHANGE:
+            return [mark.step for mark in self.landmarks()]
+        return range(self._first, self._last + 1)
 
     @locked
     def choose(self, choice: Choice | Decision) -> None:
@@ -127,8 +129,8 @@ class AttachedReplay(ReadOnlySession):
 
     def hold_gate(self, member: int, gate: str) -> NoReturn:
         """Raise `UserError`: a replay has no gates."""
-        self.full()
+        raise UserError(self.read_only_reason)
 
     def open_gate(self, member: int, gate: str) -> NoReturn:
         """Raise `UserError`: a replay has no gates."""
-        self.full()
+        raise UserError(self.read_only_reason)

@@ -45,6 +45,7 @@ MAX_KEYS = 60
 
 def parse_status(pages: Mapping[str, Json]) -> dict[str, Any]:
     """Build the status from the responses; raise `LookupError` or similar if they're malformed."""
+    # etcd writes member IDs in hexadecimal, except in the responses of the v3 gateway.
     identity, members = v3_identity(pages) if STATUS in pages else v2_identity(pages)
     status = pages["/debug/vars"]["raft.status"]
     commit = int(status["commit"])
@@ -149,7 +150,7 @@ def v3_key_status(kv: Json) -> V3KeyView:
 
 def event_to_trace_line(event: Json, name: str) -> dict[str, Any]:
     """Convert a watch event to a line of the trace stream."""
-    if "change" in event:
+    if "change" in event:  # only v3 events have this field
         change = str(event["change"])
         position = f"revision {int(event['revision'])}"
         citation = "etcd v3: Watch"

@@ -39,6 +39,7 @@ GRACE_S = 5.0
 MAX_PASS_STEPS = 400
 """A pass holds the session's lock, so it pauses after this many steps."""
 MAX_ADMITTED = 32
+"""The most background requests that one pass admits."""
 
 
 class FilteredSession(LiveSession):
@@ -59,8 +60,12 @@ class FilteredSession(LiveSession):
         """The admitted background requests that have no response yet."""
         self._arrived_s: dict[int, float] = {}
         """When each stopped write that has no response yet was first seen."""
-        self._now_s = self._moved_s = 0.0
+        self._now_s = 0.0
+        """The time of the latest tick."""
+        self._moved_s = 0.0
+        """When a tick last found that the user had taken a step."""
         self._seen_step = 0
+        """The step at which the latest tick ended."""
         super().__init__(*args, **options)
 
     def make_ready(self) -> None:
@@ -69,7 +74,7 @@ class FilteredSession(LiveSession):
         self._stepper.request_filter = self._next_stopped_write
         self._stepper.catch_up_scope = self._catch_up_scope
         self.history.setup_steps = self._timeline.step
-        self._background = BackgroundActivity(0, self._timeline.step)
+        self._background = BackgroundActivity(after=0, last=self._timeline.step)
         self._ticker.start()
 
     @locked
@@ -150,6 +155,7 @@ class FilteredSession(LiveSession):
                 self._moved_s = now_s
             self._stepper.catch_up()
             self._record_arrivals()
+            self._in_pass.intersection_update(self._world.clients.pending)  # drop answered ones
             if self._can_serve_background():
                 self._serve_background_requests()
             self._seen_step = self._timeline.step
@@ -157,12 +163,13 @@ class FilteredSession(LiveSession):
         except UserError as error:
             self._stepper.pending_error = str(error)
         if self.countdown != countdown:
-            self._has_updates = self._is_view_stale = True
+            self._note_update()
 
     def _check_client(self) -> None:
-        """Raise `UserError` if the client is known to have failed."""
+        """Raise `UserError` if the client has failed. A subclass that runs one overrides this."""
 
     def _record_arrivals(self) -> None:
+        """Note when each new stopped write arrived, and forget those that have ended."""
         stopped = [
             submitted.request_id
             for _, submitted in self._stepper.waiting_requests
@@ -179,7 +186,6 @@ class FilteredSession(LiveSession):
 
     def _can_serve_background(self) -> bool:
         world = self._world
-        self._in_pass.intersection_update(world.clients.pending)
         if self._is_stepping():
             return False
         if self._background.last == self._timeline.step:
@@ -228,9 +234,9 @@ class FilteredSession(LiveSession):
         is_continued = start == self._background.last or not self.stop_at
         after = self._background.after if is_continued else start
         self._background = BackgroundActivity(after, self._timeline.step)
-        if not after:
+        if not after:  # the user has not taken a step yet
             self.history.setup_steps = self._timeline.step
-        self._has_updates = self._is_view_stale = True
+        self._note_update()
         if was_saved:  # background requests alone are not worth a prompt to save the run
             self._cursor.saved = self._cursor.branch_lengths()
 
@@ -248,10 +254,14 @@ def may_write_prefix(request: Request, prefix: str) -> bool:
     if isinstance(request, KeyRequest):
         key = request.path.lstrip("/")
         prefix = prefix.lstrip("/")
-        holds_prefix = request.method is not Method.PUT and prefix.startswith(f"{key}/")
-        return request.method is not Method.GET and (key.startswith(prefix) or holds_prefix)
+        if request.method is Method.GET:
+            return False
+        # A DELETE or POST on a directory also writes the keys below it.
+        is_ancestor = prefix.startswith(f"{key}/")
+        return key.startswith(prefix) or (is_ancestor and request.method is not Method.PUT)
     if not isinstance(request, V3Request):
         return False
     start = text_to_bytes(prefix)
     under = key_range(start, end_of_prefix(start))
+    # Two ranges overlap if one of them starts inside the other.
     return any(keys.low in under or under.low in keys for keys in written_ranges(request.message))

@@ -37,7 +37,7 @@ class KubernetesSession(FilteredSession):
 
     def __init__(self, stop_at: Sequence[str] = (), *, seed: int = 1, wall_ms: int) -> None:
         """Start the members on free ports. `stop_at` replaces the usual prefixes."""
-        control_plane.find_programs()
+        control_plane.find_programs()  # if one is missing, fail before any member starts
         self._prefixes = tuple(stop_at) or DEFAULT_PREFIXES
         super().__init__(stop_at=(), seed=seed, default_ports=False, api=V3, wall_ms=wall_ms)
 
@@ -55,11 +55,11 @@ class KubernetesSession(FilteredSession):
     def _are_controllers_watching(self) -> bool:
         self._stepper.raise_pending_error()
         clients = self._world.clients
-        watched = {
-            request.message.key
-            for request in (clients[number].request for number in clients.watching)
-            if isinstance(request, V3Request) and isinstance(request.message, WatchCreateRequest)
-        }
+        watched = set()
+        for request_id in clients.watching:
+            request = clients[request_id].request
+            if isinstance(request, V3Request) and isinstance(request.message, WatchCreateRequest):
+                watched.add(request.message.key)
         return watched.issuperset(map(key_of, CONTROLLED_KINDS))
 
     def _check_client(self) -> None:

@@ -34,6 +34,7 @@ from learnetcd.core.member.inputs import RequestSubmitted
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.server.options.raft_config import build_raft_config
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.server.stepped.held_folder import load_or_create_settings, proxy_settings
@@ -94,34 +95,25 @@ class LiveSession(Session):
         self._seen_waiting_ids: list[int] = []
         self._seen_proxy: ProxyView | None = None
         self._has_updates = False
+        """Whether anything has arrived since the last `take_news`."""
         self._is_view_stale = False
+        """Whether anything has arrived since the last `view`."""
         try:
             settings = load_or_create_settings(
-                Path(folder), size, profile, default_ports=default_ports
+                self.folder, size, profile, default_ports=default_ports
             )
         except UserError:
             self._remove_temp_folder()
             raise
         self.client_urls = tuple(member.listen_client_urls[0] for member in settings)
         """The client URL of each member."""
-        self._proxy_settings = proxy_settings(Path(folder), settings) if proxy else None
+        self._proxy_settings = proxy_settings(self.folder, settings) if proxy else None
         self.proxy_url = self._proxy_settings.listen_client_urls[0] if self._proxy_settings else ""
         """The proxy's URL, or an empty string if there is no proxy."""
         self._cluster = HeldCluster(settings, seed=seed, wall_ms=wall_ms)
-        stored = {member: self._cluster.stored(member) for member in self._cluster.slots}
-        self._cluster.skip_used_request_ids(stored.values())
-        config = build_raft_config(settings[0])
-        setup = Setup(
-            members=tuple(stored),
-            seed=seed,
-            profile=profile,
-            knobs=changed_settings(config, profile),
-            api=api or V2,
-            wall_ms=wall_ms,
-            beginnings=tuple(
-                InitialDisk.from_stored(member, state) for member, state in stored.items()
-            ),
-        )
+        # By default, programs use v2, while a user's keys and clicks use v3 (see `Session.open`).
+        setup = Setup(seed=seed, profile=profile, api=api or V2, wall_ms=wall_ms)
+        setup = self._load_members(setup, settings[0])
         if scene is not None:
             setup = setup.with_delays_of(scene.setup)
         super().__init__(self._start_history(setup, api or V3))
@@ -129,14 +121,26 @@ class LiveSession(Session):
         first_url = self.proxy_url or self.client_urls[0]
         self._details = LiveDetails(self._thread, self._cluster, self.client_urls, first_url)
         self._stepper: LiveStepper = LiveStepper(self._cursor, self._cluster, self._thread)
+        self._start_members()
+        self._cursor.saved = self._cursor.branch_lengths()
+
+    def _load_members(self, setup: Setup, settings: Settings) -> Setup:
+        """Add the members' disks and settings to `setup`, and skip their used request IDs."""
+        stored = {member: self._cluster.stored(member) for member in self._cluster.slots}
+        self._cluster.skip_used_request_ids(stored.values())
+        knobs = changed_settings(build_raft_config(settings), setup.profile)
+        disks = tuple(InitialDisk.from_stored(member, state) for member, state in stored.items())
+        return replace(setup, members=tuple(stored), knobs=knobs, beginnings=disks)
+
+    def _start_members(self) -> None:
+        """Start the real members, and close the session if that fails."""
         try:
-            for member in stored:
+            for member in self._cluster.slots:
                 self._thread.call(self._cluster.start, member)
             self._stepper.record_startup_inputs()
         except BaseException:
             self.close()
             raise
-        self._cursor.saved = self._cursor.branch_lengths()
 
     def _start_history(self, setup: Setup, api: str) -> History:
         """Start the history of the simulated copy, with the members' ports in its title."""
@@ -194,9 +198,9 @@ class LiveSession(Session):
     def greeting(self) -> str:
         """A message that lists the members' URLs and explains why they don't respond yet."""
         first, *others = self.client_urls
-        ports = "".join(f" :{url.rpartition(':')[2]}" for url in others)
+        ports = "".join(f" :{_port_of(url)}" for url in others)
         if self.proxy_url:
-            ports += f", and a proxy in front of them at :{self.proxy_url.rpartition(':')[2]}"
+            ports += f", and a proxy in front of them at :{_port_of(self.proxy_url)}"
         return (
             f"Real members at {first}{ports}. Press h for example requests. The members are "
             "paused, so a request blocks until you step (.) or run them (space). v opens their "
@@ -261,7 +265,8 @@ class LiveSession(Session):
         if exchange is None or not exchange.request:  # a pipelined request has no bytes of its own
             return None
         method, _, rest = exchange.request.decode(errors="replace").partition(" ")
-        return method, rest.partition(" ")[0]
+        path, _, _ = rest.partition(" ")
+        return method, path
 
     @locked
     def view(self) -> ClusterView:
@@ -306,7 +311,8 @@ class LiveSession(Session):
     @locked
     def take_news(self) -> bool:
         """Like `has_news`, but relative to the previous call, regardless of calls to `view`."""
-        self.has_news()
+        self._stepper.raise_pending_error()
+        self._poll_updates()
         has_news, self._has_updates = self._has_updates, False
         return has_news
 
@@ -318,9 +324,13 @@ class LiveSession(Session):
         proxy = self._proxy()
         has_proxy_moved = self._seen_proxy not in (None, proxy)
         if self._timeline.step != here or waiting_ids != self._seen_waiting_ids or has_proxy_moved:
-            self._has_updates = self._is_view_stale = True
+            self._note_update()
         self._seen_waiting_ids = waiting_ids
         self._seen_proxy = proxy
+
+    def _note_update(self) -> None:
+        self._has_updates = True
+        self._is_view_stale = True
 
     def _proxy(self) -> ProxyView | None:
         if self._cluster.proxy is None:
@@ -334,6 +344,10 @@ class LiveSession(Session):
     def live_digest(self) -> str:
         """Return a checksum of the real members' state, which equals the simulated copy's."""
         servers = (slot.server for slot in self._cluster.slots.values())
-        return members_digest(
-            [server.driver.member for server in servers if server is not None], None
-        )
+        running = [server.driver.member for server in servers if server is not None]
+        return members_digest(running, recent=None)
+
+
+def _port_of(url: str) -> str:
+    _, _, port = url.rpartition(":")
+    return port

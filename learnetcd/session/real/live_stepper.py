@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace
 
-from learnetcd.core.member.inputs import RequestSubmitted
+from learnetcd.core.member.inputs import Input, RequestSubmitted
 from learnetcd.core.member.request import ClusterRequest, Request
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
@@ -47,6 +47,7 @@ from learnetcd.simulator.decisions.files import FileDecision
 from learnetcd.simulator.formatting import request_text
 from learnetcd.simulator.live_recorder import input_to_decision
 from learnetcd.simulator.step_sizes import StepSize
+from learnetcd.simulator.world import World
 
 MAX_ADMITTED = 8
 """At most this many requests are admitted before the messages in flight get their turn."""
@@ -74,7 +75,7 @@ class LiveStepper(Stepper):
         self.abandoned_request = ""
         """What became of a request whose client has given up, until the next one arrives."""
         self.request_filter: Callable[[list[WaitingRequest]], list[WaitingRequest]] = list
-        """Selects the requests that the user's steps admit (see `filtered`)."""
+        """Selects the requests that the user's steps admit: by default, all (see `filtered`)."""
         self.catch_up_scope: Callable[[], AbstractContextManager[None]] = nullcontext
         """Surrounds the steps that `catch_up` takes by itself."""
         self._admitted: tuple[tuple[int, Request], ...] = ()
@@ -169,8 +170,8 @@ class LiveStepper(Stepper):
 
     def plan_change(self) -> tuple[list[Decision], str]:
         """Admit a request, or else run to the next change."""
-        if request := self._plan_admission(StepSize.CHANGE):
-            return request, request[0].text()
+        if admission := self._plan_admission(StepSize.CHANGE):
+            return admission, admission[0].text()
         return super().plan_change()
 
     def _plan_admission(self, step_size: StepSize) -> list[Decision]:
@@ -235,31 +236,37 @@ class LiveStepper(Stepper):
     def execute(self, decision: Decision, verb: str = "") -> None:
         """Apply a decision to the members, and then to the simulated copy."""
         reject_simulation_only(decision)
-        trial = self.cursor.world.fork()
-        expected_inputs = MemberInputs()
-        trial.observer = lambda world, member, input, effects: expected_inputs.append(
-            (member, input)
-        )
-        trial.decide(decision)  # an impossible decision must fail before the members move
-        wanted = decision
-        decision = self._lockstep.apply(wanted, self.cursor.world, trial, expected_inputs)
+        trial, expected_inputs = self._simulate(decision)  # if impossible, no member moves
+        outcome = self._lockstep.apply(decision, self.cursor.world, trial, expected_inputs)
         actual_inputs = self._lockstep.take_inputs()
         has_no_effect = expected_inputs and not actual_inputs
-        if has_no_effect and not isinstance(decision, Crash | Restart | Drop):
+        if has_no_effect and not isinstance(outcome, Crash | Restart | Drop):
             receiver, _ = expected_inputs[0]
             raise UserError(
-                f"Cannot send {decision.text()!r} to {member_name(receiver)}: it is not responding."
+                f"Cannot send {outcome.text()!r} to {member_name(receiver)}: it is not responding."
             )
-        if wanted != decision and trial.now > self.cursor.world.now:
+        if outcome != decision and trial.now > self.cursor.world.now:
             self.cursor.record(PassTime(trial.now), verb)  # a lost message took its time, too
-        applied = as_decisions(decision, actual_inputs, has_inputs=bool(expected_inputs))
-        trial.observer = None
-        reusable_trial = trial if applied == [wanted] else None
+        applied = as_decisions(outcome, actual_inputs, has_inputs=bool(expected_inputs))
+        reusable_trial = trial if applied == [decision] else None
         for recorded in applied:
             self.cursor.record(recorded, verb, reusable_trial)
-        self._count_turn(wanted)
+        self._count_turn(decision)
         self._lockstep.compare({member for member, _ in actual_inputs}, self.cursor.world)
         self._notify_listener()
+
+    def _simulate(self, decision: Decision) -> tuple[World, MemberInputs]:
+        """Execute a decision on a fork of the copy. Return the fork and its members' inputs."""
+        inputs: MemberInputs = []
+
+        def record_input(_world: World, member: int, member_input: Input, _effects: object) -> None:
+            inputs.append((member, member_input))
+
+        trial = self.cursor.world.fork()
+        trial.observer = record_input
+        trial.decide(decision)
+        trial.observer = None
+        return trial, inputs
 
     def catch_up(self) -> None:
         """Handle events that no step causes: disconnected clients and unreachable peers."""
@@ -288,13 +295,12 @@ class LiveStepper(Stepper):
         before = {request.request_id: member for member, request in self.waiting_requests}
         now = {request.request_id for _, request in waiting}
         world = self.cursor.world
-        if now - before.keys():
+        for request_id in before.keys() - now:
+            was_admitted = world.clients.get(request_id) is not None
+            if not was_admitted and world.alive(before[request_id]):
+                self.abandoned_request = "The client gave up, and its request was discarded."
+        if now - before.keys():  # a new request ends the notice
             self.abandoned_request = ""
-        elif any(
-            world.alive(before[request_id]) and world.clients.get(request_id) is None
-            for request_id in before.keys() - now
-        ):
-            self.abandoned_request = "The client gave up, and its request was discarded."
         self.waiting_requests = waiting
 
     def record_startup_inputs(self) -> None:
@@ -308,7 +314,7 @@ def admit_choice(member: int, request: RequestSubmitted) -> Choice:
     name = member_name(member)
     number = request.request_id
     submit = Submit(member, number, request.request)
-    return Choice(f"{name} receives c{number}: {request_text(request.request)}", submit, 0)
+    return Choice(f"{name} receives c{number}: {request_text(request.request)}", submit, in_ms=0)
 
 
 def reject_simulation_only(decision: Decision) -> None:

@@ -74,7 +74,8 @@ class LiveDetails:
     def example_commands(self, api: str) -> tuple[str, ...]:
         """The etcdctl and curl commands that write a key, with the API's usual client first."""
         key = "/msg" if api == V2 else "msg"
-        record = ClientRecord(0, 1, put_request(api, key, "hello"), 0, 0)
+        request = put_request(api, key, "hello")
+        record = ClientRecord(request_id=0, member=1, request=request, asked_at=0, asked_in=0)
         view = exchange_view(record, self._first_url, LONG_TIMEOUT_FLAGS)
         return (view.curl, view.etcdctl) if api == V2 else (view.etcdctl, view.curl)
 
@@ -173,7 +174,7 @@ class LiveDetails:
             return annotate_exchange(
                 request, url, LONG_TIMEOUT_FLAGS, exchange.request, exchange.response, record
             )
-        client_record = record or ClientRecord(number, member, request, 0, 0)
+        client_record = record or ClientRecord(number, member, request, asked_at=0, asked_in=0)
         headers = self._cluster.capture.calls.get(number)
         # The request used gRPC, or was sent by a key press.
         return exchange_view(client_record, url, LONG_TIMEOUT_FLAGS, headers)
@@ -185,7 +186,7 @@ class LiveDetails:
             tasks = self._thread.call(self._cluster.list_tasks, member)
             gates = self._thread.call(self._cluster.waiting_at_gates, member)
         except UserError:
-            return WorkView((), ())
+            return WorkView(tasks=(), gates=())
         task_views = []
         for task in tasks:
             name = f"{task.name} ×{task.count}" if task.count > 1 else task.name

@@ -93,9 +93,10 @@ class Lockstep:
         match decision:
             case Deliver(receiver=receiver):
                 packet = world.packet(decision.key)
-                if self._receiver_restarted(packet) or not await cluster.deliver_message(
-                    receiver, packet.message, self._sender_crashed_since(packet, world)
-                ):
+                if self._receiver_restarted(packet):
+                    return Drop(*decision.key)
+                may_be_unsent = self._sender_crashed_since(packet, world)
+                if not await cluster.deliver_message(receiver, packet.message, may_be_unsent):
                     return Drop(*decision.key)
             case Drop(receiver=receiver):
                 packet = world.packet(decision.key)
@@ -139,12 +140,15 @@ class Lockstep:
         Such a packet is still in flight in the simulated copy, but will never arrive on the real
         socket.
         """
-        return packet.sent_in <= self._started_in.get(packet.receiver, -1)
+        return self._restarted_since(packet.receiver, packet.sent_in)
 
     def _sender_crashed_since(self, packet: Packet, world: World) -> bool:
         """Whether the sender has since crashed, so the packet may never have been sent."""
         is_gone = not world.alive(packet.sender)
-        return is_gone or packet.sent_in <= self._started_in.get(packet.sender, -1)
+        return is_gone or self._restarted_since(packet.sender, packet.sent_in)
+
+    def _restarted_since(self, member: int, step: int) -> bool:
+        return member in self._started_in and step <= self._started_in[member]
 
     def compare(self, members: Iterable[int], world: World) -> None:
         """Raise an error unless these members and their simulated copies are in the same state."""
@@ -152,12 +156,12 @@ class Lockstep:
             server = self._cluster.slots[member].server
             if server is None or not world.alive(member):
                 continue
-            ours = comparable_state(world.member(member))
-            theirs = comparable_state(server.driver.member)
-            if ours != theirs:
+            simulated = comparable_state(world.member(member))
+            real = comparable_state(server.driver.member)
+            if simulated != real:
                 raise UserError(
                     f"The view of {member_name(member)} is wrong from here on because of a bug in "
-                    f"learnetcd: it shows {ours}, but the member is at {theirs}."
+                    f"learnetcd: it shows {simulated}, but the member is at {real}."
                 )
 
 
@@ -167,7 +171,8 @@ def as_decisions(decision: Decision, inputs: MemberInputs, *, has_inputs: bool) 
     `has_inputs` is false for a decision that reaches no member, such as a partition. A database
     reports its size at any time, and that report must not take the place of such a decision.
     """
-    is_coincidence = not has_inputs and all(isinstance(one, DatabaseMeasured) for _, one in inputs)
+    only_sizes = all(isinstance(input, DatabaseMeasured) for _, input in inputs)
+    is_coincidence = only_sizes and not has_inputs
     if is_coincidence or isinstance(decision, Deliver | Crash | Restart | Drop):
         return [decision, *follow_up_decisions(inputs)]
     return follow_up_decisions(inputs) or [decision]
@@ -186,10 +191,10 @@ def count_surviving_records(disk: Disk, left: StoredState) -> int:
     """Count the simulated disk's unsynced records that survived a crash on the real disk."""
     for kept in range(disk.written - disk.synced + 1):
         try:
-            found = disk.after_crash(kept)
+            recovered = disk.after_crash(kept)
         except CorruptDiskError:
             continue
-        if (found.hard_state, found.entries) == (left.hard_state, left.entries):
+        if (recovered.hard_state, recovered.entries) == (left.hard_state, left.entries):
             return kept
     raise UserError(f"The disk holds {left.hard_state}, but the view of it does not.")
 

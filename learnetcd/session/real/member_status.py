@@ -162,8 +162,9 @@ def entry_text(entry: Entry) -> str:
 def keyspace_status(member: Member) -> dict[str, Any]:
     """Return the key space that clients see on this member."""
     watchers = tuple(member.watchers)[-MAX_KEYS:]
-    item = find(member.store.root, namespace.CLIENTS)
-    keys = islice(walk_nodes_abridged(item), 1, MAX_KEYS) if item is not None else ()
+    root = find(member.store.root, namespace.CLIENTS)
+    nodes = () if root is None else walk_nodes_abridged(root)
+    keys = islice(nodes, 1, MAX_KEYS)  # without the root itself
     return {
         "etcd_index": member.store.etcd_index,
         "keys": [asdict(key_view(truncate_node_value(node), member.wall_ns)) for node in keys],
@@ -290,23 +291,24 @@ def v3_store_view(status: Mapping[str, Any], count: int) -> V3StoreView:
     """The v3 store, with up to `count` keys, leases and watchers; empty if it is unknown."""
     if not status:
         return V3StoreView()
-    keys = (
-        V3KeyView(
-            **{**key, "versions": tuple(VersionView(**version) for version in key["versions"])}
-        )
-        for key in status["keys"][:count]
-    )
-    leases = (
-        LeaseView(**{**lease, "keys": tuple(lease["keys"])}) for lease in status["leases"][:count]
-    )
+    # JSON has turned the nested views into dicts, and the tuples into lists.
     parts = {
-        "keys": tuple(keys),
-        "leases": tuple(leases),
+        "keys": tuple(map(_v3_key_view, status["keys"][:count])),
+        "leases": tuple(map(_lease_view, status["leases"][:count])),
         "watchers": tuple(V3WatcherView(**watcher) for watcher in status["watchers"][:count]),
         "comparisons": tuple((holds, text) for holds, text in status["comparisons"]),
         "accounts": tuple(status.get("accounts", ())[:count]),
     }
     return V3StoreView(**{**status, **parts})
+
+
+def _v3_key_view(key: Mapping[str, Any]) -> V3KeyView:
+    versions = tuple(VersionView(**version) for version in key["versions"])
+    return replace(V3KeyView(**key), versions=versions)
+
+
+def _lease_view(lease: Mapping[str, Any]) -> LeaseView:
+    return replace(LeaseView(**lease), keys=tuple(lease["keys"]))
 
 
 # --- multiple servers, and missing ones -----------------------------------------------------------

@@ -212,7 +212,7 @@ class ReadOnlySession:
 
     def branches(self) -> tuple[BranchView, ...]:
         """Return the only branch."""
-        return (BranchView("now", "", 0, self._events.length, current=True),)
+        return (BranchView("now", parent="", parts_at=0, length=self._events.length, current=True),)
 
     def script(self) -> tuple[str, ...]:
         """Return nothing: running servers have no scene."""
@@ -220,12 +220,12 @@ class ReadOnlySession:
 
 
 def status_line(member: MemberView) -> str:
-    """Summarize a member and the tail of its log in one line."""
+    """Summarize a member and its last five entries: `S1 leader t2 c1 a1 [x=1@2]`."""
     log = member.entries(member.last_index - 4, member.last_index)
     labels = []
     for entry in log:
         text = NO_OP if entry.text == "no-op" else entry.text
         labels.append(f"{text}@{entry.term}")
     log_text = f"[{' '.join(labels)}]" if log else ""
-    fields = (member.name, member.role, f"t{member.term}", f"c{member.commit_index}")
-    return f"{' '.join(fields)} a{member.applied_index} {log_text}".rstrip()
+    progress = f"t{member.term} c{member.commit_index} a{member.applied_index}"
+    return f"{member.name} {member.role} {progress} {log_text}".rstrip()

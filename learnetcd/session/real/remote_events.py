@@ -67,7 +67,9 @@ class RemoteEvents:
     def between(self, first: int, last: int) -> tuple[Narration, ...]:
         """Return the steps in this range that are still retained."""
         discarded = self.length - len(self._steps)
-        return tuple(self._steps[max(0, first - discarded - 1) : max(0, last - discarded)])
+        start = max(0, first - discarded - 1)  # steps count from 1
+        stop = max(0, last - discarded)
+        return tuple(self._steps[start:stop])
 
     def landmarks(self) -> tuple[LandmarkView, ...]:
         """Return the landmarks on the timeline."""
@@ -97,9 +99,9 @@ class RemoteEvents:
     def _to_narration(self, line: Line, member: int) -> Narration:
         text = printable(str(line["sentence"]))
         step = self.length + 1
-        request = line.get("fields", {}).get("request_id")
-        if request in self._numbers:
-            text = text.replace(f"c{request}", f"c{self._numbers[request]}")
+        request_id = line.get("fields", {}).get("request_id")
+        if request_id in self._numbers:
+            text = text.replace(f"c{request_id}", f"c{self._numbers[request_id]}")
         return Narration(
             step=step,
             at_ms=int(line.get("at_ms", 0)),
@@ -115,14 +117,14 @@ class RemoteEvents:
     def _track_client(self, line: Line, name: str) -> None:
         """Track requests and their outcomes."""
         fields = line.get("fields", {})
-        request = fields.get("request_id")
-        if request is None:
+        request_id = fields.get("request_id")
+        if request_id is None:
             return
-        number = self._numbers.setdefault(request, len(self._numbers) + 1)
+        number = self._numbers.setdefault(request_id, len(self._numbers) + 1)
         match line["kind"]:
             case "RequestReceived":
                 text = f"{fields['request']} → {name}"
-                self._clients[number] = ClientView(number, text, "pending", "", "")
+                self._clients[number] = ClientView(number, text, "pending", result="", truth="")
                 self._clients.pop(number - MAX_CLIENTS, None)
             case "RequestAnswered" | "LocalReadAnswered":
                 self._set_outcome(number, "done", str(fields["answer"]))
