@@ -59,7 +59,7 @@ def rename(cursor: Cursor, old: str, new: str) -> None:
         for index, position in enumerate(stack):
             if position.history == history_index and position.branch == old:
                 stack[index] = replace(position, branch=new)
-    cursor.ran_to = None
+    cursor.ran_to = None  # it may refer to the old name
 
 
 def compare(cursor: Cursor, left: str, right: str) -> Comparison:
@@ -68,6 +68,7 @@ def compare(cursor: Cursor, left: str, right: str) -> Comparison:
     right_index, _ = _find_branch(cursor, right)
     left_history = cursor.histories[left_index]
     right_history = cursor.histories[right_index]
+    # Comparing moves the timelines, so note where they are and put them back afterward.
     here = cursor.position
     timelines = [cursor.histories[index].timeline for index in {left_index, right_index}]
     positions = [(timeline, timeline.branch, timeline.step) for timeline in timelines]
@@ -94,14 +95,14 @@ def set_profile(cursor: Cursor, name: str) -> None:
 def adopt(cursor: Cursor, other: Cursor) -> None:
     """Take over the histories of another cursor, and go to its position."""
     position = other.position
-    first = len(cursor.histories)
+    first_adopted = len(cursor.histories)
     has_unsaved = other.unsaved
     with cursor.move():
         for history in other.histories:
             _adopt_history(cursor, history)
         if not has_unsaved:
             cursor.saved |= cursor.branch_lengths(*other.histories)
-        history_index = first + position.history
+        history_index = first_adopted + position.history
         branch = cursor.histories[history_index].timeline.branch  # it may have been renamed
         cursor.go_to(replace(position, history=history_index, branch=branch))
 

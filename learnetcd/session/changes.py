@@ -1,4 +1,4 @@
-"""Changes: how far one press of `n` advances, and what it reports.
+"""Changes: how far one press of `n` (next change) advances the cluster, and what it reports.
 
     n    S2: role follower → candidate, term 0 → 1, vote none → S2
     n    S1: term 0 → 1, vote none → S2
@@ -94,7 +94,7 @@ def _is_action(world: World, decision: Decision) -> bool:
 
 
 def describe_changes(before: dict[int, MemberSummary], after: dict[int, MemberSummary]) -> str:
-    """`S2: role follower → candidate, term 0 → 1; S3: ...`; empty if nothing changed."""
+    """Describe what changed, as in `S2: term 0 → 1; S3: ...`; empty if nothing did."""
     return "; ".join(
         f"{member_name(member)}: {_describe_difference(before.get(member), now)}"
         for member, now in after.items()

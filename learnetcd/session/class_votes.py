@@ -28,9 +28,17 @@ def vote_sentences(history: History) -> Iterator[tuple[Narration, ClassVote]]:
         for step, text in vote.timeline_sentences():
             number += 1
             if step <= history.timeline.played_to:
-                at_ms = history.time_of(step)
-                event_id = (0, step, number)
-                yield Narration(step, at_ms, 0, text, "", "", True, event_id), vote
+                sentence = Narration(
+                    step=step,
+                    at_ms=history.time_of(step),
+                    member=0,
+                    text=text,
+                    citation="",
+                    source="",
+                    landmark=True,
+                    event_id=(0, step, number),
+                )
+                yield sentence, vote
 
 
 def explain_vote(history: History, subject: Subject) -> Explanation | None:

@@ -17,9 +17,9 @@ from learnetcd.simulator.histories.history import (
     KeyVerdict,
     Operation,
     check_histories,
+    key_histories,
     replay_with_recorder,
 )
-from learnetcd.simulator.histories.history import key_histories as histories_of
 from learnetcd.simulator.histories.v3_history import v3_histories
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
@@ -27,21 +27,24 @@ from learnetcd.simulator.world import World
 
 def check_client_histories(setup: Setup, decisions: Iterable[Decision]) -> tuple[KeyVerdict, ...]:
     """The history of each key with its verdict; the ones that are not linearizable come first."""
-    world, witness = replay_with_recorder(setup, decisions)
-    promised = histories_of(world, witness) | v3_histories(world, witness)
-    linearizable_reads = {history.key: history for history in _check(world, promised)}
-    everything = histories_of(world, witness, plain_reads=True)
-    everything |= v3_histories(world, witness, plain_reads=True)
-    with_local_reads = {history.key: history for history in _check(world, everything)}
-    violations = {
-        key: history
-        for key, history in linearizable_reads.items()
-        if history.verdict.stuck is not None
-    }
-    by_key = linearizable_reads | with_local_reads | violations
-    return tuple(
-        sorted(by_key.values(), key=lambda history: (history.verdict.stuck is None, history.key))
-    )
+    world, recorder = replay_with_recorder(setup, decisions)
+
+    def check_keys(*, local_reads: bool) -> dict[str, KeyVerdict]:
+        v2 = key_histories(world, recorder, plain_reads=local_reads)
+        v3 = v3_histories(world, recorder, plain_reads=local_reads)
+        return {history.key: history for history in _check(world, v2 | v3)}
+
+    by_key = check_keys(local_reads=False)
+    for key, history in check_keys(local_reads=True).items():
+        # A broken guarantee matters more than a stale local read, so it is never replaced.
+        if key not in by_key or _is_linearizable(by_key[key]):
+            by_key[key] = history
+    ordered = sorted(by_key.values(), key=lambda history: (_is_linearizable(history), history.key))
+    return tuple(ordered)
+
+
+def _is_linearizable(history: KeyVerdict) -> bool:
+    return history.verdict.stuck is None
 
 
 def _check(world: World, histories: dict[str, list[Operation]]) -> Iterator[KeyVerdict]:
@@ -51,12 +54,13 @@ def _check(world: World, histories: dict[str, list[Operation]]) -> Iterator[KeyV
     alone the two would overlap, which would excuse a stale read.
     """
     for history in check_histories(histories):
-        if history.verdict.stuck is None:
+        if _is_linearizable(history):
             history = _find_exact_violation(world, history) or history
         yield history
 
 
 def _find_exact_violation(world: World, history: KeyVerdict) -> KeyVerdict | None:
+    """Check a key again with exact times, and report any violation with the original times."""
     exact = [_with_exact_times(world, operation) for operation in history.operations]
     (checked,) = check_histories({history.key: exact})
     if checked.verdict.stuck is None:
@@ -68,13 +72,14 @@ def _find_exact_violation(world: World, history: KeyVerdict) -> KeyVerdict | Non
 
 
 def _with_exact_times(world: World, operation: Operation) -> Operation:
+    """Add a fraction of a millisecond to an operation's times, so that step order breaks ties."""
     if operation.returned is None:  # an expiry, which has no client
         return operation
     record = world.clients[int(operation.client.removeprefix("c"))]
     last_step = world.step
     if record.outcome in ("done", "refused") and operation.returned == record.answered_at:
         last_step = record.answered_in
-    step_ms = 1 / (world.step + 1)
+    step_ms = 1 / (world.step + 1)  # all steps together add less than one millisecond
     return replace(
         operation,
         called=operation.called + record.asked_in * step_ms,

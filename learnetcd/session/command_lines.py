@@ -59,13 +59,15 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
     if unusable := sorted(global_flags.keys() & SERVER_ONLY_FLAGS):
         raise UserError(f"{line!r}: --{unusable[0]} does not apply to a simulated cluster.")
     execute = verb.load_handler()
-    ctl_settings = settings({}, {})
+    defaults = settings(flags={}, environment={})
+    call = NoStdinCall(defaults, flags, arguments, CapturingClient(defaults), global_flags={})
     try:
-        execute(NoStdinCall(ctl_settings, flags, arguments, CapturingClient(ctl_settings), {}))
+        execute(call)  # never returns: the client raises instead of sending the request
     except RequestCaptured as captured:
         return parse_key_request(captured.request)
     except CommandEnded as end:
-        raise UserError(f"{line!r}: {end.text.removeprefix('Error:').strip()}.") from None
+        reason = end.text.removeprefix("Error:").strip()
+        raise UserError(f"{line!r}: {reason}.") from None
     raise AssertionError(f"{name} sends no request")
 
 
@@ -100,4 +102,5 @@ def parse_key_request(request: Request) -> KeyRequest | WatchRequest:
     form: Form = {}
     add_pairs(form, request.body or "")
     add_pairs(form, encode_form(request.query))
-    return keys.parse_request(request.method, request.path.removeprefix(KEYS) or "/", form)
+    key = request.path.removeprefix(KEYS) or "/"
+    return keys.parse_request(request.method, key, form)

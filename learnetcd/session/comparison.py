@@ -22,7 +22,8 @@ from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.world import World
 
-STEPS_BEFORE, STEPS_AFTER = 1, 40
+STEPS_BEFORE = 1
+STEPS_AFTER = 40
 """Steps shown before the first difference, and after it."""
 
 VISIBLE_ENTRIES = 8
@@ -63,10 +64,11 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
     shared = _common_prefix_length(left_decisions, right_decisions)
     first_difference = shared + 1 if shared < shorter else 0
 
-    low = max(1, min(shared + 1, longer) - STEPS_BEFORE)
-    high = min(longer, low + STEPS_BEFORE + STEPS_AFTER)
-    left_texts, left_end = _sentences_between(left, left_branch, low, high)
-    right_texts, right_end = _sentences_between(right, right_branch, low, high)
+    focus = min(shared + 1, longer)  # equal branches have no step after the shared ones
+    first_step = max(1, focus - STEPS_BEFORE)
+    last_step = min(longer, first_step + STEPS_BEFORE + STEPS_AFTER)
+    left_texts, left_end = _sentences_between(left, left_branch, first_step, last_step)
+    right_texts, right_end = _sentences_between(right, right_branch, first_step, last_step)
     steps = tuple(
         ComparedStep(
             step,
@@ -74,7 +76,7 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
             right_texts.get(step, ""),
             same=step <= shared and step in left_texts and step in right_texts,
         )
-        for step in range(low, high + 1)
+        for step in range(first_step, last_step + 1)
     )
 
     left_lines = state_lines(left_end, VISIBLE_ENTRIES)
@@ -98,13 +100,13 @@ def _verdict(end: World) -> str:
 
 
 def _sentences_between(
-    history: History, branch: str, low: int, high: int
+    history: History, branch: str, first_step: int, last_step: int
 ) -> tuple[dict[int, str], World]:
-    """The sentences of some steps by their step, and the cluster at the end."""
+    """Switch to a branch, and return the text of each of these steps and the final world."""
     timeline = history.timeline
-    timeline.switch(branch, low - 1)
+    timeline.switch(branch, first_step - 1)
     texts: dict[int, str] = {}
-    narration = history.narrator.narration(low, min(high, timeline.length))
+    narration = history.narrator.narration(first_step, min(last_step, timeline.length))
     for sentence in narration:
         if sentence.aside:
             continue

@@ -101,18 +101,21 @@ class Cursor:
         timeline = self.timeline
         if timeline.branch != position.branch:
             timeline.switch(position.branch, 0)
-        before = self.history.stop_before(position.step, StepSize.MESSAGE)
-        if before < timeline.step:
-            timeline.back(timeline.step - before)  # fast when repeated
+        previous_stop = self.history.stop_before(position.step, StepSize.MESSAGE)
+        if previous_stop < timeline.step:
+            timeline.back(timeline.step - previous_stop)  # faster than `seek` when repeated
         else:
-            timeline.seek(before)
+            timeline.seek(previous_stop)
         self.before = timeline.world.fork()
         timeline.seek(position.step)
         self.later_ms = position.later_ms
         self.follows = position.follows
 
     def record(self, decision: Decision, verb: str, tried: World | None = None) -> None:
-        """Record a decision. If it starts a branch, name the branch after the action."""
+        """Execute and record a decision. If it starts a branch, name the branch after `verb`.
+
+        `tried` is a fork of the world that has already executed the decision, which saves the work.
+        """
         timeline = self.timeline
         if self.listener is not None and timeline.is_at_end:
             self.listener.decide(timeline, decision)
@@ -121,7 +124,8 @@ class Cursor:
         branch = timeline.branch
         step = timeline.step
         is_replay = self.steps_ahead > 0 and decision == timeline.decision(step + 1)
-        if self.listener is None or is_replay:  # what a listener did is recorded as well
+        # A replay bypasses the listener, because its reactions are among the recorded steps.
+        if self.listener is None or is_replay:
             timeline.decide(decision, tried)
         else:
             self.listener.decide(timeline, decision)
@@ -185,7 +189,7 @@ class Cursor:
     @property
     def unsaved(self) -> bool:
         """Whether a branch is new or has grown since `saved`."""
-        return not self.branch_lengths() <= self.saved
+        return not self.branch_lengths().issubset(self.saved)
 
     def branch_lengths(self, *histories: History) -> frozenset[tuple[str, int]]:
         """The branches of these histories, or of all, with their lengths."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import ceil
+
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
@@ -55,8 +57,11 @@ def min_candidates_for_split_vote(running: int, voters: int) -> int:
 
     With three votes, two candidates are not enough, because the third member breaks the tie.
     """
-    shares = (count for count in range(1, running) if -(-running // count) < majority(voters))
-    return next(shares, running)
+    for candidates in range(1, running):
+        largest_share = ceil(running / candidates)  # if the votes are split as evenly as possible
+        if largest_share < majority(voters):
+            return candidates
+    return running
 
 
 def _names(timers: list[SetTimer]) -> str:

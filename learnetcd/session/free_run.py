@@ -61,14 +61,14 @@ def run_until(stepper: Stepper, lock: RLock, condition: Condition, limit_ms: int
     with lock:
         start = cursor.position
         before = cursor.world.fork()
-        until = cursor.world.now + limit_ms
+        deadline = cursor.world.now + limit_ms
         cursor.later_ms = 0
         here = cursor.position
     while True:
         with lock:
             if cursor.position != here:
                 return STOPPED
-            outcome = _run_slice(stepper, condition, until)
+            outcome = _run_slice(stepper, condition, deadline)
             here = cursor.position
             if outcome is not None:
                 cursor.history.record_stop(StepSize.CHANGE)
@@ -78,8 +78,8 @@ def run_until(stepper: Stepper, lock: RLock, condition: Condition, limit_ms: int
                 return outcome
 
 
-def _run_slice(stepper: Stepper, condition: Condition, until: int) -> RunOutcome | None:
-    """Run one slice; None if the run is not over."""
+def _run_slice(stepper: Stepper, condition: Condition, deadline: int) -> RunOutcome | None:
+    """Execute up to `SLICE_STEPS` decisions. Return the outcome, or None if the run goes on."""
     cursor = stepper.cursor
     outcome = None
     first = cursor.timeline.step + 1
@@ -90,14 +90,15 @@ def _run_slice(stepper: Stepper, condition: Condition, until: int) -> RunOutcome
             outcome = RunOutcome(True, f"{text}: true at {world.now:,} ms, step {world.step}.")
             break
         decision = stepper.next_decision()
-        if decision is None or world.now >= until:
+        if decision is None or world.now >= deadline:
             reason = "nothing more can happen" if decision is None else "the time limit was reached"
             outcome = RunOutcome(False, f"{text}: not true at {world.now:,} ms; {reason}.")
             break
         stepper.execute(decision)
     cursor.history.mark_free_run(first, cursor.timeline.step)
     if outcome is None:
-        cursor.history.narrator.landmarks()  # computed per slice to keep the next view fast
+        # Fill the narrator's cache slice by slice, or the next view would replay the whole run.
+        cursor.history.narrator.landmarks()
     return outcome
 
 
@@ -106,19 +107,19 @@ def advance(stepper: Stepper, ms: int) -> None:
     cursor = stepper.cursor
     start = cursor.position
     before = cursor.world.fork()
-    until = cursor.world.now + cursor.later_ms + ms
+    deadline = cursor.world.now + cursor.later_ms + ms
     first = cursor.timeline.step + 1
     for _ in range(SLICE_STEPS):
         due = _next_due(stepper)
-        if due is None or due.at_ms > until:
-            cursor.later_ms = max(0, until - cursor.world.now)
+        if due is None or due.at_ms > deadline:
+            cursor.later_ms = max(0, deadline - cursor.world.now)
             break
         cursor.later_ms = 0
         stepper.execute(due.decision)
     cursor.history.mark_free_run(first, cursor.timeline.step)
     if cursor.timeline.step >= first:
         cursor.before = before
-    if start != cursor.ran_to:
+    if start != cursor.ran_to:  # consecutive calls are undone together
         cursor.push_undo(start)
     cursor.ran_to = cursor.position
 

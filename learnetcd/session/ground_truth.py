@@ -44,9 +44,10 @@ class GroundTruth:
     """The facts about one world, which must not advance while they are in use."""
 
     def __init__(self, world: World) -> None:
-        """Nothing is computed until it is needed."""
+        """Examine `world`. Its logs are read only when they are needed."""
         self.world = world
-        self._history = world.judge.history if world.judge else None
+        self._commits = world.judge.history if world.judge else None
+        """The record of first commits, kept by the invariant checker (`world.judge`)."""
         self.is_complete = world.judge is not None and not world.judge.is_suspended
         """Whether every commit so far is on record."""
         self.is_intact = self.is_complete and not world_queries.has_violation(world)
@@ -87,14 +88,14 @@ class GroundTruth:
     @cached_property
     def commit_index(self) -> int:
         """The highest index that any member has committed."""
-        if self._history and self.is_complete:
-            return self._history.end
+        if self._commits and self.is_complete:
+            return self._commits.end
         return max(log.commit_index for log in self.logs.values())
 
     def committed_entry(self, index: int) -> Entry | None:
         """The entry that was committed first at an index, unless all members have compacted it."""
-        if self._history and self.is_complete and self._history.term_at(index) is not None:
-            return self._history.committed[index]
+        if self._commits and self.is_complete and self._commits.term_at(index) is not None:
+            return self._commits.committed[index]
         for log in self.logs.values():
             if log.first_index <= index <= min(log.commit_index, log.last_index):
                 return log.entry(index)
@@ -147,8 +148,8 @@ class GroundTruth:
         return None
 
     def _was_committed(self, entry: Entry, holder: int) -> bool:
-        history = self._history
-        if history and history.term_at(entry.index) and history.committed[entry.index] == entry:
+        commits = self._commits
+        if commits and commits.term_at(entry.index) and commits.committed[entry.index] == entry:
             return True
         for member, log in self.logs.items():
             knows = entry.index <= log.commit_index and log.matches(entry.index, entry.term)
@@ -175,7 +176,7 @@ class GroundTruth:
         return raft.log
 
     def _share_a_cluster(self, member: int, other: int) -> bool:
-        """A restore creates a new cluster, whose indexes and terms start over."""
+        """Whether two members' indexes and terms are comparable; a restore resets them."""
         return self.world.machine(member).origin == self.world.machine(other).origin
 
     # -- leaders and majorities -------------------------------------------------------------------

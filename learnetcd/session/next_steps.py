@@ -91,7 +91,10 @@ def _timer_text(world: World, member: int) -> str:
     """Which timer is due first: Raft's, or the timeout of a client's request."""
     state = world.member(member)
     raft = state.raft
-    tick = raft.deadline()
-    if tick is None or state.deadline() != state.started_at + tick * raft.config.tick_ms:
+    raft_tick = raft.deadline()
+    if raft_tick is None:
+        return "request timeout"
+    raft_deadline_ms = state.started_at + raft_tick * raft.config.tick_ms
+    if state.deadline() != raft_deadline_ms:
         return "request timeout"
     return "heartbeat timer" if isinstance(raft.role, Leader) else "election timer"

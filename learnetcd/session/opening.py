@@ -51,21 +51,23 @@ def open_scene(
         raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
     scene = current_scene_name(scene or "")
     scene_seed = 1 if seed is None else seed
-    opened = library.load_scene(scene, scene_seed) if scene else None
-    setup = opened.setup if opened else Setup()
-    if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
+    loaded = library.load_scene(scene, scene_seed) if scene else None
+    setup = loaded.setup if loaded else Setup()
+    # Only our own setups get these defaults: a user's scene may expect a write to be dropped.
+    if not scene or scene in library.scene_names():
         setup = setup.with_hold_proposals()
         if not api:
-            setup = replace(setup, api=V2)
+            setup = replace(setup, api=V2)  # as existing programs expect
     if student_code is not None and "apply" in student_code.functions:
         api = V2  # their store replaces only the v2 store
     setup = _with_overrides(setup, members, profile, seed, api)
     if student_code is not None:
         setup = _with_student_code(setup, student_code, student_members)
-    if opened is None:
+    if loaded is None:
+        # Unlike a program, a user's key presses and clicks default to v3.
         user_api = V2 if api == V2 else V3
         return start_history(setup, Origin(api=user_api))
-    return start_history(setup, Origin.of(opened, scene))
+    return start_history(setup, Origin.of(loaded, scene))
 
 
 def replay_with_student_code(

@@ -86,10 +86,10 @@ def grade_prediction(
 ) -> PredictionResult:
     """Compare an answer with the actual outcome of the run."""
     world = timeline.world
-    last = len(question.options) - 1
+    timed_out = len(question.options) - 1
     outcome = question.outcome(world)
-    came_true = last if outcome is None else outcome
-    explain = why.why_not if came_true == last else why.why
+    came_true = timed_out if outcome is None else outcome
+    explain = why.why_not if came_true == timed_out else why.why
     explanation = explain(timeline, narrator, question.subject(world))
     verdict = "Correct" if answer == came_true else "Incorrect"
     sentence = f"{verdict}: {question.options[came_true]}. {explanation.title}"
@@ -99,20 +99,20 @@ def grade_prediction(
 # --- who leads next? ------------------------------------------------------------------------------
 
 
-def _next_leader_questions(world: World, old: int) -> Iterator[Prediction]:
+def _next_leader_questions(world: World, old_leader: int) -> Iterator[Prediction]:
     eligible = [
         member.id
         for member in world_queries.running_members(world)
-        if member.id != old and not member.raft.configuration.is_learner(member.id)
+        if member.id != old_leader and not member.raft.configuration.is_learner(member.id)
     ]
     if not eligible:
         return
     # If no member can win, terms rise forever. Ask once rather than once per term.
     can_win = any(world_queries.reaches_a_quorum(world, member) for member in eligible)
     term = max(world_queries.term(world, member) for member in eligible) if can_win else "no end"
-    now = "There is no leader"
-    if old:
-        now = f"{member_name(old)} is the leader, but cannot reach a quorum"
+    situation = "There is no leader"
+    if old_leader:
+        situation = f"{member_name(old_leader)} is the leader, but cannot reach a quorum"
 
     def next_leader(world: World) -> int | None:
         leader = world_queries.leader_of_latest_term(world)
@@ -123,8 +123,8 @@ def _next_leader_questions(world: World, old: int) -> Iterator[Prediction]:
         return None if leader is None else eligible.index(leader)
 
     yield Prediction(
-        key=f"leader after {old} and term {term}: {eligible}",
-        question=f"{now}. Which member will be the next leader?",
+        key=f"leader after {old_leader} and term {term}: {eligible}",
+        question=f"{situation}. Which member will be the next leader?",
         options=(*map(member_name, eligible), f"none of them within {LIMIT_S} s"),
         outcome=outcome,
         subject=lambda world: Subject.role(next_leader(world) or eligible[0]),
@@ -132,6 +132,11 @@ def _next_leader_questions(world: World, old: int) -> Iterator[Prediction]:
 
 
 # --- will this entry be committed? ----------------------------------------------------------------
+
+
+COMMITTED = 0
+REPLACED = 1
+"""The positions of this question's options."""
 
 
 def _commit_questions(leader: Raft) -> Iterator[Prediction]:
@@ -151,11 +156,11 @@ def _commit_questions(leader: Raft) -> Iterator[Prediction]:
 
 
 def _commit_outcome(entry: Entry, world: World) -> int | None:
-    """0 if a member has committed it, 1 if a member has committed another one at its index."""
+    """The option that has come true, or None until a member commits the entry's index."""
     for member in world_queries.running_members(world):
         log = member.raft.log
         if log.commit_index >= entry.index and (term := log.term_at(entry.index)) is not None:
-            return 0 if term == entry.term else 1
+            return COMMITTED if term == entry.term else REPLACED
     return None
 
 
@@ -203,14 +208,14 @@ def next_event_question(world: World) -> Prediction:
             return NEW_TERM
         return NEW_COMMIT if commit > old_commit else None
 
-    def describe_subject(now: World) -> Subject:
+    def subject_to_explain(now: World) -> Subject:
         latest = max(world_queries.running_members(now), key=lambda member: member.raft.term)
         if outcome(now) == NEW_COMMIT:
             return Subject.entry(latest.id, latest.raft.log.commit_index)
         leader = world_queries.leader_of_latest_term(now)
         others = [member.id for member in world_queries.running_members(now) if member.id != leader]
         if outcome(now) is None and others:
-            return Subject.role(others[0])
+            return Subject.role(others[0])  # nothing happened: ask why this member does not lead
         return Subject.role(latest.id)
 
     return Prediction(
@@ -222,7 +227,7 @@ def next_event_question(world: World) -> Prediction:
             f"neither within {LIMIT_S} s",
         ),
         outcome=outcome,
-        subject=describe_subject,
+        subject=subject_to_explain,
     )
 
 

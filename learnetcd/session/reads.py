@@ -67,8 +67,9 @@ def compare_reads(world: World, member: int, key: str, api: str) -> Explanation:
         lines.append((symbol, f"{mode}: {result}", citation))
     ways = "Three" if api == V2 else "Two"
     title = f"{ways} ways to get {key} from {member_name(member)} at {world.now:,} ms"
-    remarks = filter(None, [note, *_caveats(world, member)])
-    lines += [(" ", remark, "") for remark in remarks]
+    if note:
+        lines.append((" ", note, ""))
+    lines += [(" ", caveat, "") for caveat in _caveats(world, member)]
     return Explanation(title, tuple(lines))
 
 
@@ -90,11 +91,13 @@ def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
     record = trial.clients[request_id]
     response = record.answer
     if response is None or response.outcome is Outcome.UNKNOWN:
-        summary = f"no response within {(trial.now - world.now) // 1000} s"
-        if cost == _Cost():
+        waited_s = (trial.now - world.now) // 1000
+        summary = f"no response within {waited_s} s"
+        if cost == _Cost():  # it caused no work
             return "-", f"{summary}."
     else:
-        summary = f"{result_text(record)}, after {record.answered_at - record.asked_at} ms"
+        latency_ms = record.answered_at - record.asked_at
+        summary = f"{result_text(record)}, after {latency_ms} ms"
     actual = RequestOutcomes(trial).describe(record)
     if actual.startswith("stale: "):
         return "-", f"{summary}, which is {actual}. Cost: {cost}."
@@ -105,7 +108,7 @@ def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
 
 def _run_read(world: World, read: Submit) -> tuple[World, _Cost]:
     """Run a fork of the world until the read and all the work that it caused are finished."""
-    appended: list[int] = []
+    appended: list[int] = []  # the sizes of the leader's appends in the current step
 
     def record_append(_member: int, event: TraceEvent) -> None:
         if isinstance(event, LeaderAppended):
@@ -114,7 +117,7 @@ def _run_read(world: World, read: Submit) -> tuple[World, _Cost]:
     trial = world.fork(tracer=record_append)
     deadline = trial.now + LIMIT_S * 1000
     trial.decide(read)
-    caused = {trial.step}
+    caused = {trial.step}  # the steps that the read has caused
     cost = _Cost(log_entries=sum(appended))
     while trial.now < deadline:
         has_response = trial.clients[read.request_id].answer is not None

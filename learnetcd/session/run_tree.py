@@ -52,18 +52,26 @@ class Position:
     """Whether *forward* repeats the recorded steps ahead."""
 
 
+class FreeRun(NamedTuple):
+    """Consecutive steps that ran without stops, such as those of a recording."""
+
+    first: int
+    last: int
+
+
 @fast_dataclass(slots=True)
 class BranchStops:
     """The steps at which the user stopped on one branch."""
 
     by_step: dict[int, StepSize] = field(default_factory=lambda: {0: StepSize.CHANGE})
-    free_runs: list[tuple[int, int]] = field(default_factory=list)
-    """(first, last): steps of free runs and recordings, where the user could not stop."""
+    free_runs: list[FreeRun] = field(default_factory=list)
 
     def up_to(self, step: int) -> BranchStops:
         """The stops inherited by a branch that diverges at this step."""
         shared = {at: step_size for at, step_size in self.by_step.items() if at <= step}
-        free_runs = [(first, min(last, step)) for first, last in self.free_runs if first <= step]
+        free_runs = [
+            FreeRun(first, min(last, step)) for first, last in self.free_runs if first <= step
+        ]
         return BranchStops(shared, free_runs)
 
 
@@ -93,7 +101,14 @@ class Origin:
         """The start of a scene."""
         name = title or scene.name
         heading = scene.stage_title or scene.title
-        return Origin(name, scene.start, scene.grain, scene.watch, False, heading, scene)
+        return Origin(
+            title=name,
+            commands=scene.start,
+            step_size=scene.grain,
+            watch=scene.watch,
+            heading=heading,
+            scene=scene,
+        )
 
 
 class BackgroundActivity(NamedTuple):
@@ -140,7 +155,7 @@ class History:
         self.class_votes: tuple[ClassVote, ...] = ()
         """The class votes taken on the first branch."""
         self.setup_steps = 0
-        """The steps up to this one only set the scene, so the stage makes no beats of them."""
+        """The steps up to this one only set the scene, so the stage does not present them."""
         self.check_goal: Callable[[], GoalStatus] | None = None
         """In an exercise: grades the current branch."""
         self.jobs: Jobs | None = None
@@ -161,12 +176,12 @@ class History:
             history.origin = Origin.of(scene)
         history.narrator.queue_recording(recording)
         history.mark_free_run(1, history.timeline.length)
-        history.continue_replay(0)
+        history.continue_replay(0)  # a recording may already be at its end
         return history
 
     @property
     def is_incident(self) -> bool:
-        """Whether the user is on call, starting at `setup_steps`."""
+        """Whether the scene is an incident, which the user handles from `setup_steps` on."""
         return bool(self.origin.scene and self.origin.scene.incident)
 
     @property
@@ -216,13 +231,13 @@ class History:
         if first > last:
             return
         free_runs = self.stops(self.timeline.branch).free_runs
-        if free_runs and free_runs[-1][1] == first - 1:
-            free_runs[-1] = (free_runs[-1][0], last)
+        if free_runs and free_runs[-1].last == first - 1:
+            free_runs[-1] = FreeRun(free_runs[-1].first, last)
         else:
-            free_runs.append((first, last))
+            free_runs.append(FreeRun(first, last))
 
     def stop_before(self, step: int, step_size: StepSize) -> int:
-        """The previous stop of a grain, on the current branch."""
+        """The previous stop of a step size, on the current branch."""
         if step <= 0:
             return 0
         if step_size is StepSize.EFFECT:
@@ -230,15 +245,15 @@ class History:
         stops = self.stops(self.timeline.branch)
         recorded = [at for at, size in stops.by_step.items() if at < step and size >= step_size]
         # The end of a free run, such as a scene's opening commands, is also a stop.
-        run_ends = [last for _, last in stops.free_runs if last < step]
+        run_ends = [run.last for run in stops.free_runs if run.last < step]
         stop = max([*recorded, *run_ends], default=0)
-        free_run = next((span for span in stops.free_runs if span[0] < step <= span[1] + 1), None)
-        if free_run is None:
-            return stop
-        return max(stop, self._infer_stop_before(step, step_size, free_run[0] - 1))
+        for run in stops.free_runs:
+            if run.first <= step - 1 <= run.last:
+                return max(stop, self._infer_stop_before(step, step_size, lowest=run.first - 1))
+        return stop
 
     def stop_after(self, step: int, step_size: StepSize) -> int:
-        """The next stop of a grain ahead on the current branch, or its end."""
+        """The next stop of a step size ahead on the current branch, or its end."""
         by_step = self.stops(self.timeline.branch).by_step
         ahead = (at for at, size in by_step.items() if at > step and size >= step_size)
         return min(ahead, default=self.timeline.length)
@@ -249,13 +264,14 @@ class History:
             return max((stop for stop in self.narrator.stops() if stop < step), default=lowest)
         timeline = self.timeline
         step -= 1
+        # Disk work, store work and dropped messages belong to the step before them.
         while step > lowest and isinstance(timeline.decision(step + 1), (*LOCAL_WORK, Drop)):
             step -= 1
         # Group a timer with the message that follows it, since most timers send heartbeats.
         while (
             step > lowest
             and isinstance(timeline.decision(step + 1), Deliver)
-            and (isinstance(timeline.decision(step), FireTimer))
+            and isinstance(timeline.decision(step), FireTimer)
         ):
             step -= 1
         return step

@@ -227,7 +227,8 @@ class Session(NavigationMethods, ActionMethods, RequestMethods, QueryMethods):
     @property
     def has_prompt(self) -> bool:
         """Whether the members are purely simulated, as the etcdctl prompt requires."""
-        return not (self.is_live or self._timeline.setup.beginnings)
+        began_on_real_disks = bool(self._timeline.setup.beginnings)
+        return not (self.is_live or began_on_real_disks)
 
     @property
     def greeting(self) -> str:

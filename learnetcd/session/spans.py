@@ -50,6 +50,9 @@ from learnetcd.simulator.world import World
 MAX_CLIENTS_PER_STEP = 16
 """The maximum number of clients that one step can involve."""
 
+WHOLE_CLUSTER = 0
+"""The `member` of a marker that concerns no single member."""
+
 
 def span(
     timeline: Timeline, narrator: TimelineNarrator, title: str, first: int, last: int
@@ -106,7 +109,7 @@ class SpanBuilder:
             self._begin_message(packet)
 
     def replay_step(self, decision: Decision) -> None:
-        """Take one step."""
+        """Execute a decision, and record its messages, role changes, responses and violations."""
         world = self.world
         arriving = self._delivered_message(decision)
         pending = set(world.clients.pending)
@@ -125,7 +128,7 @@ class SpanBuilder:
         self._record_members()
         self._record_clients(pending, notice_counts)
         for violation in world_queries.violations(world)[violation_count:]:
-            self._add_marker(0, "violation", f"VIOLATED: {violation.title}")
+            self._add_marker(WHOLE_CLUSTER, "violation", f"VIOLATED: {violation.title}")
 
     # -- messages -------------------------------------------------------------------------------
 
@@ -180,7 +183,8 @@ class SpanBuilder:
                 stretch = StretchView(member, self.world.step, now.role, now.term)
                 self.stretches.append(stretch)
                 if before is not None and now.role not in {"down", "paused"}:
-                    self._add_marker(member, "role", f"{now.role[0].upper()} t{now.term}")
+                    initial = now.role[0].upper()
+                    self._add_marker(member, "role", f"{initial} t{now.term}")
             if before is not None and now.commit_index > before.commit_index:
                 self._add_marker(member, "commit", f"commit {now.commit_index}")
 
@@ -193,9 +197,8 @@ class SpanBuilder:
 
     def _record_fault(self, decision: Decision, member: int) -> None:
         if isinstance(decision, Cut):
-            self._add_marker(
-                0, "fault", f"cut {describe_cut(decision.links, self.world.member_ids)}"
-            )
+            partition = describe_cut(decision.links, self.world.member_ids)
+            self._add_marker(WHOLE_CLUSTER, "fault", f"cut {partition}")
         elif isinstance(decision, FAULTS):
             words = decision.text().split()
             label = words[0] if member else " ".join(words)
@@ -254,7 +257,7 @@ def label_of_request(request: Request) -> str:
 
 
 def is_about_a_key(request: Request) -> bool:
-    """Whether the response to a request is short enough for a label."""
+    """Whether a request is about one key, so that its response is short enough for a label."""
     return isinstance(request, KeyRequest | WatchRequest) or is_single_key_read(request)
 
 

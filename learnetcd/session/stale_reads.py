@@ -37,7 +37,7 @@ class Change(NamedTuple):
 
     revision: int
     text: str
-    """`put x=2`."""
+    """The change in words: `put x=2`."""
     source: str
     """With its origin: `put x=2 at revision 3`, `c2's put x=2`."""
 
@@ -51,9 +51,9 @@ def missed_change(world: World, read: ClientRecord) -> Change | None:
     if all(_revision(other) <= revision for other in earlier):
         return None
     missed: list[Change] = []
-    since = 0
+    oldest_step = 0
     for other in reversed(earlier):
-        if other.answered_in < since:
+        if other.answered_in < oldest_step:
             continue
         for change in _revealed_changes(other, read):
             if change.revision > revision:
@@ -61,7 +61,8 @@ def missed_change(world: World, read: ClientRecord) -> Change | None:
             elif _is_put(other):
                 # The read includes this write. Whatever ended before it began is older, even if a
                 # restore has made the revisions start over.
-                since = max(since, other.asked_in)
+                oldest_step = max(oldest_step, other.asked_in)
+    # If several responses reveal the same revision, cite the earliest request.
     return max(reversed(missed), key=lambda change: change.revision, default=None)
 
 
@@ -77,6 +78,7 @@ def is_up_to_date(world: World, read: ClientRecord) -> bool:
     earlier = _earlier_responses(world, read)
     if any(_revision(other) > revision for other in earlier):
         return False
+    # The search is limited, but a put within it has a higher revision than any older response.
     has_seen_all = read.request_id <= SEARCH_LIMIT or len(world.clients) <= SEARCH_LIMIT
     return has_seen_all or any(_is_put(other) for other in earlier)
 
@@ -120,16 +122,18 @@ def _earlier_responses(world: World, read: ClientRecord) -> list[ClientRecord]:
 
 
 def _revealed_changes(other: ClientRecord, read: ClientRecord) -> Iterator[Change]:
+    """Yield the changes to the keys of `read` that the response to `other` reveals."""
     match read.request, read.answer, other.request, other.answer:
         case KeyRequest(key=key), _, _, _:
             yield from _v2_changes(other, key)
         case (
             V3Request(kv.RangeRequest() as get),
-            V3MemberResponse(response=kv.RangeResponse() as found),
+            V3MemberResponse(response=kv.RangeResponse() as get_response),
             V3Request(request),
             V3MemberResponse(response=response),
         ):
-            for revision, text in _v3_changes(request, response, _revision(other), get, found):
+            changes = _v3_changes(request, response, _revision(other), get, get_response)
+            for revision, text in changes:
                 yield Change(revision, text, f"{text} at revision {revision}")
 
 
@@ -152,22 +156,22 @@ def _v3_changes(
     response: Message | None,
     revision: int,
     get: kv.RangeRequest,
-    found: kv.RangeResponse,
+    get_response: kv.RangeResponse,
 ) -> Iterator[tuple[int, str]]:
     """What a response at `revision` says about the keys of `get`, as (revision, change)."""
     keys = key_range(get.key, get.range_end)
-    gone = []
+    gone = []  # the pairs that `get` returned, but that do not exist at `revision`
     match request, response:
         case kv.PutRequest() as put, kv.PutResponse() if put.key in keys:
             yield revision, _put_text(put.key, put.value)
         case kv.DeleteRangeRequest() as delete, kv.DeleteRangeResponse():
             deleted = key_range(delete.key, delete.range_end)
-            gone = [pair for pair in found.kvs if pair.key in deleted]
+            gone = [pair for pair in get_response.kvs if pair.key in deleted]
         case LeaseRevokeRequest(ID=lease), _ if lease:
-            gone = [pair for pair in found.kvs if pair.lease == lease]
+            gone = [pair for pair in get_response.kvs if pair.lease == lease]
         case kv.RangeRequest(revision=0) as other, kv.RangeResponse(count=0):
             empty = key_range(other.key, other.range_end)
-            gone = [pair for pair in found.kvs if pair.key in empty]
+            gone = [pair for pair in get_response.kvs if pair.key in empty]
         case kv.RangeRequest(keys_only=False), kv.RangeResponse() as result:
             for pair in result.kvs:
                 if pair.key in keys:
@@ -175,10 +179,13 @@ def _v3_changes(
         case kv.TxnRequest() as txn, kv.TxnResponse() as outcome:
             branch = txn.success if outcome.succeeded else txn.failure
             for operation, part in zip(branch, outcome.responses, strict=False):
-                inner = part.response_put or part.response_range or part.response_delete_range
-                yield from _v3_changes(
-                    operation.request, inner or part.response_txn, revision, get, found
+                inner = (
+                    part.response_put
+                    or part.response_range
+                    or part.response_delete_range
+                    or part.response_txn
                 )
+                yield from _v3_changes(operation.request, inner, revision, get, get_response)
     for pair in gone:
         yield revision, f"delete {format_bytes(pair.key)}"
 

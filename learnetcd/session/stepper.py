@@ -1,7 +1,8 @@
 """The stepper: it chooses the next decisions, and executes them at the cursor.
 
-The next decision is the recorded one if steps lie ahead, then that of a job of the prompt, and
-otherwise the one that is due first. `real.live_stepper` does the same work for real members.
+The next decision is the recorded one if steps lie ahead, then that of a *job* (a client that runs
+in the background of the etcdctl prompt), and otherwise the one that is due first.
+`real.live_stepper` does the same work for real members.
 
 After an action, the affected member's disk and store finish their work immediately, so a put at the
 leader is in its log right away. To watch the disk at work, use `Session.choose` instead.
@@ -50,10 +51,10 @@ class Stepper:
     def plan_step(self, step_size: StepSize) -> list[Decision]:
         """The decisions for one key press. On recorded steps, they end by the next stop."""
         decisions = step_sizes.plan(self.cursor.world, step_size, self.cursor.decisions_ahead())
-        step = self.cursor.timeline.step
-        length = self.cursor.timeline.length
-        if self.cursor.follows and step < length:
-            del decisions[self.cursor.history.stop_after(step, step_size) - step :]
+        if self.cursor.steps_ahead:
+            step = self.cursor.timeline.step
+            steps_to_stop = self.cursor.history.stop_after(step, step_size) - step
+            return decisions[:steps_to_stop]
         return decisions
 
     def plan_change(self) -> tuple[list[Decision], str]:
@@ -61,7 +62,9 @@ class Stepper:
         decisions, action_text = changes.plan_next_change(
             self.cursor.world, self.cursor.decisions_ahead()
         )
-        return decisions[: self.cursor.steps_ahead or None], action_text
+        if steps_ahead := self.cursor.steps_ahead:
+            decisions = decisions[:steps_ahead]
+        return decisions, action_text
 
     def next_request_id(self) -> int:
         """The ID for a new request."""
@@ -87,6 +90,7 @@ class Stepper:
         self._notify_listener()
 
     def _notify_listener(self) -> None:
+        """Let the listener react, and note in `is_plan_outdated` whether it took any steps."""
         listener = self.cursor.listener
         self.is_plan_outdated = listener is not None and listener.react()
 
@@ -104,7 +108,8 @@ class Stepper:
         for decision in decisions:
             trial.decide(decision)  # fail before recording anything if it is impossible
         with self.move(StepSize.CHANGE):
-            self._record_display_time(decisions[0].text().split(" ")[0])
+            verb, _, _ = decisions[0].text().partition(" ")
+            self._record_display_time(verb)
             self.execute_all(decisions)
             if member:
                 ahead = cursor.decisions_ahead()
@@ -116,7 +121,8 @@ class Stepper:
         step_size = self.cursor.history.origin.step_size
         command.plan(cursor.world, step_size)  # fail before recording anything if it is impossible
         with self.move(StepSize.CHANGE):
-            self._record_display_time(command.text.split(" ")[0])
+            verb, _, _ = command.text.partition(" ")
+            self._record_display_time(verb)
             self.execute_all([*before])
             self.execute_all(self.assign_request_ids(command.plan(cursor.world, step_size)))
 

@@ -1,7 +1,9 @@
 """Runs that start from a table of logs: their timeline, and their captions for the stage.
 
-The stage shows the history as one beat for each term. The last beat is the table itself, and its
-"Why?" says who can win and what can be lost.
+A table gives the terms in each member's log, as in Raft Figure 7. Its *history* is a run that leads
+to those logs, with a `Note` at the start, after each term and at the end. The stage shows one
+caption for each term. The last caption is the table itself, and its "Why?" says who can win and
+what can be lost.
 """
 
 from __future__ import annotations
@@ -26,6 +28,7 @@ from learnetcd.simulator.timeline import Timeline
 HEADING = "What if the logs look like this?"
 OPENING = "All logs are empty. This is one way to reach the table, term by term."
 QUESTION = f"{LAST_NOTE} Who can win the next term, and what can be lost?"
+MEMBER_NAME = re.compile(r"\bS(?P<number>[1-7])\b")
 
 
 def start_timeline(table: Table, setup: Setup) -> Timeline:
@@ -58,18 +61,21 @@ def table_storyboard(timeline: Timeline) -> Storyboard:
     decisions = timeline.decisions()
     if Note(LAST_NOTE) not in decisions:  # the user has left the history
         return Storyboard()
-    del decisions[decisions.index(Note(LAST_NOTE)) + 1 :]
-    subjects = tuple(f"S{member}{part}" for member in table.logs for part in ("", "'s log"))
+    last_step = decisions.index(Note(LAST_NOTE)) + 1
+    decisions = decisions[:last_step]
+    subjects: tuple[str, ...] = ()
+    for member in table.logs:
+        subjects += (f"S{member}", f"S{member}'s log")
     captions: list[Caption] = []
     first = 1
-    for step, decision in enumerate(decisions[1:-1], 2):
+    for step, decision in enumerate(decisions[1:-1], start=2):  # without the first and last notes
         if isinstance(decision, Note):
             captions.append(Caption(first, step, decision.sentence, subjects=subjects))
             first = step + 1
     with suppress(UserError):  # there are no answers with a safety rule off
-        why = _answers(timeline, table, captions, len(decisions))
+        why = _answers(timeline, table, captions, last_step)
         text = QUESTION + _row_names(table)
-        captions.append(Caption(first, len(decisions), text, why, subjects=subjects))
+        captions.append(Caption(first, last_step, text, why, subjects=subjects))
     return Storyboard("raft", OPENING, tuple(captions), decisions=tuple(decisions))
 
 
@@ -79,7 +85,8 @@ def _row_names(table: Table) -> str:
 
 
 def _answers(timeline: Timeline, table: Table, captions: list[Caption], step: int) -> str:
-    terms = [world_queries.term(timeline.world_at(caption.last), 1) for caption in captions]
+    """Describe who can win and what can be lost at `step`, and what the history had to assume."""
+    terms = [world_queries.term(timeline.world_at(caption.last), member=1) for caption in captions]
     hidden_terms = [term for term in terms if term not in leader_logs(table.logs)]
     outlook = outlook_of(timeline.world_at(step))
     assumptions = answers.describe_assumptions(table, outlook, hidden_terms)
@@ -91,7 +98,8 @@ def _with_row_names(text: str, table: Table) -> str:
     names = [name.split()[0].strip("()") for name in table.names if name]
     if len(set(names)) < len(table.rows) or not all(name.isalpha() for name in names):
         return text
-    return re.sub(r"\bS([1-7])\b", lambda member: _row_label(names[int(member[1]) - 1]), text)
+    labels = [_row_label(name) for name in names]
+    return MEMBER_NAME.sub(lambda match: labels[int(match["number"]) - 1], text)
 
 
 def _row_label(name: str) -> str:

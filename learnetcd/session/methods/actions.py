@@ -32,7 +32,8 @@ class ActionMethods(SessionState):
         a note keeps the text in the run.
         """
         command = scene_commands.parse(world_queries.expand_short_names(self._world, text))
-        if not command.client and not command.text.startswith(("controller ", "apiserver ")):
+        is_kubernetes_component = command.text.startswith(("controller ", "apiserver "))
+        if not command.client and not is_kubernetes_component:
             command = replace(command, client=client or self._client)
         if records_text:
             self._stepper.run_command(command, decisions.Note.for_command(text))
@@ -160,4 +161,4 @@ class ActionMethods(SessionState):
     def deliver(self, packet: PacketView) -> None:
         """Deliver a message next, ahead of all others."""
         deliver = decisions.Deliver(*packet.link, packet.number, packet.copy_number)
-        self._perform(deliver, member=packet.link[1])
+        self._perform(deliver, member=deliver.receiver)

@@ -45,9 +45,10 @@ class QueryMethods(SessionState):
     def view(self) -> ClusterView:
         """The whole cluster, now."""
         cache_key = (self._cursor.position, self._timeline.length, self._cursor.before)
-        if self._cached_view is None or self._cached_view[0] != cache_key:
-            self._cached_view = (cache_key, self._build_current_view())
-        return self._cached_view[1]
+        if self._cached_view is None or self._cached_view_key != cache_key:
+            self._cached_view = self._build_current_view()
+            self._cached_view_key = cache_key
+        return self._cached_view
 
     @locked
     def view_at(self, step: int) -> ClusterView:
@@ -160,6 +161,5 @@ class QueryMethods(SessionState):
     def histories(self, last_step: int) -> tuple[KeyVerdict, ...]:
         """The operations of clients on each key up to a step, and whether they are linearizable."""
         timeline = self._timeline
-        return client_histories.check_client_histories(
-            timeline.setup, map(timeline.decision, range(1, last_step + 1))
-        )
+        decisions = map(timeline.decision, range(1, last_step + 1))
+        return client_histories.check_client_histories(timeline.setup, decisions)

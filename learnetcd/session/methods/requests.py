@@ -29,8 +29,9 @@ class RequestMethods(SessionState):
 
         A TTL and `ctl` write to the v2 store even in a v3 cluster, and such a key stays readable.
         """
-        is_v2_key = stores.only_store_with(self._world, key) == V2
-        return V2 if is_v2_key else default or self._world.setup.api
+        if stores.only_store_with(self._world, key) == V2:
+            return V2
+        return default or self._world.setup.api
 
     @locked
     def other_store_note(self, request_id: int) -> str:
@@ -49,7 +50,7 @@ class RequestMethods(SessionState):
             return self._submit(member, stores.put_request(api or self.api_for(key), key, value))
         if api not in ("", V2):
             raise UserError("Only v2 keys have a TTL. In v3, attach the key to a lease.")
-        limits.TTL.parse(ttl)
+        limits.TTL.parse(ttl)  # raises if it is out of range
         return self._submit(member, KeyRequest(Method.PUT, key, value, ttl=ttl))
 
     def get(self, member: int, key: str, read: str = "local", *, api: str = "") -> int:
@@ -91,8 +92,10 @@ class RequestMethods(SessionState):
         itself.
         """
         leader = world_queries.leader_of_latest_term(self._world)
-        raft = world_queries.raft_of(self._world, leader) if leader else None
-        if raft is None or raft.log.last_term == raft.term or self._world.paused(leader):
+        if not leader:
+            return False
+        raft = world_queries.raft_of(self._world, leader)
+        if raft.log.last_term == raft.term or self._world.paused(leader):
             return False
         self._perform(decisions.AppendNoOp(leader), member=leader)
         return True
@@ -121,6 +124,7 @@ class RequestMethods(SessionState):
 
     @locked
     def _submit(self, member: int, request: Request, *first: Decision) -> int:
+        """Execute the decisions `first` and send a request, as one move. Return its ID."""
         request_id = self._stepper.next_request_id()
         self._perform(*first, decisions.Submit(member, request_id, request), member=member)
         return request_id

@@ -22,8 +22,9 @@ class SessionState:
         self._cursor = Cursor(history)
         self._stepper = Stepper(self._cursor)
         self._client = ""
-        self._cached_view: tuple[object, ClusterView] | None = None
-        """The cached view, together with its cache key."""
+        """The client to which new requests are attributed, as set by `acting_as`."""
+        self._cached_view: ClusterView | None = None
+        self._cached_view_key: object = None
 
     @property
     def history(self) -> History:
@@ -40,6 +41,8 @@ class SessionState:
 
     @locked
     def _perform(self, *action: Decision, member: int = 0) -> None:
+        """Execute an action as one move, then finish any disk and store work of `member`."""
+        decisions = list(action)
         if self._client:
-            action = tuple(scene_commands.with_client(one, self._client) for one in action)
-        self._stepper.perform(list(action), member)
+            decisions = [scene_commands.with_client(decision, self._client) for decision in action]
+        self._stepper.perform(decisions, member)
