@@ -122,14 +122,17 @@ class TimelineNarrator:
         self.timeline.ensure_played(last)
         if branch_marks.replayed_to < last:
             self._replay_to(branch_marks, last)  # the marks need this replay anyway
-        missing = [
-            step for step in range(first, last + 1) if (branch, step) not in self._step_cache
-        ]
+        steps = range(first, last + 1)
+        cache = self._step_cache
+        # Take the cached steps first, because caching the missing ones may evict them.
+        by_step = {step: cache[branch, step] for step in steps if (branch, step) in cache}
+        missing = [step for step in steps if step not in by_step]
         if missing:
             narrator = StepNarrator(self.timeline.world_at(missing[0] - 1))
             for step in range(missing[0], missing[-1] + 1):
-                self._cache_step(step, narrator.narrate(self.timeline.decision(step)))
-        return [self._step_cache[branch, step] for step in range(first, last + 1)]
+                by_step[step] = narrator.narrate(self.timeline.decision(step))
+                self._cache_step(step, by_step[step])
+        return [by_step[step] for step in steps]
 
     def _cache_step(self, step: int, narrated: StepNarration) -> None:
         self._step_cache[self.timeline.branch, step] = narrated

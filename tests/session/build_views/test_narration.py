@@ -180,3 +180,15 @@ def test_narration_explains_why_an_election_starts():
         "S1 starts an election for term 1 and sends RequestVote: it was forced to time out."
         in narration
     )
+
+
+def test_narration_survives_the_eviction_of_steps_in_its_range(monkeypatch):
+    monkeypatch.setattr("learnetcd.session.build_views.narration.CACHED_STEPS", 4)
+    session = Session.open()
+    session.run_until("time 3 s")
+    expected = session.narration(1, 3)
+    session.landmarks()
+    session.rename_branch("main", "renamed")  # empties the cache
+    for step in range(2, 18):  # fills it, so that caching step 1 evicts steps 2 and 3
+        assert session.narration(step, step)
+    assert session.narration(1, 3) == expected
