@@ -16,7 +16,7 @@ from learnetcd.core.wire.rpcpb.auth import Permission, PermissionType, UserAddOp
 from learnetcd.simulator.language.v3_commands import (
     KEYS,
     RegexMatch,
-    RequestParser,
+    RequestForm,
     parse_key_range,
 )
 
@@ -33,7 +33,7 @@ ROLE = (
 
 
 def parse_user(match: RegexMatch) -> AccountRequest:
-    """`add alice`, `delete alice`, `grant-role alice clerk`, `revoke-role alice clerk`."""
+    """Parse `add alice`, `delete alice`, `grant-role alice clerk`, `revoke-role alice clerk`."""
     if match["change"] == "grant":
         return auth.AuthUserGrantRoleRequest(match["user"], match["role"])
     if match["change"] == "revoke":
@@ -44,12 +44,11 @@ def parse_user(match: RegexMatch) -> AccountRequest:
 
 
 def parse_role(match: RegexMatch) -> AccountRequest:
-    """`add clerk`, `grant-permission clerk write a to c`, `revoke-permission clerk a to c`."""
+    """Parse `add clerk`, `grant-permission clerk write a to c`, `revoke-permission clerk a`."""
     if match["change"] == "grant":
-        kind = PermissionType[(match["kind"] or "readwrite").upper()]
-        return auth.AuthRoleGrantPermissionRequest(
-            match["role"], Permission(kind, *parse_key_range(match))
-        )
+        kind = match["kind"] or "readwrite"
+        permission = Permission(PermissionType[kind.upper()], *parse_key_range(match))
+        return auth.AuthRoleGrantPermissionRequest(match["role"], permission)
     if match["change"] == "revoke":
         return auth.AuthRoleRevokePermissionRequest(match["role"], *parse_key_range(match))
     if match["verb"] == "delete":
@@ -58,17 +57,20 @@ def parse_role(match: RegexMatch) -> AccountRequest:
 
 
 def parse_auth_switch(match: RegexMatch) -> AccountRequest:
-    """`enable` or `disable`."""
+    """Parse `enable` or `disable`."""
     is_on = match["verb"] == "enable"
     return auth.AuthEnableRequest() if is_on else auth.AuthDisableRequest()
 
 
-FORMS: tuple[tuple[str, str, str, str, RequestParser], ...] = (
-    ("v3 user S1 add alice", "add a user (also: delete alice, grant-role alice clerk, "
-     "revoke-role alice clerk)", "user", USER, parse_user),
-    ("v3 role S1 add clerk", "add a role (also: delete clerk, grant-permission clerk write a to c, "
-     "revoke-permission clerk a to c)", "role", ROLE, parse_role),
-    ("v3 auth S1 enable", "enable or disable authentication; v3 requests then end in `as:alice`",
-     "auth", "(?P<verb>enable|disable)", parse_auth_switch),
+FORMS: tuple[RequestForm, ...] = (
+    RequestForm("v3 user S1 add alice",
+         "add a user (also: delete alice, grant-role alice clerk, revoke-role alice clerk)",
+         "user", USER, parse_user),
+    RequestForm("v3 role S1 add clerk",
+         "add a role (also: delete clerk, grant-permission clerk write a to c, "
+         "revoke-permission clerk a to c)",
+         "role", ROLE, parse_role),
+    RequestForm("v3 auth S1 enable",
+         "enable or disable authentication; v3 requests then end in `as:alice`",
+         "auth", "(?P<verb>enable|disable)", parse_auth_switch),
 )  # fmt: skip
-"""As in `v3_commands`."""

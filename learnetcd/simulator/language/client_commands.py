@@ -53,9 +53,8 @@ def _parse_delete(match: re.Match[str]) -> Plan:
 
 def _parse_get(match: re.Match[str]) -> Plan:
     read = ReadKind(match["read"] or "local")
-    return _plan_submit(
-        match, KeyRequest(Method.GET, _path(match), "", read, **_parse_options(match))
-    )
+    request = KeyRequest(Method.GET, _path(match), read=read, **_parse_options(match))
+    return _plan_submit(match, request)
 
 
 def _parse_options(match: re.Match[str]) -> dict[str, Any]:
@@ -64,7 +63,7 @@ def _parse_options(match: re.Match[str]) -> dict[str, Any]:
 
 
 def split_options(options: str) -> list[str]:
-    """Split options into words; each occurs once, and its number is in range."""
+    """Split options into words. Raise `UserError` if one is repeated or out of range."""
     seen = set[str]()
     for word in options.split():
         name, _, value = word.partition(":")
@@ -92,18 +91,21 @@ def plan_v3_request(member: int, message: LoggedRequest | UnloggedRequest, user:
     return plan
 
 
-def _make_v3_parser(read: v3_commands.RequestParser) -> Reader:
-    return lambda match: plan_v3_request(matched_member(match), read(match), match["caller"] or "")
+def _make_v3_form(form: v3_commands.RequestForm) -> CommandForm:
+    def read(match: re.Match[str]) -> Plan:
+        return plan_v3_request(matched_member(match), form.parse(match), match["caller"] or "")
+
+    return CommandForm(form.example, form.meaning, f"v3 {form.pattern}", read)
 
 
 def _parse_cancel(match: re.Match[str]) -> Plan:
-    client = limits.NUMBER.parse(match["number"])
+    request_id = limits.NUMBER.parse(match["number"])
 
     def plan(world: World) -> list[Decision]:
-        record = world.clients.get(client)
+        record = world.clients.get(request_id)
         if record is None:
-            raise UserError(f"There is no request c{client}.")
-        return [Cancel(record.member, client)]
+            raise UserError(f"There is no request c{request_id}.")
+        return [Cancel(record.member, request_id)]
 
     return plan
 
@@ -138,15 +140,7 @@ def parse_change(text: str) -> ConfigChange:
     return ConfigChange(tuple(changes), transition)
 
 
-V3_FORMS = tuple(
-    CommandForm(
-        example,
-        meaning,
-        rf"v3 {verb} {MEMBER} (?:{arguments})(?: as:(?P<caller>[^ ]+))?",
-        _make_v3_parser(read),
-    )
-    for example, meaning, verb, arguments, read in (*v3_commands.FORMS, *account_commands.FORMS)
-)
+V3_FORMS = tuple(_make_v3_form(form) for form in (*v3_commands.FORMS, *account_commands.FORMS))
 
 V2_FORMS = (
     CommandForm("v2 put S1 x=1", "write a key (with options: v2 put S1 x=1 ttl:5 prev_value:0)",

@@ -108,18 +108,19 @@ def _parse_time_condition(match: re.Match[str]) -> Predicate:
 
 
 def _parse_response_condition(match: re.Match[str]) -> Predicate:
-    client = limits.NUMBER.parse(match["number"])
-    return lambda world: queries.has_response(world, client)
+    request_id = limits.NUMBER.parse(match["number"])
+    return lambda world: queries.has_response(world, request_id)
 
 
 def _parse_outcome_condition(match: re.Match[str]) -> Predicate:
-    client = limits.NUMBER.parse(match["number"])
+    request_id = limits.NUMBER.parse(match["number"])
     line = f"c{match['number']} {match['state']}"
 
     def holds(world: World) -> bool:
-        if client not in world.clients:
+        if request_id not in world.clients:
             return False
-        spellings = result_spellings(world.clients[client])
+        spellings = result_spellings(world.clients[request_id])
+        # With the spaces, only whole words match: `x=1` is not the start of `x=12`.
         return any(f"{text} ".startswith(f"{line} ") for text in spellings)
 
     return holds
@@ -144,9 +145,9 @@ def _parse_request_condition(match: re.Match[str]) -> Predicate:
 
 
 def _parse_notified_condition(match: re.Match[str]) -> Predicate:
-    client = limits.NUMBER.parse(match["number"])
+    request_id = limits.NUMBER.parse(match["number"])
     times = limits.NUMBER.parse(match["times"] or 1)
-    return lambda world: queries.notification_count(world, client) >= times
+    return lambda world: queries.notification_count(world, request_id) >= times
 
 
 def _parse_latency_condition(match: re.Match[str]) -> Predicate:
@@ -293,7 +294,7 @@ GRAMMAR = Grammar(
 
 
 def _matched_member(match: re.Match[str]) -> int:
-    return int(match["member"][1:])
+    return int(match["member"][1:])  # without the S
 
 
 def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
@@ -341,7 +342,7 @@ def evaluate(world: World, text: str) -> object:
 
 def _parse_predicate(text: str, members: tuple[int, ...]) -> Predicate:
     if expressions.looks_like_expression(text):
-        with suppress(UserError):
+        with suppress(UserError):  # it may mix both kinds, as in `quiet and S1.term > 2`
             return _as_predicate(expressions.parse(text, members))
     parser = _ConditionParser(without_comment(text), members)
     test = parser.parse_or()
@@ -357,7 +358,13 @@ def _as_predicate(expression: expressions.Expression) -> Predicate:
 
 
 WORD = re.compile(r"\s*([()]|[^\s()]+)")
-BOUNDARY = re.compile(r""""[^"]*"|'[^']*'|[()[\]]|(?<![^\s)])(?:and|or)(?![^\s(])""", re.IGNORECASE)
+BOUNDARY = re.compile(
+    r""" "[^"]*" | '[^']*'                    # a string
+       | [()[\]]                              # a bracket
+       | (?<![^\s)]) (?:and|or) (?![^\s(])    # an operator, as a word of its own
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
 """Where an expression may end, and the strings in which it cannot."""
 MAX_NESTING = 50
 
@@ -450,29 +457,34 @@ class _ConditionParser:
             if not expression.is_trivial:
                 self.rest = self.rest[len(operand) :]
                 return _as_predicate(expression)
-        message = f"{phrase!r} is not a valid condition"
-        if corrected := find_correction(phrase, GRAMMAR):
-            raise UserError(f"{message}. Did you mean {corrected!r}?")
-        if fault := describe_wrong_word(phrase, GRAMMAR):
-            message += f": {fault}"
-        raise UserError(f"{message}. {examples()}")
+        raise _invalid_condition_error(phrase)
 
     def check_member(self, match: re.Match[str]) -> None:
         """Reject a condition on a nonexistent member, which could never become true."""
         name = match.groupdict().get("member")
-        if name and self.members and int(name[1:]) not in self.members:
+        if name and self.members and _matched_member(match) not in self.members:
             known = ", ".join(member_name(member) for member in self.members)
             raise UserError(f"There is no member {name}. The members are {known}.")
 
     def accept(self, word: str) -> bool:
+        """Consume the next word if it is this one, and return whether it was."""
         if self.next_word is None or self.next_word.lower() != word:
             return False
         self.rest = self.rest.lstrip()[len(word) :]
         return True
 
 
+def _invalid_condition_error(phrase: str) -> UserError:
+    message = f"{phrase!r} is not a valid condition"
+    if corrected := find_correction(phrase, GRAMMAR):
+        return UserError(f"{message}. Did you mean {corrected!r}?")
+    if fault := describe_wrong_word(phrase, GRAMMAR):
+        message += f": {fault}"
+    return UserError(f"{message}. {examples()}")
+
+
 def is_group(operand: str) -> bool:
-    """Whether the first parenthesis encloses all of it, unlike in `(S1.term + 1) * 2 > 3`."""
+    """Whether one pair of parentheses encloses an operand, unlike in `(S1.term + 1) * 2 > 3`."""
     depth = 0
     for match in BOUNDARY.finditer(operand):
         if match[0] == "(":

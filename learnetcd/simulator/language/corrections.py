@@ -80,6 +80,7 @@ class Grammar(NamedTuple):
 
 def extract_keywords(patterns: Iterable[str]) -> list[str]:
     """The literal words of these regular expressions."""
+    # Remove group names, escapes and character classes.
     literal = re.sub(r"\(\?P<\w+>|\\.|\[.*?\]", " ", " ".join(patterns))
     return sorted(set(re.findall(r"[A-Za-z][A-Za-z\d_-]+|[a-z]", literal)))
 
@@ -132,6 +133,7 @@ def _generate_edits(line: str, keywords: Sequence[str]) -> Iterator[str]:
 def generate_single_edits(line: str, keywords: Sequence[str]) -> Iterator[str]:
     """The lines that differ from this one by one slip."""
     yield unicodedata.normalize("NFKC", line)
+    # Respell each word of two or more characters, and the unit in `run 5 S`.
     for match in re.finditer(r"[^\W\d][\w-]+|(?<=\d )S$", line):
         for spelling in _respell(match[0], keywords):
             yield line[: match.start()] + spelling + line[match.end() :]
@@ -165,37 +167,57 @@ def describe_difference(line: str, corrected: str) -> str:
 def describe_wrong_word(line: str, grammar: Grammar) -> str:
     """Name the word that is wrong, missing or unexpected; empty if no single word is to blame."""
     words = line.split()
-
-    def describe_expected(before: str, after: Sequence[str]) -> str:
-        """Describe what the grammar accepts between these words."""
-
-        def fits(word: str) -> bool:
-            return grammar.accepts(" ".join([before + word, *after]))
-
-        if fits("anything"):
-            return "a key or name"
-        kinds = [text for sample, text in PLACEHOLDERS.items() if fits(sample)]
-        return " or ".join(kinds[:1] + [repr(word) for word in grammar.keywords if fits(word)])
-
     positions = range(min(len(words), MAX_WORDS), 0, -1)
-    for position in positions:
-        if position == len(words):
-            continue
-        before = " ".join(words[:position]) + " "
-        word, *after = words[position:]
-        name, colon, value = word.rpartition(":")
-        if colon and (expected := describe_expected(before + name + colon, after)):
-            return f"found {quote(value)} after {name + colon!r}, expected {expected}"
-        if expected := describe_expected(before, after):
-            return f"found {quote(word)}, expected {expected}"
-    for position in positions:
-        before = " ".join(words[:position]) + " "
-        if expected := describe_expected(before, words[position:]):
-            return f"expected {expected} after {words[position - 1]!r}"
-    for position in positions:
-        if grammar.accepts(" ".join(words[:position])):
-            return f"unexpected {quote(' '.join(words[position:]))} after {words[position - 1]!r}"
-    return next((f"found {quote(word)}" for word in words if not word.isascii()), "")
+    for diagnose in (_try_replacing, _try_inserting, _try_truncating):
+        for position in positions:
+            if fault := diagnose(words[:position], words[position:], grammar):
+                return fault
+    for word in words:
+        if not word.isascii():
+            return f"found {quote(word)}"
+    return ""
+
+
+def _try_replacing(head: list[str], tail: list[str], grammar: Grammar) -> str:
+    """Describe the fault, if replacing the first word of `tail` makes the line valid."""
+    if not tail:
+        return ""
+    before = " ".join(head) + " "
+    word, *after = tail
+    name, colon, value = word.rpartition(":")
+    option = name + colon
+    if option and (expected := _describe_expected(before + option, after, grammar)):
+        return f"found {quote(value)} after {option!r}, expected {expected}"
+    if expected := _describe_expected(before, after, grammar):
+        return f"found {quote(word)}, expected {expected}"
+    return ""
+
+
+def _try_inserting(head: list[str], tail: list[str], grammar: Grammar) -> str:
+    """Describe the fault, if a word between `head` and `tail` makes the line valid."""
+    if expected := _describe_expected(" ".join(head) + " ", tail, grammar):
+        return f"expected {expected} after {head[-1]!r}"
+    return ""
+
+
+def _try_truncating(head: list[str], tail: list[str], grammar: Grammar) -> str:
+    """Describe the fault, if the line is valid without `tail`."""
+    if grammar.accepts(" ".join(head)):
+        return f"unexpected {quote(' '.join(tail))} after {head[-1]!r}"
+    return ""
+
+
+def _describe_expected(before: str, after: Sequence[str], grammar: Grammar) -> str:
+    """Describe the words that the grammar accepts in a gap; empty if there are none."""
+
+    def fits(word: str) -> bool:
+        return grammar.accepts(" ".join([before + word, *after]))
+
+    if fits("anything"):
+        return "a key or name"
+    kinds = [text for sample, text in PLACEHOLDERS.items() if fits(sample)]
+    keywords = [repr(word) for word in grammar.keywords if fits(word)]
+    return " or ".join(kinds[:1] + keywords)
 
 
 def quote(text: str) -> str:

@@ -192,7 +192,7 @@ FIELDS: Mapping[str, Callable[[MemberProxy], Any]] = {
     "alarms": _alarm_count,
     "quota_bytes": lambda proxy: proxy.world.config(proxy.id).quota_bytes,
     "election_timeout_ms": _election_timeout_ms,
-    "fsync_ms": lambda proxy: proxy.world.machine(proxy.id).disk_ms[1],
+    "fsync_ms": lambda proxy: proxy.world.machine(proxy.id).disk_ms[1],  # the top of its range
     "starts": lambda proxy: proxy.world.machine(proxy.id).incarnation,
     "listed": _is_listed,
     "forced": lambda proxy: proxy.world.machine(proxy.id).origin.forced_in > 0,
@@ -254,6 +254,8 @@ COMPARISONS: Mapping[type[ast.AST], Callable[[Any, Any], bool]] = {
 STRUCTURAL_NODES = (ast.And, ast.Or, ast.Not, ast.Load)
 """Parts of an expression that `_evaluate` handles by itself."""
 
+_OPERATORS: set[type[ast.AST]] = {*ARITHMETIC, *COMPARISONS, *STRUCTURAL_NODES}
+
 
 # --- reading --------------------------------------------------------------------------------------
 
@@ -290,6 +292,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Expression:
         raise UserError(
             f"An expression can have at most {MAX_LENGTH} characters; this one has {len(text)}."
         )
+    # Try the text as typed first, so that typographic characters within strings are kept.
     for source in (text, text.translate(TYPOGRAPHY)):
         try:
             tree = ast.parse(source, mode="eval").body
@@ -314,9 +317,7 @@ def _validate_node(node: ast.AST, text: str, members: tuple[int, ...]) -> None:
             pass
         case ast.Subscript(slice=ast.Constant(value=str())) | ast.Tuple() | ast.List():
             pass
-        case ast.BinOp(op=op) | ast.UnaryOp(op=op) if (
-            type(op) in ARITHMETIC or type(op) in STRUCTURAL_NODES
-        ):
+        case ast.BinOp(op=op) | ast.UnaryOp(op=op) if type(op) in _OPERATORS:
             pass
         case ast.Constant(value=int() | float() | str() | None):
             pass
@@ -327,9 +328,7 @@ def _validate_node(node: ast.AST, text: str, members: tuple[int, ...]) -> None:
         case ast.Attribute(attr=name):
             if name not in FIELDS:
                 raise unknown_name_error("member field", name, FIELDS)
-        case _ if (
-            type(node) in ARITHMETIC or type(node) in COMPARISONS or type(node) in STRUCTURAL_NODES
-        ):
+        case _ if type(node) in _OPERATORS:  # `ast.walk` visits these as nodes of their own
             pass
         case _:
             found = ast.get_source_segment(text, node) or type(node).__name__
@@ -384,9 +383,8 @@ def _evaluate(node: ast.expr, world: World) -> Any:  # noqa: ANN401 (a value of 
         case ast.UnaryOp(op=op, operand=operand):
             return ARITHMETIC[type(op)](_require_number(_evaluate(operand, world)))
         case ast.BinOp(left=left, op=op, right=right):
-            return ARITHMETIC[type(op)](
-                _require_number(_evaluate(left, world)), _require_number(_evaluate(right, world))
-            )
+            operands = [_require_number(_evaluate(side, world)) for side in (left, right)]
+            return ARITHMETIC[type(op)](*operands)
         case ast.Compare(left=left, ops=ops, comparators=others):
             values = [_evaluate(operand, world) for operand in (left, *others)]
             pairs = zip(ops, pairwise(values), strict=True)

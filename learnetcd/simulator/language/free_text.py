@@ -15,6 +15,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from difflib import get_close_matches
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
 
@@ -36,6 +37,20 @@ SPELLINGS = {name.replace("_", ""): name for name in OPTION_VALUES} | {
 """Names of options without punctuation, also those of etcdctl and of the v3 commands."""
 
 _COMMAND = re.compile(r"(settle|heal|step|next|run \d.*|run until .*|[a-z3 ]+ S\d\b.*)$")
+"""Roughly what a command looks like: it lets time pass, heals the network, or names a member."""
+
+_ORDINARY_WORDS = ("refresh", "recursive", "dir", "prev", "expire", "lease", "as")
+"""The spellings of options that may also occur in prose."""
+
+
+class _TypedOption(NamedTuple):
+    """A word, read as an attempt to write an option."""
+
+    spelling: str
+    """Its name in lowercase, without punctuation."""
+    value: str
+    is_marked: bool
+    """Whether it has the punctuation of an option: `--ttl`, `ttl=` or `ttl:`."""
 
 
 def without_comment(line: str) -> str:
@@ -92,28 +107,39 @@ def describe_ambiguity(before: Sequence[str], word: str, after: Sequence[str]) -
 def describe_misspelled_option(before: Sequence[str], word: str, after: Sequence[str]) -> str:
     """The message for `ttl=5`, `--ttl 5`, `tll:5`, `prevValue:1` and the like; otherwise empty."""
     if word in ("prev", "is") and after and re.match("(value|index|exist|dir):", after[0]):
-        word = f"{word}-{after[0]}"
+        word = f"{word}-{after[0]}"  # a name typed as two words, as in `prev value:1`
         after = after[1:]
-    match = re.fullmatch(r"(-*)([A-Za-z_-]+?)(?:([:=])(.*)|(\d+))?", word)
-    if match is None:
+    option = _read_as_option(word, after)
+    if option is None:
         return ""
-    dashes, typed_name, separator, attached, digits = match.groups("")
-    value = attached or digits or " ".join(after).lstrip(":= ").partition(" ")[0]
-    spelling = re.sub("[_-]", "", typed_name.lower())
-    is_marked = bool(dashes or separator or "".join(after).startswith((":", "=")))
-    name = SPELLINGS.get(spelling, "")
-    if not name and is_marked:
-        name = _find_similar_option(spelling, value)
+    name = SPELLINGS.get(option.spelling, "")
+    if not name and option.is_marked:
+        name = _find_similar_option(option.spelling, option.value)
     # Unmarked, `please refresh` and `as good` are prose, while `1 refresh` and `ttl 5` are not.
-    is_prose = spelling in ("refresh", "recursive", "dir", "prev", "expire", "lease", "as")
     follows_number = len(before) == 1 and before[0].isdecimal() and len(after) <= 1
-    if not name or (is_prose and not is_marked and not follows_number):
+    is_prose = option.spelling in _ORDINARY_WORDS and not option.is_marked and not follows_number
+    if not name or is_prose:
         return ""
     if name not in OPTION_VALUES:
         return f"{word!r} looks like the option {name}:, which only a v3 put takes."
     if re.fullmatch(OPTION, word):
         return f"The option {word!r} must come after the value, followed only by other options."
-    return _suggest_option(word, name, value)
+    return _suggest_option(word, name, option.value)
+
+
+def _read_as_option(word: str, after: Sequence[str]) -> _TypedOption | None:
+    """Find the name and the value in `ttl=5`, `ttl5`, `--ttl 5` or `ttl = 5`."""
+    match = re.fullmatch(r"(-*)([A-Za-z_-]+?)(?:([:=])(.*)|(\d+))?", word)
+    if match is None:
+        return None
+    dashes, name, separator, attached, digits = match.groups("")
+    next_word, _, _ = " ".join(after).lstrip(":= ").partition(" ")
+    separator_follows = "".join(after).startswith((":", "="))
+    return _TypedOption(
+        spelling=re.sub("[_-]", "", name.lower()),
+        value=attached or digits or next_word,
+        is_marked=bool(dashes or separator or separator_follows),
+    )
 
 
 def _find_similar_option(spelling: str, value: str) -> str:

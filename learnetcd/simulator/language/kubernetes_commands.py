@@ -54,7 +54,7 @@ Operation = Callable[[ApiServer], object]
 
 
 def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
-    """Run an operation on a fork of the world, and compare its outcome with `fails:`."""
+    """Make the parser of a command whose plan is to run an operation on a fork of the world."""
 
     def parse_command(match: RegexMatch) -> Plan:
         operation = read(match)
@@ -62,24 +62,28 @@ def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
         expected = match["fails"]
 
         def plan(world: World) -> list[Decision]:
-            world.member(member)  # it must be running
+            world.member(member)  # raises an error unless it is running
             api = ApiServer(Connection(world.fork(tracer=discard), member))
-            try:
-                operation(api)
-            except (ApiError, controllers.LeaseLost) as error:
-                error_name = type(error).__name__
-                if expected not in (error_name, "maybe"):
-                    advice = f"If you expect this, add fails:{error_name}."
-                    raise UserError(f"{error}. {advice}") from None
-                api.etcd.decide(failure_note(api.etcd.client, error))
-            else:
-                if expected not in (None, "maybe"):
-                    raise UserError(f"Expected it to fail with {expected}, but it succeeded.")
+            _run_operation(operation, api, expected)
             return api.etcd.decisions
 
         return plan
 
     return parse_command
+
+
+def _run_operation(operation: Operation, api: ApiServer, expected: str | None) -> None:
+    """Run an operation. Raise `UserError` unless it ends as `expected`, the word after `fails:`."""
+    try:
+        operation(api)
+    except (ApiError, controllers.LeaseLost) as error:
+        error_name = type(error).__name__
+        if expected not in (error_name, "maybe"):
+            raise UserError(f"{error}. If you expect this, add fails:{error_name}.") from None
+        api.etcd.decide(failure_note(api.etcd.client, error))
+    else:
+        if expected not in (None, "maybe"):
+            raise UserError(f"Expected it to fail with {expected}, but it succeeded.")
 
 
 def _parse_fields(match: RegexMatch) -> dict[str, Any]:
@@ -184,7 +188,7 @@ def _parse_watch(match: RegexMatch) -> Operation:
         api.watch(kind, version)
         for response in clients[clients.last_id].notices:
             assert isinstance(response, WatchResponse), "this is a v3 watch"
-            list(translate_events(response))  # raises `Gone`
+            list(translate_events(response))  # raises `Gone` if the history has been compacted
         note_cache_state(api, kind)
 
     return watch
@@ -208,9 +212,8 @@ def _form(
     example: str, meaning: str, pattern: str, read: Callable[[RegexMatch], Operation]
 ) -> CommandForm:
     program = example.partition(" ")[0]
-    return CommandForm(
-        example, meaning, f"{program} {MEMBER} {pattern}{FAILS}", _make_command_parser(read), True
-    )
+    syntax = f"{program} {MEMBER} {pattern}{FAILS}"
+    return CommandForm(example, meaning, syntax, _make_command_parser(read), advances_time=True)
 
 
 FORMS: tuple[CommandForm, ...] = (

@@ -30,6 +30,7 @@ from learnetcd.simulator.step_sizes import Lookahead
 from learnetcd.simulator.world import World
 
 FILL_VERSIONS = 12
+"""How many times `fill` writes its key."""
 MAX_FILL_BYTES = 10_000_000
 
 
@@ -63,6 +64,7 @@ def _describe_largest_database(world: World) -> str:
 
 
 def _measure_databases(world: World) -> list[Decision]:
+    """Return a measurement for each file that has grown. Only `defrag` shrinks a file."""
     sizes = ((member, estimate_bytes_in_use(member)) for member in _running_members(world))
     return [
         MeasureDatabase(member.id, size)
@@ -112,7 +114,9 @@ def _parse_fill(match: re.Match[str]) -> Plan:
             raise UserError(f"`fill` needs a `knob quota_bytes` of at most {MAX_FILL_BYTES:,}.")
         for versions_left in range(FILL_VERSIONS, 0, -1):
             room = quota - estimate_bytes_in_use(ahead.world.member(member))
-            value = b"x" * (room // versions_left - 2 * PUT_OVERHEAD - len(key))
+            # Each write takes an equal share of the room, less a margin to stay within the quota.
+            margin = 2 * PUT_OVERHEAD + len(key)
+            value = b"x" * (room // versions_left - margin)
             put = calls.submit(ahead.world, member, V3Request(PutRequest(key, value)))
             ahead.decide(put)
             run_until(ahead, conditions.parse(f"answered c{put.request_id}"))

@@ -44,12 +44,14 @@ from learnetcd.simulator.language.form import (
     Reader,
     matched_member,
 )
+from learnetcd.simulator.world import World
 
 PEER = rf"S(?P<peer>{ID})"
+_ALL_MEMBERS = 0
 
 
 def _member_form(example: str, meaning: str, make: Callable[[int], Decision]) -> CommandForm:
-    """A command that ends with a member, and has no other argument."""
+    """Make the form of a command that ends with a member, and has no other argument."""
     verb, _, _ = example.rpartition(" ")
 
     def read(match: re.Match[str]) -> Plan:
@@ -59,12 +61,12 @@ def _member_form(example: str, meaning: str, make: Callable[[int], Decision]) ->
 
 
 def _member_pair_parser(make: Callable[[int, int], Decision]) -> Reader:
-    """A decision that names a member and its peer."""
+    """Make the parser of a command that names a member and its peer."""
     return lambda match: lambda world: [make(matched_member(match), int(match["peer"]))]
 
 
 def _member_number_parser(make: Callable[[int, int], Decision], limit: limits.Range) -> Reader:
-    """A decision that names a member and a number."""
+    """Make the parser of a command that names a member and a number."""
 
     def read(match: re.Match[str]) -> Plan:
         member = matched_member(match)
@@ -76,7 +78,7 @@ def _member_number_parser(make: Callable[[int, int], Decision], limit: limits.Ra
 
 def _parse_torn_crash(match: re.Match[str]) -> Plan:
     """Lose power in the middle of writing."""
-    crash = Crash(matched_member(match), 0, limits.TEAR.parse(match["torn"]))
+    crash = Crash(matched_member(match), torn=limits.TEAR.parse(match["torn"]))
     return lambda world: [crash]
 
 
@@ -87,22 +89,26 @@ def _parse_disk_fault(match: re.Match[str]) -> Plan:
 
 
 def _parse_backup(match: re.Match[str]) -> Plan:
-    return lambda world: [
-        SaveBackup(world_queries.leader_of_latest_term(world) or 1, match["path"])
-    ]
+    """Back up the leader's store, or that of S1 if there is no leader."""
+
+    def plan(world: World) -> list[Decision]:
+        member = world_queries.leader_of_latest_term(world) or 1
+        return [SaveBackup(member, match["path"])]
+
+    return plan
 
 
 def _parse_rule(match: re.Match[str]) -> Plan:
     if match["rule"] not in BROKEN_RULES:
         raise unknown_name_error("rule", match["rule"], BROKEN_RULES)
-    member = int(match["member"] or 0)
+    member = int(match["member"] or _ALL_MEMBERS)
     return lambda world: [SetRule(match["rule"], match["on"] == "on", member)]
 
 
 def _parse_profile(match: re.Match[str]) -> Plan:
     if match["profile"] not in PROFILES:
         raise unknown_name_error("profile", match["profile"], PROFILES)
-    member = int(match["member"] or 0)
+    member = int(match["member"] or _ALL_MEMBERS)
     return lambda world: [SetProfile(match["profile"], member)]
 
 
@@ -140,7 +146,7 @@ DISK_FORMS: tuple[CommandForm, ...] = (
          rf"crash {MEMBER} torn (?P<torn>\d+)", _parse_torn_crash),
     _member_form("lose disk S2", "stop it, and destroy its data directory", LoseData),
     _member_form("lose machine S2", "the same, and it can never start again",
-         lambda member: LoseData(member, True)),
+         lambda member: LoseData(member, is_machine_lost=True)),
     CommandForm("snapshot save backup.db", "save the leader's v3 store in a file for the prompt",
          r"snapshot save (?P<path>[\w./-]+)", _parse_backup),
     _member_form("sync S1", "complete its pending fsync", Sync),

@@ -25,13 +25,15 @@ from learnetcd.simulator.language.form import LINK, NUMBER, CommandForm, Plan, R
 from learnetcd.simulator.network import Packet, parse_cut
 from learnetcd.simulator.world import World
 
-KIND = rf"(?: (?P<kind>{'|'.join(dict.fromkeys([*NAMES.values(), *NAMES]))}))?"
+_KIND_SPELLINGS = dict.fromkeys([*NAMES.values(), *NAMES])  # in order, without duplicates
+KIND = rf"(?: (?P<kind>{'|'.join(_KIND_SPELLINGS)}))?"
+"""An optional kind of message, which may be given by its name, such as AppendEntries."""
 
 
 def _packet_command_parser(
     make: Callable[[int, int, int, int], Decision], held: bool = False
 ) -> Reader:
-    """A decision about the oldest message on a link, of the given kind if there is one."""
+    """Make the parser of a command that acts on one message. `make` takes its `Packet.key`."""
 
     def read(match: re.Match[str]) -> Plan:
         link = int(match["sender"]), int(match["receiver"])
@@ -67,7 +69,7 @@ def _parse_drop_all(match: re.Match[str]) -> Plan:
 
 
 def _parse_lose_next(match: re.Match[str]) -> Plan:
-    """Lose the next messages of a kind."""
+    """Lose the next messages of a kind. Without a link, both ends are 0, which means any member."""
     sender = int(match["sender"] or 0)
     receiver = int(match["receiver"] or 0)
     kind = kind_from_name(match["kind"] or "message").replace(" ", "-")

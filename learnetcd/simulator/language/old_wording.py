@@ -55,8 +55,8 @@ TRACE_WORDS = {
 
 def state_line_spellings(world: World, member: int) -> tuple[str, ...]:
     """A member's state line, followed by its earlier spellings."""
-    marked = state_line(world, member, api=V2)
-    return state_line(world, member), marked, to_old_wording(marked)
+    prefixed = state_line(world, member, api=V2)  # as in a v2 cluster, with `v3` before v3 entries
+    return state_line(world, member), prefixed, to_old_wording(prefixed)
 
 
 def result_spellings(record: ClientRecord) -> tuple[str, ...]:
@@ -73,8 +73,8 @@ def request_spellings(record: ClientRecord) -> tuple[str, ...]:
     """A request with its state, followed by its earlier spelling."""
     line, old, _ = result_spellings(record)
     request = record.request
-    marked = f"v3 {request}" if isinstance(request, V3Request) else request_text(request)
-    return f"{request_text(request)} {line}", f"{marked} {old}"
+    prefixed = f"v3 {request}" if isinstance(request, V3Request) else request_text(request)
+    return f"{request_text(request)} {line}", f"{prefixed} {old}"
 
 
 def to_old_wording(line: str) -> str:

@@ -22,7 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.language import v3_commands
 from learnetcd.simulator.language.client_commands import V2_FORMS, plan_v3_request, split_options
-from learnetcd.simulator.language.form import MEMBER, CommandForm, Plan, matched_member
+from learnetcd.simulator.language.form import CommandForm, Plan, matched_member
 from learnetcd.simulator.language.free_text import parse_value
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -47,11 +47,10 @@ SUMMARIES = {
     "watch": ("watch S1 x", "watch a key"),
     "post": ("post S1 jobs=mow", "create a key in a directory (only in v2)"),
 }
+"""The example and the help text of each verb."""
 
 V3_SYNTAX = {
-    verb: (rf"{verb} {MEMBER} (?:{arguments})(?: as:(?P<caller>[^ ]+))?", read)
-    for _, _, verb, arguments, read in v3_commands.FORMS
-    if verb in SUMMARIES
+    form.verb: (form.pattern, form.parse) for form in v3_commands.FORMS if form.verb in SUMMARIES
 }
 
 
@@ -78,6 +77,8 @@ def _translate(match: re.Match[str]) -> Plan:
 
 
 def _make_shared_form(v2_form: CommandForm) -> CommandForm:
+    """Derive the form of `put ...`, which uses the cluster's API, from that of `v2 put ...`."""
+
     def read(match: re.Match[str]) -> Plan:
         v2_plan = v2_form.plan(match)
 
@@ -87,7 +88,8 @@ def _make_shared_form(v2_form: CommandForm) -> CommandForm:
 
         return plan
 
-    example, meaning = SUMMARIES[v2_form.example.split()[1]]
+    _api, verb, *_ = v2_form.example.split()
+    example, meaning = SUMMARIES[verb]
     return CommandForm(example, meaning, v2_form.pattern.removeprefix("v2 "), read)
 
 
@@ -105,7 +107,9 @@ def parse_v3_only(text: str) -> Plan | None:
         return None
     message = read(match)
     if isinstance(message, RangeRequest):
-        message = replace(message, serializable="linearizable" not in text.split()[3:])
+        # A plain `get` is serializable by default, whereas `v3 get` is linearizable.
+        options = text.split()[3:]  # after the verb, the member and the key
+        message = replace(message, serializable="linearizable" not in options)
     v3_plan = plan_v3_request(matched_member(match), message, match["caller"] or "")
 
     def plan(world: World) -> list[Decision]:

@@ -51,7 +51,8 @@ def closest_sentence(quoted: str, sentences: Sequence[str]) -> str:
 
 def _similarity(quoted: str, sentence: str) -> float:
     """Score a sentence. Rewording keeps the subject, and the members and numbers mentioned."""
-    old = _word_stems(re.sub(r"\w+", lambda word: TRACE_WORDS.get(word[0], word[0]), quoted))
+    reworded = re.sub(r"\w+", lambda word: TRACE_WORDS.get(word[0], word[0]), quoted)
+    old = _word_stems(reworded)
     new = _word_stems(sentence)
     subject_score = 1 if old[:1] == new[:1] else 0
     number_score = SequenceMatcher(None, _with_digits(old), _with_digits(new)).ratio() / 2
@@ -78,8 +79,9 @@ def format_warning(stale: Sequence[StaleQuote], command: str) -> str:
     verb = "does" if len(stale) == 1 else "do"
     lines = [f"Warning: {count(len(stale), 'quoted sentence')} {verb} not appear in the trace."]
     lines += map(str, stale[:MAX_LISTED])
-    if len(stale) > MAX_LISTED:
-        lines.append(f"... and {len(stale) - MAX_LISTED:,} more.")
+    unlisted = len(stale) - MAX_LISTED
+    if unlisted > 0:
+        lines.append(f"... and {unlisted:,} more.")
     advice = f"If only the wording changed, update the file with `{command} --refresh`."
     return "\n".join([*lines, printable(advice)])
 
@@ -89,6 +91,7 @@ def refresh(path: Path, stale: Sequence[StaleQuote]) -> str:
     if not stale:
         return "All quoted sentences are up to date."
     try:
+        # Editing the bytes preserves the file's line endings.
         lines = path.read_bytes().splitlines(keepends=True)
         for quote in stale:
             start, _, rest = lines[quote.number - 1].partition(b"|")

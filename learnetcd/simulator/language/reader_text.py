@@ -19,6 +19,7 @@ from learnetcd.simulator.language import scene_commands, v3_commands
 from learnetcd.simulator.language.free_text import OPTION
 
 Rule = str | Callable[[re.Match[str]], str]
+"""The translation of a matched command: a template for `Match.expand`, or a function."""
 
 TYPED = re.compile(
     r"(?:[^$]{1,20}\$ )?(?:ETCDCTL_API=2 )?(?:etcdctl|kubectl) "
@@ -96,7 +97,7 @@ def _request_line(request: re.Match[str], api: str) -> str:
     if verb == "post" or (request["api"] or api) == "v2" or V2_ONLY.search(arguments):
         return f"ETCDCTL_API=2 {program} {_v2_arguments(verb, arguments)}"
     if verb == "get" and not request["api"] and not READ_KIND.search(arguments):
-        arguments += " serializable"
+        arguments += " serializable"  # the default of a plain `get`, but not of etcdctl
     user = f" --user={request['user']}" if request["user"] else ""
     return f"{program}{user} {_v3_arguments(verb, arguments)}"
 
@@ -106,7 +107,7 @@ def _v3_arguments(verb: str, arguments: str) -> str:
         pair, _, lease = arguments.partition(" lease:")
         lease_flag = f" --lease={int(lease):x}" if lease else ""
         return f"put {_key_and_value(pair)}{lease_flag}"
-    if verb == "lease":  # etcdctl writes IDs in hexadecimal
+    if verb == "lease":  # etcdctl writes IDs in hexadecimal; the number after `grant` is a TTL
         arguments = re.sub(r"(?<=[a-z] )(?<!grant )\d+", lambda id_: f"{int(id_[0]):x}", arguments)
     for pattern, flag in V3_FLAGS.items():
         arguments = re.sub(pattern, flag, arguments)
@@ -128,7 +129,8 @@ def _v2_arguments(verb: str, arguments: str) -> str:
         return " ".join([command, *flags, _key_and_value(operands)])
     key, _, read = operands.partition(" ")
     if verb == "delete":
-        return " ".join(["rm", *(flag.replace("swap-", "") for flag in flags), key])
+        flags = [flag.replace("swap-", "") for flag in flags]  # `rm` takes `--with-value`
+        return " ".join(["rm", *flags, key])
     if read in ("", "local", "serializable"):
         return " ".join([verb, *flags, key])
     return " ".join([verb, *flags, "--quorum", key])
@@ -159,7 +161,8 @@ def _v2_write_command(verb: str, options: dict[str, str]) -> str:
 
 def _key_and_value(pair: str) -> str:
     key, _, value = pair.partition("=")
-    return shlex.join([key.strip(), value.strip().replace(" \\", " ")])
+    unescaped = value.strip().replace(" \\", " ")  # see `free_text`
+    return shlex.join([key.strip(), unescaped])
 
 
 def _transaction(request: re.Match[str]) -> str:
@@ -229,13 +232,24 @@ def _lose_next(match: re.Match[str]) -> str:
     return f"the next {count} {kind.removesuffix('s')}s{link} are lost"
 
 
+def _sleep_ms(match: re.Match[str]) -> str:
+    seconds = float(match[1]) / 1000
+    return f"sleep {seconds:g}"
+
+
+def _skew(match: re.Match[str]) -> str:
+    member, per_thousand = match.groups()
+    percent = int(per_thousand) / 10
+    return f"{member}'s clock runs at {percent:g}% of its speed"
+
+
 MEMBER = r"(S\d+)"
 LINK = rf"{MEMBER}>{MEMBER}"
 MESSAGE = rf"{LINK}(?: (.+))?"
 
 RULES: dict[str, Rule] = {
     r"run ([\d.]+) ?s": r"sleep \1",
-    r"run ([\d.]+) ?ms": lambda match: f"sleep {float(match[1]) / 1000:g}",
+    r"run ([\d.]+) ?ms": _sleep_ms,
     r"run until (S\d+) leads": r"wait until \1 leads",
     r"run until leader": "wait for a leader",
     r"run until answered c\d+": "wait for the response",
@@ -258,7 +272,7 @@ RULES: dict[str, Rule] = {
     rf"lose entry {MEMBER} (\d+)": r"A new leader overwrites \1's entry \2",
     rf"timer {MEMBER} (\d+)": r"\1's election timeout is set to \2 ticks",
     rf"fire {MEMBER}": r"\1's next timer fires",
-    rf"skew {MEMBER} (\d+)": lambda m: f"{m[1]}'s clock runs at {int(m[2]) / 10:g}% of its speed",
+    rf"skew {MEMBER} (\d+)": _skew,
     rf"transfer {MEMBER} {MEMBER}": r"\1 transfers its leadership to \2",
     rf"forget {MEMBER}": r"\1 forgets its leader",
     rf"unreachable {MEMBER} {MEMBER}": r"\1 learns that it cannot reach \2",

@@ -122,12 +122,14 @@ def parse(text: str) -> SceneCommand:
     if named := NAMED_CLIENT.match(line):
         client = named[1]
         line = line[named.end() :]
-    # `#first` is a comment unless it can be a key.
-    for candidate in (line, line.partition(" #")[0]):
-        if command := _parse_command(candidate, client):
-            return command
-    _check_client_name(candidate)
-    raise UserError(f"{candidate!r} is not a valid command{explain(candidate, GRAMMAR)}")
+    if command := _parse_command(line, client):
+        return command
+    # A word such as `#first` could not be read as a key, so take it as a comment.
+    line, _, _ = line.partition(" #")
+    if command := _parse_command(line, client):
+        return command
+    _check_client_name(line)
+    raise UserError(f"{line!r} is not a valid command{explain(line, GRAMMAR)}")
 
 
 def _parse_command(text: str, client: str) -> SceneCommand | None:
@@ -137,13 +139,16 @@ def _parse_command(text: str, client: str) -> SceneCommand | None:
         try:
             return SceneCommand(text, form.plan(match), form.advances_time, client)
         except UserError:
+            # `put S1 x=1 lease:7` matches the form that both APIs share, which rejects its option.
             if v3_plan is None:
                 raise
-    return SceneCommand(text, v3_plan, False, client) if v3_plan else None
+    if v3_plan is None:
+        return None
+    return SceneCommand(text, v3_plan, advances_time=False, client=client)
 
 
 def _check_client_name(line: str) -> None:
-    """Explain what is wrong with a name and a colon in front of a valid command."""
+    """Raise `UserError` if a rejected line would be valid without its leading name and colon."""
     command = line.partition(":")[2].strip()
     if not command or _match_command_form(command) is None:
         return

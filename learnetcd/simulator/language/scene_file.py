@@ -101,7 +101,7 @@ class SceneLine:
     @property
     def is_expected(self) -> bool:
         """Whether it is an expected result."""
-        return self.symbol in tuple(">|?=!")
+        return self.symbol in (">", "|", "?", "=", "!")
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -116,7 +116,7 @@ class Scene:
     """The mutants (by id) and disabled rules (`rule NAME`) that make this scene fail."""
     setup: Setup
     grain: StepSize
-    """Controls whether local work completes automatically after a command. EFFECT disables it."""
+    """The step size. Unless it is EFFECT, members finish their local work after each command."""
     start: tuple[SceneCommand, ...]
     """The commands to run before the scene begins."""
     body: tuple[SceneLine, ...]
@@ -239,6 +239,7 @@ def parse(name: str, text: str, seed: int = 1) -> Scene:
 
 
 def _choose_variant(name: str, lines: list[str], seed: int) -> list[str]:
+    """Fill in the values that a seed selects from the `vary:` line, if there is one."""
     for number, line in enumerate(lines, 1):
         if line.startswith("vary:"):
             try:
@@ -251,7 +252,7 @@ def _choose_variant(name: str, lines: list[str], seed: int) -> list[str]:
 
 def parse_header(text: str) -> Mapping[str, str]:
     """The claim, the topic and the like, without `setup`, `start` and the body."""
-    lines = _choose_variant("", _split_clean_lines(text), 1)
+    lines = _choose_variant("", _split_clean_lines(text), seed=1)
     begin, end = _header_range(lines)
     header = Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
@@ -366,19 +367,23 @@ def _find_misplaced_captions(body: Iterable[SceneLine]) -> Iterator[tuple[int, s
     """Report each caption that has no command to describe, and each label without a caption."""
     has_command = has_caption = False
     for line in body:
-        if line.symbol in (LABEL, SUBJECTS) and not has_caption:
-            name = LINE_SYMBOLS[line.symbol].removeprefix("a ")
-            yield line.number, f"This {name} has no caption. Put it directly below one with text."
-        elif line.symbol not in (LABEL, SUBJECTS):
-            has_caption = line.symbol == CAPTION and bool(parse_caption(line.text).text)
-        if line.symbol == CAPTION:
+        if line.symbol in (LABEL, SUBJECTS):
+            if not has_caption:
+                name = LINE_SYMBOLS[line.symbol].removeprefix("a ")
+                advice = "Put it directly below one with text."
+                yield line.number, f"This {name} has no caption. {advice}"
+        elif line.symbol == CAPTION:
             caption = parse_caption(line.text)
-            if caption.text and not has_command:
+            has_caption = bool(caption.text)
+            if has_caption and not has_command:
                 advice = "Put it after its commands, or use 'question:' for the opening caption."
                 yield line.number, f"This caption has no command before it. {advice}"
-            has_command = has_command and caption.until is not None
-        elif line.command is not None:
-            has_command = True
+            if caption.until is None:  # `until` leaves the rest of its commands to the next caption
+                has_command = False
+        else:
+            has_caption = False
+            if line.command is not None:
+                has_command = True
 
 
 def _find_labels_of_unknown_members(
@@ -407,8 +412,11 @@ def _names_in(line: SceneLine) -> Sequence[str]:
 
 
 def _check_state(text: str) -> None:
-    words = text.split()
-    if words and not (words[0][0] == "S" and words[0][1:].isdigit() and len(words) > 1):
+    if not text.strip():
+        return  # a bare `>` stands for the state lines of all members
+    name, *state = text.split()
+    is_member = name.startswith("S") and name[1:].isdigit()
+    if not is_member or not state:
         raise UserError(f"Expected a state line such as '> S2 L t1 v2 c0 [x=1@1]', found {text!r}.")
 
 

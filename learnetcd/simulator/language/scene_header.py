@@ -68,9 +68,12 @@ TOPICS = (
 """The topics of scenes, in the order in which they are shown."""
 
 PICTURES = ("raft", "store", "kubernetes", "history", "disk", "member", "database")
-"""What the stage can show. The last two show one member, as in `disk S2`."""
+"""What the stage can show. The last three show one member, as in `disk S2`."""
 
 ALERT = "Alert: "
+
+_NumberedText = tuple[int, str]
+"""Some text, after the number of the line that contains it."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -101,10 +104,10 @@ class Header:
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
-        self.setup: list[tuple[int, str]] = []
-        self.start: list[tuple[int, str]] = []
-        self.logs: list[tuple[int, str]] = []
-        """With the numbers of their lines."""
+        """The value of each key that may occur only once."""
+        self.setup: list[_NumberedText] = []
+        self.start: list[_NumberedText] = []
+        self.logs: list[_NumberedText] = []
         self.conditions: dict[str, list[Goal]] = {
             key: [] for key in ("goal", "helps", "harms", "price", "afterward")
         }
@@ -138,6 +141,8 @@ class Header:
         else:
             self.values[key] = value
             self._check_value(key, value)
+            if key == "step-size":
+                self.step_size = StepSize[value.upper()]
 
     def _continues_table(self, number: int, line: str) -> bool:
         """Whether a line is a row of the table that a `logs:` line has begun."""
@@ -147,6 +152,7 @@ class Header:
         return last_number == number - 1
 
     def _add_reason(self, key: str, reason: Goal) -> None:
+        """Attach a `why`, `cause` or `never` line to the goal above it."""
         if not (goals := self.conditions["goal"]):
             raise UserError(f"A {key!r} line belongs below a 'goal' line.")
         if key == "why":
@@ -165,10 +171,8 @@ class Header:
                 raise unknown_name_error("picture", name, PICTURES)
             if member and not re.fullmatch("S[1-7]", member):
                 raise UserError(f"Expected a member such as S2 after {name!r}, found {member!r}.")
-        if key == "step-size":
-            if value not in ("effect", "message"):
-                raise UserError(f"The step size must be 'effect' or 'message', found {value!r}.")
-            self.step_size = StepSize[value.upper()]
+        if key == "step-size" and value not in ("effect", "message"):
+            raise UserError(f"The step size must be 'effect' or 'message', found {value!r}.")
 
     def stage_title(self) -> str:
         """The title on the stage, if it differs from `title`. It says so if the subject is v2."""

@@ -54,8 +54,8 @@ class Mismatch:
         if len(nearest) > MAX_LISTED:  # for a long run, show the closest matches
             nearest = tuple(get_close_matches(self.line.text, nearest, MAX_LISTED, cutoff=0.0))
         found = [f"    found: {text}" for text in nearest]
-        if len(self.found) > len(nearest):
-            found.append(f"    and {len(self.found) - len(nearest)} more")
+        if unlisted := len(self.found) - len(nearest):
+            found.append(f"    and {unlisted} more")
         where = f"line {self.line.number}: " if self.line.number else ""
         return "\n".join([f"{where}{expected}", *found])
 
@@ -149,7 +149,7 @@ message if a command was impossible.
 
 
 def no_observer(runner: SceneRunner, line: SceneLine | None, trouble: str) -> None:
-    """Watch nothing."""
+    """Do nothing. This is the default `SceneObserver`."""
 
 
 def play(scene: Scene, watch: SceneObserver = no_observer) -> SceneResult:
@@ -157,14 +157,21 @@ def play(scene: Scene, watch: SceneObserver = no_observer) -> SceneResult:
     runner, error_text = start_scene(scene, watch)
     result = SceneResult(scene)
     if error_text:
-        result.mismatches.append(Mismatch(SceneLine(0, "", "start:"), (error_text,)))
+        start = SceneLine(number=0, symbol="", text="start:")
+        result.mismatches.append(Mismatch(start, (error_text,)))
         result.updated = list(scene.source)
         return result
     lines = {line.number: line for line in scene.body}
     for number, source in enumerate(scene.source, 1):
         line = lines.get(number)
-        corrected = [] if line is None else _play_line(runner, line, result, watch)
-        result.updated += corrected or [source]
+        if line is None:  # the header, or a blank line
+            result.updated.append(source)
+        elif line.is_expected:
+            corrected = _check_line(runner, line, result)
+            result.updated += corrected or [source]
+        else:
+            _play_line(runner, line, result, watch)
+            result.updated.append(source)
         if result.stopped:
             result.updated += scene.source[number:]
             break
@@ -204,15 +211,17 @@ def _try_command(runner: SceneRunner, command: SceneCommand, step_size: StepSize
 
 def _play_line(
     runner: SceneRunner, line: SceneLine, result: SceneResult, observer: SceneObserver
-) -> list[str]:
-    """Run a command or check an expected line. On a mismatch, return the corrected lines."""
-    if not line.is_expected:
-        error_text = _try_command(runner, line.command, result.scene.grain) if line.command else ""
-        if error_text:
-            result.mismatches.append(Mismatch(line, (error_text,)))
-            result.stopped = True
-        observer(runner, line, error_text)
-        return []
+) -> None:
+    """Run a line's command, if it has one. Record in `result` if the command is impossible."""
+    error_text = _try_command(runner, line.command, result.scene.grain) if line.command else ""
+    if error_text:
+        result.mismatches.append(Mismatch(line, (error_text,)))
+        result.stopped = True
+    observer(runner, line, error_text)
+
+
+def _check_line(runner: SceneRunner, line: SceneLine, result: SceneResult) -> list[str]:
+    """Check an expected line. If it is wrong, record that in `result` and return its correction."""
     result.checked += 1
     found = compare(runner, line)
     if found is None:
@@ -268,9 +277,8 @@ def find_state_mismatch(world: World, expected: str) -> Sequence[str] | None:
     """Like `find_mismatch`, for the state line of one member, or of all if `expected` is empty."""
     name = expected.split(" ")[0]
     members = [member for member in world.member_ids if name in ("", member_name(member))]
-    return _match_any_spelling(
-        expected, [state_line_spellings(world, member) for member in members]
-    )
+    lines = [state_line_spellings(world, member) for member in members]
+    return _match_any_spelling(expected, lines)
 
 
 def find_result_mismatch(world: World, expected: str) -> Sequence[str] | None:
@@ -283,6 +291,7 @@ def find_result_mismatch(world: World, expected: str) -> Sequence[str] | None:
 
 
 def _match_any_spelling(expected: str, lines: Sequence[Sequence[str]]) -> Sequence[str] | None:
+    """Return None if any spelling of any line matches, otherwise their current spellings."""
     if any(find_mismatch(expected, spellings) is None for spellings in lines):
         return None
     return [spellings[0] for spellings in lines]
@@ -310,7 +319,9 @@ def _corrected_lines(line: SceneLine, found: Sequence[str]) -> Iterable[str]:
         return [line.text]
     if line.symbol == "|" and line.text:
         return [quotes.closest_sentence(line.text, found)]
-    return found if not line.text or line.symbol == ">" else found[:1]
+    if not line.text or line.symbol == ">":
+        return found
+    return found[:1]
 
 
 def with_broken_rule(scene: Scene, rule: str) -> Scene:

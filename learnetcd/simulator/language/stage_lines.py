@@ -20,19 +20,24 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.language import conditions
 
 SEPARATOR = " ? "
-WHY = "\nwhy: "
+"""Separates a goal's text from its condition."""
+REASON_SEPARATOR = "\nwhy: "
+"""Precedes each reason in the source text of a goal."""
+WHY = REASON_SEPARATOR  # its old name
 MAX_LABEL_LENGTH = 40
 UNTIL = re.compile(r"until (.*?)(?::(?: +|$)|$)")
+"""`until CONDITION`, up to the first colon that ends a word, or else to the end of the line."""
 
 
 class CaptionLine(NamedTuple):
     """A parsed caption line."""
 
     text: str
-    """Empty if the steps keep their computed beats."""
+    """Empty if the stage should divide and caption these steps by itself."""
     is_decisive: bool
+    """Whether `!` marks it as the caption that makes the scene's point."""
     until: conditions.Condition | None
-    """Ends the beat before the end of its commands."""
+    """If given, the caption covers its commands only until this condition holds."""
 
 
 def parse_caption(line: str) -> CaptionLine:
@@ -78,12 +83,13 @@ class Goal(NamedTuple):
 
     def source(self) -> str:
         """The text from which `parse_goal` makes this goal, without `never` and `causes`."""
-        return WHY.join(f"{goal.text}{SEPARATOR}{goal.condition}" for goal in (self, *self.why))
+        lines = [f"{goal.text}{SEPARATOR}{goal.condition}" for goal in (self, *self.why)]
+        return REASON_SEPARATOR.join(lines)
 
 
 def parse_goal(lines: str) -> Goal:
     """Parse what follows `goal:`, with any `why:` lines below it, or raise `UserError`."""
-    line, *reasons = lines.split(WHY)
+    line, *reasons = lines.split(REASON_SEPARATOR)
     text, separator, condition = line.strip().partition(SEPARATOR)
     if not separator:
         raise UserError(

@@ -7,6 +7,8 @@
     settle
     " Ann reads the list.
 
+The stage shows a run as a sequence of *beats*, each with one picture and one caption.
+
 A `"` line ends a beat, which covers all commands since the previous `"` line, and gives it its
 caption. The `#` notes among those commands explain the beat. A bare `"` leaves the commands before
 it as computed beats, and `"!` marks the beat that makes the scene's point. To divide one command
@@ -40,7 +42,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
 Labels = tuple[tuple[str, str], ...]
-"""Each as the name of a member or row, and a text that replaces its computed notes."""
+"""Pairs of the name of a member or row, and a text that replaces its computed notes."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -82,7 +84,7 @@ class Storyboard:
     def for_run(self, decisions: Iterable[Decision]) -> Storyboard:
         """Return the part that applies to a run, which ends where the run leaves the script."""
         shared: list[Decision] = []
-        for expected, actual in zip(self.decisions, decisions, strict=False):
+        for expected, actual in zip(self.decisions, decisions, strict=False):  # lengths vary
             if expected != actual:
                 break
             shared.append(actual)
@@ -109,13 +111,14 @@ def build_storyboard(scene: Scene, setup: Setup) -> Storyboard:
         return Storyboard(scene.picture, scene.question, goals=scene.goals)
     # The `start` commands become body lines, so that they can name clients too.
     opening = [
-        *(SceneLine(0, "", command.text, command) for command in scene.start),
-        SceneLine(0, CAPTION, ""),
+        SceneLine(number=0, symbol="", text=command.text, command=command)
+        for command in scene.start
     ]
+    # A bare caption keeps them out of the first written beat.
+    opening.append(SceneLine(number=0, symbol=CAPTION, text=""))
+    expanded = replace(scene, setup=setup, start=(), body=(*opening, *scene.body))
     builder = _StoryboardBuilder(setup)
-    run = play_unchecked(
-        replace(scene, setup=setup, start=(), body=(*opening, *scene.body)), builder.add
-    )
+    run = play_unchecked(expanded, builder.add)
     return Storyboard(
         scene.picture,
         scene.question,
@@ -141,6 +144,7 @@ class _StoryboardBuilder:
         """Follows behind the run, to find where conditions become true."""
 
     def add(self, runner: SceneRunner, line: SceneLine | None, error: str) -> None:
+        """Record a line that has just been played. This is a `SceneObserver`."""
         step = len(runner.decisions)
         if line is None:
             return
@@ -163,7 +167,7 @@ class _StoryboardBuilder:
 
     def _end_beat(self, line: SceneLine, decisions: Sequence[Decision]) -> None:
         text, is_decisive, until = parse_caption(line.text)
-        last = self._first_step_where(until, decisions) if until else len(decisions)
+        last = self._replay_until(until, decisions) if until else len(decisions)
         if last is None:
             self._warn(line, "its condition does not become true during the commands above it")
             return
@@ -175,8 +179,11 @@ class _StoryboardBuilder:
         self._beat_start = last
         self._notes = []
 
-    def _first_step_where(self, condition: Condition, decisions: Sequence[Decision]) -> int | None:
-        """The first step of this beat at which a condition holds, plus any syncs that follow."""
+    def _replay_until(self, condition: Condition, decisions: Sequence[Decision]) -> int | None:
+        """Replay until a condition holds in this beat, and return the beat's last step.
+
+        That includes any syncs that follow. Return None if the condition never holds.
+        """
         for decision in decisions[self._replay.step :]:
             self._replay.decide(decision)
             step = self._replay.step
@@ -184,6 +191,7 @@ class _StoryboardBuilder:
                 while step < len(decisions) and isinstance(decisions[step], Sync):
                     step += 1
                 return step
+        # Rewind, because the next caption has to search the same steps.
         self._replay = World(self._replay.setup, tracer=discard, judge=InvariantChecker())
         return None
 

@@ -13,7 +13,8 @@ from learnetcd.simulator.decisions import Campaign, Decision, PassTime
 from learnetcd.simulator.formatting import message_text
 from learnetcd.simulator.language import conditions, limits
 from learnetcd.simulator.language.form import MEMBER, CommandForm, Plan, Reader, matched_member
-from learnetcd.simulator.step_sizes import Lookahead, StepSize, plan
+from learnetcd.simulator.step_sizes import Lookahead, StepSize
+from learnetcd.simulator.step_sizes import plan as plan_step
 from learnetcd.simulator.world import World
 
 MAX_RUN_MS = 120_000
@@ -32,20 +33,20 @@ TIMES = r"(?: (?P<times>\d+))?"
 
 
 def _step_command_parser(step_size: StepSize) -> Reader:
-    """Advance by one or more steps of the given size."""
+    """Make the parser of a command that advances by one or more steps of the given size."""
     limit = limits.CHANGES if step_size is StepSize.CHANGE else limits.STEPS
 
     def read(match: re.Match[str]) -> Plan:
         times = limit.parse(match["times"] or 1)
 
-        def make(world: World) -> list[Decision]:
+        def plan(world: World) -> list[Decision]:
             lookahead = Lookahead(world)
             for _ in range(times):
-                for decision in plan(lookahead.world, step_size):
+                for decision in plan_step(lookahead.world, step_size):
                     _decide_within_limit(lookahead, decision)
             return lookahead.decisions
 
-        return make
+        return plan
 
     return read
 

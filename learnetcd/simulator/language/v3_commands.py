@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from typing import NamedTuple
 
 from learnetcd.core.member.api_v3.v3_descriptions import COMPARE_SYMBOLS
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest
@@ -38,6 +39,7 @@ from learnetcd.core.wire.rpcpb.lease import (
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.corrections import Grammar, explain, extract_keywords
+from learnetcd.simulator.language.form import MEMBER
 from learnetcd.simulator.language.limits import LEASE_TTL, NUMBER
 
 KEYS = r"(?P<key>[^ =,]+)(?: (?P<prefix>prefix)| to (?P<end>[^ =,]+))?"
@@ -60,14 +62,13 @@ RegexMatch = re.Match[str]
 
 
 def parse_put(match: RegexMatch) -> PutRequest:
-    """`a=1 lease:7`."""
-    return PutRequest(
-        match["key"].encode(), match["value"].encode(), NUMBER.parse(match["lease"] or 0)
-    )
+    """Parse `a=1 lease:7`."""
+    lease = NUMBER.parse(match["lease"] or 0)
+    return PutRequest(match["key"].encode(), match["value"].encode(), lease)
 
 
 def parse_key_range(match: RegexMatch) -> tuple[bytes, bytes]:
-    """The two ends of a range of keys, as requests name them."""
+    """Return a request's `key` and `range_end`. The end is empty for a single key."""
     key = match["key"].encode()
     if match["prefix"]:
         return key, end_of_prefix(key)
@@ -75,22 +76,21 @@ def parse_key_range(match: RegexMatch) -> tuple[bytes, bytes]:
 
 
 def parse_get(match: RegexMatch) -> RangeRequest:
-    """`a prefix revision:3 serializable`."""
+    """Parse `a prefix revision:3 serializable`."""
     revision = NUMBER.parse(match["revision"] or 0)
     serializable = bool(match["serializable"])
     return RangeRequest(*parse_key_range(match), revision=revision, serializable=serializable)
 
 
 def parse_delete(match: RegexMatch) -> DeleteRangeRequest:
-    """`a to c`."""
+    """Parse `a to c`."""
     return DeleteRangeRequest(*parse_key_range(match))
 
 
 def parse_watch(match: RegexMatch) -> WatchCreateRequest:
-    """`a prefix revision:3`."""
-    return WatchCreateRequest(
-        *parse_key_range(match), start_revision=NUMBER.parse(match["revision"] or 0)
-    )
+    """Parse `a prefix revision:3`."""
+    revision = NUMBER.parse(match["revision"] or 0)
+    return WatchCreateRequest(*parse_key_range(match), start_revision=revision)
 
 
 def parse_compact(match: RegexMatch) -> CompactionRequest:
@@ -99,14 +99,13 @@ def parse_compact(match: RegexMatch) -> CompactionRequest:
 
 
 def parse_lease(match: RegexMatch) -> LoggedRequest | UnloggedRequest:
-    """`grant 30 id:7`, `keep-alive 7`, `timetolive 7`, `revoke 7`, `list`."""
+    """Parse `grant 30 id:7`, `keep-alive 7`, `timetolive 7`, `revoke 7`, `list`."""
     if match["id"] and match["verb"] != "grant":
         raise UserError(f"Only `grant` takes 'id:'. Put the ID directly after {match['verb']!r}.")
     match match["verb"]:
         case "grant":
-            return LeaseGrantRequest(
-                LEASE_TTL.parse(match["number"]), NUMBER.parse(match["id"] or 0)
-            )
+            ttl = LEASE_TTL.parse(match["number"])
+            return LeaseGrantRequest(ttl, NUMBER.parse(match["id"] or 0))
         case "keep-alive":
             return LeaseKeepAliveRequest(NUMBER.parse(match["number"]))
         case "timetolive":
@@ -121,7 +120,7 @@ def parse_lease(match: RegexMatch) -> LoggedRequest | UnloggedRequest:
 
 
 def parse_txn(match: RegexMatch) -> TxnRequest:
-    """`if version(a)=0 and value(b)=1 then put a=1, delete b else get a`."""
+    """Parse `if version(a)=0 and value(b)=1 then put a=1, delete b else get a`."""
     conditions = match["compare"].split(" and ") if match["compare"] else []
     success = parse_operations(match["success"])
     failure = parse_operations(match["failure"] or "")
@@ -129,7 +128,7 @@ def parse_txn(match: RegexMatch) -> TxnRequest:
 
 
 def parse_comparison(text: str) -> Compare:
-    """`version(a)=0`; the words before the parenthesis are those of `etcdctl txn`."""
+    """Parse `version(a)=0`; the words before the parenthesis are those of `etcdctl txn`."""
     match = re.fullmatch(COMPARE, text)
     if match is None:
         raise UserError(f"{text!r} is not a valid comparison{explain(text, COMPARISONS)}")
@@ -148,12 +147,12 @@ def parse_comparison(text: str) -> Compare:
 
 
 def parse_operations(text: str) -> tuple[RequestOp, ...]:
-    """`put a=1, delete b`."""
+    """Parse `put a=1, delete b`."""
     return tuple(parse_operation(part) for part in text.split(", ") if part)
 
 
 def parse_operation(text: str) -> RequestOp:
-    """`put a=1`, `get a`, or `delete a`."""
+    """Parse `put a=1`, `get a`, or `delete a`."""
     verb, _, arguments = text.partition(" ")
     if verb == "put" and (match := re.fullmatch(PUT, arguments)):
         return RequestOp(request_put=parse_put(match))
@@ -181,17 +180,39 @@ OPERATIONS = _build_grammar(
 
 RequestParser = Callable[[RegexMatch], LoggedRequest | UnloggedRequest]
 
-FORMS: tuple[tuple[str, str, str, str, RequestParser], ...] = (
-    ("v3 put S1 x=1", "write a key (with a lease: v3 put S1 x=1 lease:7)", "put", PUT, parse_put),
-    ("v3 get S1 x", "read keys (also: a prefix revision:3, a to c serializable)", "get", GET,
-         parse_get),
-    ("v3 delete S1 x", "delete keys (also: a prefix, a to c)", "delete", KEYS, parse_delete),
-    ("v3 txn S1 if version(x)=0 then put x=1 else get x", "run a transaction; join comparisons "
-     "with `and`, and operations with commas", "txn", TXN, parse_txn),
-    ("v3 lease S1 grant 30", "grant a lease with a 30 s TTL (also: grant 30 id:7, keep-alive 7, "
-     "timetolive 7, revoke 7, list)", "lease", LEASE, parse_lease),
-    ("v3 watch S1 x", "watch keys (also: a prefix revision:3)", "watch", WATCH, parse_watch),
-    ("v3 compact S1 5", "discard the history before revision 5", "compact",
-     r"(?P<revision>\d+)", parse_compact),
+
+class RequestForm(NamedTuple):
+    """One kind of v3 command, which is typed as `v3 VERB MEMBER ARGUMENTS`."""
+
+    example: str
+    meaning: str
+    verb: str
+    arguments: str
+    """A regular expression for the words after the member."""
+    parse: RequestParser
+
+    @property
+    def pattern(self) -> str:
+        """A regular expression for all that follows `v3`, including an optional `as:alice`."""
+        return rf"{self.verb} {MEMBER} (?:{self.arguments})(?: as:(?P<caller>[^ ]+))?"
+
+
+FORMS: tuple[RequestForm, ...] = (
+    RequestForm("v3 put S1 x=1", "write a key (with a lease: v3 put S1 x=1 lease:7)",
+         "put", PUT, parse_put),
+    RequestForm("v3 get S1 x", "read keys (also: a prefix revision:3, a to c serializable)",
+         "get", GET, parse_get),
+    RequestForm("v3 delete S1 x", "delete keys (also: a prefix, a to c)",
+         "delete", KEYS, parse_delete),
+    RequestForm("v3 txn S1 if version(x)=0 then put x=1 else get x",
+         "run a transaction; join comparisons with `and`, and operations with commas",
+         "txn", TXN, parse_txn),
+    RequestForm("v3 lease S1 grant 30",
+         "grant a lease with a 30 s TTL "
+         "(also: grant 30 id:7, keep-alive 7, timetolive 7, revoke 7, list)",
+         "lease", LEASE, parse_lease),
+    RequestForm("v3 watch S1 x", "watch keys (also: a prefix revision:3)",
+         "watch", WATCH, parse_watch),
+    RequestForm("v3 compact S1 5", "discard the history before revision 5",
+         "compact", r"(?P<revision>\d+)", parse_compact),
 )  # fmt: skip
-"""(example, description, verb, pattern for the arguments after the member, parser)."""
