@@ -13,12 +13,12 @@ from learnetcd.text import join_with_and
 
 
 def describe_outlook(outlook: Outlook) -> list[str]:
-    """Who can win, what is safe, and what can be lost."""
+    """Say who can win, what is safe, and what can be lost."""
     return [_describe_winners(outlook), *_describe_fates(outlook)]
 
 
 def describe_candidate(outlook: Outlook, member: int) -> str:
-    """Whether a member's log lets it win an election."""
+    """Say whether a member's log lets it win an election."""
     voters = supporters(outlook.logs, member)
     if member in outlook.winners:
         return f"S{member}'s log can win an election: {join_member_names(voters)} can vote for it."
@@ -31,7 +31,7 @@ def describe_candidate(outlook: Outlook, member: int) -> str:
 
 
 def describe_entry(entries: EntryRange) -> str:
-    """Whether an entry of this range can be lost."""
+    """Say whether an entry of this range can be lost."""
     if entries.fate == "safe":
         return "It cannot be lost: no member that lacks it can ever be elected."
     if entries.fate == "undecided":
@@ -42,7 +42,7 @@ def describe_entry(entries: EntryRange) -> str:
 
 
 def describe_assumptions(table: Table, outlook: Outlook, hidden_terms: list[int]) -> str:
-    """What the chosen history adds to a table. The leaders of `hidden_terms` left no entry."""
+    """Say what the chosen history adds to a table. The leaders of `hidden_terms` left no entry."""
     committed = format_entries(1, outlook.committed) if outlook.committed else "nothing"
     text = f"A table does not say what is committed. This history commits {committed}."
     if outlook.committed:
@@ -57,7 +57,8 @@ def describe_assumptions(table: Table, outlook: Outlook, hidden_terms: list[int]
 
 def _describe_winners(outlook: Outlook) -> str:
     by_voters: dict[tuple[int, ...], list[int]] = {}
-    for member in sorted(outlook.winners, key=lambda one: recency(outlook.logs[one]), reverse=True):
+    ranked = sorted(outlook.winners, key=lambda member: recency(outlook.logs[member]), reverse=True)
+    for member in ranked:
         by_voters.setdefault(outlook.winners[member], []).append(member)
     parts = []
     for voters, winners in by_voters.items():
@@ -72,38 +73,54 @@ def _describe_winners(outlook: Outlook) -> str:
 
 
 def _describe_fates(outlook: Outlook) -> Iterator[str]:
-    safe = [one for one in outlook.ranges if one.fate == "safe"]
+    """Describe the entries that are safe, at risk, doomed and undecided, in that order."""
+    safe = [entries for entries in outlook.ranges if entries.fate == "safe"]
     if safe:
-        whose = "" if len(safe[-1].holders) == len(outlook.logs) else f"S{safe[-1].holders[0]}'s "
-        entries = format_entries(1, safe[-1].last)
-        yield f"Safe: {whose}{entries}, which every future leader will have."
-    at_risk = [one for one in outlook.ranges if one.fate == "can be lost" and not one.is_doomed]
-    by_leaders: dict[tuple[int, ...], list[str]] = {}
-    for one, text in _branches(outlook, at_risk):
-        by_leaders.setdefault(one.leaders, []).append(text)
-    for leaders, listed in by_leaders.items():
-        yield f"Can be lost {_loss_condition(leaders)}: {'; '.join(listed)}."
-    if doomed := [one for one in outlook.ranges if one.is_doomed]:
+        yield _describe_safe_prefix(outlook, safe[-1])
+    yield from _describe_risks(outlook)
+    if doomed := [entries for entries in outlook.ranges if entries.is_doomed]:
         listed = [text for _, text in _branches(outlook, doomed)]
         yield f"Never committed, whoever wins: {'; '.join(listed)}."
-    for one in outlook.ranges:
-        if one.fate == "undecided":
-            entries = f"{format_entries(one.first, one.last)} on {join_member_names(one.holders)}"
-            yield f"Undecided: {entries}. Neither a loss nor a proof was found."
+    for entries in outlook.ranges:
+        if entries.fate == "undecided":
+            indexes = format_entries(entries.first, entries.last)
+            holders = join_member_names(entries.holders)
+            yield f"Undecided: {indexes} on {holders}. Neither a loss nor a proof was found."
     if len(safe) == len(outlook.ranges):
         yield "No entry can be lost."
 
 
+def _describe_safe_prefix(outlook: Outlook, last_safe: EntryRange) -> str:
+    text = format_entries(1, last_safe.last)
+    if len(last_safe.holders) != len(outlook.logs):
+        text = f"S{last_safe.holders[0]}'s {text}"
+    return f"Safe: {text}, which every future leader will have."
+
+
+def _describe_risks(outlook: Outlook) -> Iterator[str]:
+    """Describe the entries that can be lost, grouped by the leaders that would overwrite them."""
+    at_risk = [
+        entries
+        for entries in outlook.ranges
+        if entries.fate == "can be lost" and not entries.is_doomed
+    ]
+    by_leaders: dict[tuple[int, ...], list[str]] = {}
+    for entries, text in _branches(outlook, at_risk):
+        by_leaders.setdefault(entries.leaders, []).append(text)
+    for leaders, listed in by_leaders.items():
+        yield f"Can be lost {_loss_condition(leaders)}: {'; '.join(listed)}."
+
+
 def _branches(outlook: Outlook, ranges: list[EntryRange]) -> Iterator[tuple[EntryRange, str]]:
-    """Name the first range of each branch, since the later ones are lost along with it."""
+    """Name the first of these ranges in each log, since the later ones are lost along with it."""
     covered: set[int] = set()
-    for one in ranges:
-        if covered.isdisjoint(one.holders):
-            covered.update(one.holders)
-            entries = format_entries(one.first, one.last)
-            if any(len(outlook.logs[member]) > one.last for member in one.holders):
-                entries = f"entry {one.first} and any later ones"
-            yield one, f"{entries} on {join_member_names(one.holders)}"
+    for entries in ranges:
+        if covered.isdisjoint(entries.holders):
+            covered.update(entries.holders)
+            text = format_entries(entries.first, entries.last)
+            if any(len(outlook.logs[member]) > entries.last for member in entries.holders):
+                text = f"entry {entries.first} and any later ones"
+            yield entries, f"{text} on {join_member_names(entries.holders)}"
 
 
 def _loss_condition(leaders: tuple[int, ...]) -> str:

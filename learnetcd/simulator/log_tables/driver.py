@@ -67,6 +67,7 @@ class Driver:
             return
         self.decide(_change_settings(values))
         yield
+        # Give all members the first one's settings back, and then correct those that differed.
         first = originals[self.world.member_ids[0]]
         self.decide(_change_settings(first))
         for member, original in originals.items():
@@ -75,14 +76,12 @@ class Driver:
 
     def run_term(self, plan: TermPlan, before: Logs) -> None:
         """Play a term that ends with its leader's crash. Leaders must not append a no-op."""
-        while self._raft(plan.leader).term < plan.term - 1:
-            self.decide(Campaign(plan.leader))
-            self.drop_messages()
-            if self._raft(plan.leader).leader:  # a sole voter cannot lose an election
-                self._reboot(plan.leader)
+        self._raise_term(plan.leader, plan.term - 1)
         self.elect(plan.leader)
         after = plan.apply(before)
-        lengths = {one: len(after[one]) for one in plan.sent if after[one] != before[one]}
+        changed = [member for member in plan.sent if after[member] != before[member]]
+        lengths = {member: len(after[member]) for member in changed}
+        # Start with the shortest logs, before the leader has more entries than they should get.
         for length in sorted(set(lengths.values())):
             followers = [member for member in lengths if lengths[member] == length]
             if length < len(before[plan.leader]):
@@ -147,13 +146,21 @@ class Driver:
         while decision := world_queries.local_work(self.world, self.world.alive_ids):
             self.decide(decision)
 
+    def _raise_term(self, member: int, term: int) -> None:
+        """Bring a member to a term, through elections whose messages are all lost."""
+        while self._raft(member).term < term:
+            self.decide(Campaign(member))
+            self.drop_messages()
+            if self._raft(member).leader:  # a sole voter cannot lose an election
+                self._reboot(member)
+
     def _reboot(self, member: int) -> None:
         self.decide(Crash(member))
         self.decide(Restart(member))
         self.finish_local_work()
 
     def _forget_leaders(self) -> None:
-        """With check-quorum, followers would ignore candidates for another election timeout."""
+        """Make members forget their leader, or check-quorum would have them ignore candidates."""
         for member in self.world.alive_ids:
             if self._raft(member).config.check_quorum and self._raft(member).leader:
                 self.decide(ForgetLeader(member))
@@ -174,5 +181,6 @@ class Driver:
 
 
 def _change_settings(values: dict[str, int], member: int = 0) -> ChangeSettings:
+    """Build the decision that changes the settings of one member, or by default of all."""
     pairs = (f"{name}={format_value(value)}" for name, value in values.items())
     return ChangeSettings(",".join(pairs), member)

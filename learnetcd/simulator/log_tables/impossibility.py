@@ -10,12 +10,13 @@ A table that passes these checks may still be impossible.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import chain, combinations, pairwise
+from collections.abc import Iterable, Iterator
+from itertools import combinations, pairwise
 
 from learnetcd.core.raft.quorum import majority
 from learnetcd.errors import UserError
 from learnetcd.simulator.log_tables.model import (
+    Log,
     Logs,
     before_term,
     common_length,
@@ -45,8 +46,10 @@ class ImpossibleLogsError(UserError):
 
 def find_impossibility(logs: Logs) -> ImpossibleLogsError | None:
     """The first rule that these logs break. Each check relies on the ones before it."""
-    checks = (_holes, _decreasing_terms, _mismatches, _second_leaders, _lost_elections)
-    return next(chain.from_iterable(check(logs) for check in checks), None)
+    for check in (_holes, _decreasing_terms, _mismatches, _second_leaders, _lost_elections):
+        if error := next(check(logs), None):
+            return error
+    return None
 
 
 def _holes(logs: Logs) -> Iterator[ImpossibleLogsError]:
@@ -76,7 +79,8 @@ def _decreasing_terms(logs: Logs) -> Iterator[ImpossibleLogsError]:
 def _mismatches(logs: Logs) -> Iterator[ImpossibleLogsError]:
     for (one, log), (other, other_log) in combinations(logs.items(), 2):
         differs_at = common_length(log, other_log) + 1
-        for index, (term, other_term) in enumerate(zip(log, other_log, strict=False), 1):
+        pairs = zip(log, other_log, strict=False)  # up to the end of the shorter log
+        for index, (term, other_term) in enumerate(pairs, 1):
             if index > differs_at and term == other_term:
                 reason = (
                     f"S{one} and S{other} both have term {term} at index {index}, but differ at "
@@ -111,12 +115,9 @@ def _lost_elections(logs: Logs) -> Iterator[ImpossibleLogsError]:
     for term, leader_log in leader_logs(logs).items():
         start = before_term(leader_log, term)
         older = {before_term(log, term): member for member, log in logs.items()}
-        rivals = [
-            log
-            for log in older
-            if recency(log) > recency(start)
-            and not any(other != log and starts_with(other, log) for other in older)
-        ]
+        ahead = [log for log in older if recency(log) > recency(start)]
+        # A log and its prefix may have been on the same member, so they count only once.
+        rivals = [log for log in ahead if not _is_prefix_of_another(log, older)]
         votes = len(logs) - len(rivals)
         if votes < needed:
             listed = " and ".join(f"[{format_log(log)}]" for log in rivals)
@@ -129,3 +130,7 @@ def _lost_elections(logs: Logs) -> Iterator[ImpossibleLogsError]:
             )
             entries = tuple((older[log], len(log)) for log in rivals)
             yield ImpossibleLogsError("election restriction", reason, entries, len(logs))
+
+
+def _is_prefix_of_another(log: Log, logs: Iterable[Log]) -> bool:
+    return any(other != log and starts_with(other, log) for other in logs)

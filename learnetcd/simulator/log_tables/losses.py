@@ -50,6 +50,7 @@ def _can_never_win(logs: Logs, member: int) -> bool:
 
 
 def _stays_outvoted(logs: Logs, rival: int) -> bool:
+    """Whether a member cannot win now, and no leader can change the other logs so that it can."""
     if can_win(logs, rival):
         return False
     # Only the members that are ahead of the rival can lead. If they agree on all entries that are
@@ -69,13 +70,13 @@ def find_loss(logs: Logs, entry: Log, next_term: int) -> list[TermPlan] | None:
     if rival is None:
         return None
     queue = deque([(logs, list[TermPlan]())])
-    seen = {tuple(sorted(logs.values()))}
+    seen = {tuple(sorted(logs.values()))}  # sorted, because it does not matter who has which log
     while queue:
         state, plan = queue.popleft()
         term = next_term + len(plan)
         if can_win(state, rival):
             sent = {member: len(state[rival]) + 1 for member in state if member != rival}
-            return [*plan, TermPlan(term, rival, 1, sent)]
+            return [*plan, TermPlan(term, rival, appended=1, sent=sent)]
         for step in _partial_repairs(state, rival, term):
             after = step.apply(state)
             key = tuple(sorted(after.values()))
@@ -103,5 +104,5 @@ def _partial_repairs(logs: Logs, rival: int, term: int) -> Iterator[TermPlan]:
             if not starts_with(log, leader_log) and not starts_with(leader_log, log)
         }
         for member, index in conflicts.items():
-            yield TermPlan(term, leader, 0, {member: index})
-        yield TermPlan(term, leader, 0, conflicts)
+            yield TermPlan(term, leader, appended=0, sent={member: index})
+        yield TermPlan(term, leader, appended=0, sent=conflicts)

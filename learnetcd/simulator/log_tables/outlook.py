@@ -1,6 +1,7 @@
 """The outlook of any run with fixed membership: who can win an election, and what can be lost.
 
 The answers assume that members that are down can restart, and that cut links can heal.
+As in `losses`, an entry is identified by the log that ends with it.
 """
 
 from __future__ import annotations
@@ -64,24 +65,29 @@ class Outlook:
 
     def range_of(self, member: int, index: int) -> EntryRange:
         """The range that contains an entry of a member's log."""
-        for one in self.ranges:
-            if member in one.holders and one.first <= index <= one.last:
-                return one
+        for entries in self.ranges:
+            if member in entries.holders and entries.first <= index <= entries.last:
+                return entries
         raise UserError(f"S{member} has no entry {index}.")
 
 
 def outlook_of(world: World) -> Outlook:
-    """Answer both questions, or raise `UserError` if the logs alone do not decide them."""
+    """Find who can win and what can be lost. Raise `UserError` if the logs do not decide that."""
     _check_assumptions(world)
     logs = current_logs(world)
     winners = {member: supporters(logs, member) for member in logs if can_win(logs, member)}
     committed = _committed_log(world, logs)
+    return Outlook(logs, winners, _classify_entries(world, logs, committed), len(committed))
+
+
+def _classify_entries(world: World, logs: Logs, committed: Log) -> tuple[EntryRange, ...]:
+    """Find the fate of all entries, and merge those with the same holders and fate into ranges."""
     spans = sorted(set(_spans(logs, len(committed))))
     safe = [committed]
     is_settled = _is_settled(world, logs)
     if is_settled:
         safe += [entry for _, entry in spans if losses.is_safe(logs, entry)]
-    ranges: list[EntryRange] = []
+    ranges: dict[tuple[tuple[int, ...], Fate], EntryRange] = {}
     for first, entry in spans:
         holders = tuple(member for member, log in logs.items() if starts_with(log, entry))
         fate: Fate = "undecided"
@@ -91,13 +97,12 @@ def outlook_of(world: World) -> Outlook:
         elif plan := losses.find_loss(logs, entry, _next_term(world)):
             fate = "can be lost"
             leaders = tuple(term.leader for term in plan)
-        earlier = next((one for one in ranges if (one.holders, one.fate) == (holders, fate)), None)
-        if earlier is None:
-            is_doomed = is_settled and losses.is_doomed(logs, entry)
-            ranges.append(EntryRange(first, len(entry), holders, fate, leaders, is_doomed))
+        if earlier := ranges.get((holders, fate)):
+            ranges[holders, fate] = replace(earlier, last=len(entry))
         else:
-            ranges[ranges.index(earlier)] = replace(earlier, last=len(entry))
-    return Outlook(logs, winners, tuple(ranges), len(committed))
+            is_doomed = is_settled and losses.is_doomed(logs, entry)
+            ranges[holders, fate] = EntryRange(first, len(entry), holders, fate, leaders, is_doomed)
+    return tuple(ranges.values())
 
 
 def plan_loss(world: World, member: int, index: int) -> list[Decision]:
@@ -132,6 +137,7 @@ def current_logs(world: World) -> Logs:
         if index < compacted:
             return COMPACTED
         term = log.term_at(index)
+        # If only some members have compacted the entry, ask the others or the invariant checker.
         if term is None and index == compacted:
             term = max(other.term_at(index) or COMPACTED for other in raft_logs.values())
         if term is None and history is not None:
@@ -171,7 +177,8 @@ def _check_assumptions(world: World) -> None:
 def _has_sound_disk(world: World, member: int) -> bool:
     machine = world.machine(member)
     is_original = machine.origin == Origin(world.setup.configuration())
-    is_original &= not machine.origin.is_restored
+    if machine.origin.is_restored:  # which `==` ignores
+        return False
     return is_original and machine.has_data and machine.disk_fault == SOUND
 
 
@@ -208,7 +215,7 @@ def _spans(logs: Logs, committed: int) -> Iterator[tuple[int, Log]]:
 def _is_settled(world: World, logs: Logs) -> bool:
     """Whether the logs are durable, and only members that can still win are able to change them."""
     terms = {member: world_queries.term(world, member) for member in logs}
-    acting = set()
+    acting = set()  # the ID and term of each leader and candidate
     for member in world_queries.running_members(world):
         raft = member.raft
         if raft.log.durable_index < raft.log.last_index:
@@ -220,6 +227,7 @@ def _is_settled(world: World, logs: Logs) -> bool:
         is_outdated = raft.leader == raft.id or raft.term < max(terms.values())
         if is_outdated and not can_win(logs, raft.id):
             return False
+    # Entries in flight can still change a log after their sender has stopped leading.
     for packet in world.packets():
         message = packet.message
         if not isinstance(message, AppendEntries) or message.term < terms.get(packet.receiver, 0):

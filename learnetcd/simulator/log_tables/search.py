@@ -65,6 +65,8 @@ class _Path(NamedTuple):
 
 
 class _Budget:
+    """The work that the search may still do. Overspending ends it with `NoHistoryFoundError`."""
+
     def __init__(self) -> None:
         self.left = BUDGET
 
@@ -92,7 +94,9 @@ def _leadership_sequences(logs: Logs) -> Iterator[list[_Leadership]]:
     visible = [_Leadership(term, before_term(end, term), end) for term, end in ends.items()]
     yield visible
     last = max(ends)
-    known = sorted({*logs.values(), *ends.values(), *(one.start for one in visible)} - {()})
+    starts = [leadership.start for leadership in visible]
+    # A hidden leader has one of the nonempty logs that occur anyway, and a term without entries.
+    known = sorted(log for log in {*logs.values(), *ends.values(), *starts} if log)
     unused = [term for term in range(last + MAX_HIDDEN_LEADERS, min(ends), -1) if term not in ends]
     for count in range(1, MAX_HIDDEN_LEADERS + 1):
         for terms in combinations(unused, count):
@@ -152,7 +156,7 @@ def _choose_paths(
     options: list[list[_Path]], terms: Sequence[_Leadership], budget: _Budget
 ) -> tuple[_Path, ...] | None:
     """Choose a path for each member, so that every term has a leader and a majority."""
-    numbers = [one.term for one in terms]
+    numbers = [leadership.term for leadership in terms]
     can_lead = [{term for path in paths for term in path.leads} for paths in options]
     can_vote = [{term for path in paths for term in path.votes} for paths in options]
 
@@ -160,25 +164,32 @@ def _choose_paths(
     def choose(
         position: int, leaderless: frozenset[int], missing_votes: tuple[int, ...]
     ) -> tuple[_Path, ...] | None:
+        """Choose for the members from `position` on, given what each term still lacks."""
         missing = list(zip(numbers, missing_votes, strict=True))
         if leaderless.difference(*can_lead[position:]):
-            return None
-        if any(sum(term in one for one in can_vote[position:]) < votes for term, votes in missing):
-            return None
+            return None  # none of these members can lead some term
+        for term, votes in missing:
+            available = sum(term in voting_terms for voting_terms in can_vote[position:])
+            if available < votes:
+                return None
         if position == len(options):
             return ()
         for path in options[position]:
             budget.spend(1)
-            left = tuple(max(0, votes - (term in path.votes)) for term, votes in missing)
+            left = tuple(
+                max(0, votes - 1) if term in path.votes else votes for term, votes in missing
+            )
             rest = choose(position + 1, leaderless - path.leads, left)
             if rest is not None:
                 return (path, *rest)
         return None
 
-    return choose(0, frozenset(numbers), (majority(len(options)),) * len(terms))
+    quorum = majority(len(options))
+    return choose(0, frozenset(numbers), (quorum,) * len(terms))
 
 
 def _build_plan(paths: dict[int, _Path], terms: Sequence[_Leadership]) -> list[TermPlan]:
+    """Turn paths into a plan. Each term goes to the candidate that keeps the most of its log."""
     plan = []
     for position, (term, start, end) in enumerate(terms):
         entries_kept = {
@@ -212,6 +223,7 @@ def _replicate_early(
 
 
 def _leads_to(plan: list[TermPlan], goal: Logs) -> bool:
+    """Whether every leader of a plan can be elected, and the plan ends with these logs."""
     logs: Logs = dict.fromkeys(goal, ())
     for step in plan:
         if not can_win(logs, step.leader):

@@ -33,6 +33,7 @@ HOLE = 0
 
 BLANK = re.compile(r"[-_.\N{EN DASH}—·∅]|--+|__+|empty|none", re.IGNORECASE)
 TERM = re.compile(r"(?:\S*@|[tT])?([0-9]{1,40})")
+"""An entry's term, written as `3`, `t3` or `x=1@3`."""
 PAIR = re.compile(r"\(([0-9]+), ?([0-9]+)\)")
 """An index and a term, in either order."""
 RULE = re.compile(r"[|+:= ─-╿-]*(?:[-=─═]{3}|-:?\||:-)[|+:= ─-╿-]*")
@@ -50,8 +51,9 @@ NAME = re.compile(
     r"""(?P<name>
         [^:=\[]+ (?=:|=(?!\S*@))                  # anything before a colon or an equals sign
       | [^0-9\[]*[ ]term[ ][0-9]+ \)?             # leader for term 8
-      | (?:server|node|peer|member|replica)[ ][0-9]\b
-      | [0-9][.)](?=[ ])
+      | (?:server|node|peer|member|replica)[ ][0-9]\b   # server 1
+      | [0-9][.)](?=[ ])                          # 1. or 1), as in a numbered list
+      # Any words, such as `(a)` or `old leader`, except `t3`, `empty` and `none`:
       | (?:(?!t[0-9]|\(?(?:empty|none)) \(?[^\W\d_][\w']*[.)]? (?:[ ]|$|(?=[\[,])))+
     ) [:=]?""",
     re.IGNORECASE | re.VERBOSE,
@@ -100,19 +102,15 @@ def parse_table(source: str | Iterable[Iterable[int]]) -> Table:
         raise UserError(f"Found {len(rows)} rows, but a cluster has at most {MAX_MEMBERS} members.")
     names = tuple(row.name for row in rows)
     if sorted(map(_member_number, rows)) == list(range(1, len(rows) + 1)):
+        # The names only number the members, perhaps out of order.
         rows.sort(key=_member_number)
         names = ()
-    if any(sum("." in word for word in row.words) > 1 for row in rows):  # one may be a typo
+    if any(map(_has_dotted_pairs, rows)):
         rows = [_Row(row.name, _without_indexes(row.words)) for row in rows]
     logs = [_read_terms(row, number) for number, row in enumerate(rows, 1)]
     if not any(row.words for row in rows) and any(names):
         raise UserError(f"Found no terms in {names[0]!r}. {EXPECTED}")
-    longest = assumed + max(map(len, logs))
-    if longest > MAX_ENTRIES:
-        raise UserError(
-            f"Found a log of {longest} entries, but the limit is {MAX_ENTRIES}. "
-            "Leave out some of the entries that all members share."
-        )
+    _check_length(assumed + max(map(len, logs)))
     if not any(names):
         names = ()
     omitted = (1,) * assumed
@@ -125,6 +123,14 @@ def is_table(text: str) -> bool:
         return len(parse_table(text).rows) > 1
     except UserError:
         return False
+
+
+def _check_length(longest: int) -> None:
+    if longest > MAX_ENTRIES:
+        raise UserError(
+            f"Found a log of {longest} entries, but the limit is {MAX_ENTRIES}. "
+            "Leave out some of the entries that all members share."
+        )
 
 
 def _read_lists(source: Iterable[Iterable[int]]) -> list[_Row]:
@@ -199,10 +205,11 @@ def _read_markdown(lines: list[list[str]]) -> list[_Row]:
     """Read a table whose first line has a rule below it."""
     heading, *body = lines
     if len(heading) > 1 and all(re.fullmatch(NUMBERED_MEMBER, cell, re.I) for cell in heading[1:]):
+        # The members are the columns, so transpose the table.
         return [_read_cells(list(column)) for column in zip_longest(*lines, fillvalue="")]
     if re.fullmatch(rf"{NUMBERED_MEMBER}|\(?a\)?|leader.*", heading[0], re.IGNORECASE):
-        return [_read_cells(cells) for cells in lines]
-    if not heading[0].isdecimal():
+        return [_read_cells(cells) for cells in lines]  # the first line is already a log
+    if not heading[0].isdecimal():  # the first column has the names
         body = [[f"{name.rstrip(':')}:", *cells] for name, *cells in body]
         heading = heading[1:]
     if all(re.search("[0-9]", cell) for cell in heading):
@@ -216,6 +223,7 @@ def _read_markdown(lines: list[list[str]]) -> list[_Row]:
 
 
 def _read_cells(cells: list[str]) -> _Row:
+    """Read a row, whose first cell may start with a name. Any other empty cell is a hole."""
     first, *others = cells
     name = ""
     if named := NAME.match(first):
@@ -234,6 +242,7 @@ def _clean_name(name: str) -> str:
 
 
 def _split_words(text: str) -> list[str]:
+    """Split at spaces, commas and brackets. Reject several bracketed lists, as in `(1, 2) (3)`."""
     groups = re.findall(r"[(\[{<][^()\[\]{}<>]*[)\]}>]", text)
     if len(groups) > 1 and any(re.search(r"\w[ ,]+\w", group) for group in groups):
         raise UserError(f"Found {groups[0]!r} where a single term should be. {EXPECTED}")
@@ -260,6 +269,7 @@ def _count_omitted_entries(row: _Row) -> int:
 
 
 def _member_number(row: _Row) -> int:
+    """The number in a name such as `S2`, `node 2` or `2)`; 0 if it has none."""
     numbered = re.match(rf"{NUMBERED_MEMBER}|([0-9])\)?$", row.name, re.IGNORECASE)
     return int(numbered[1] or numbered[2]) if numbered else 0
 
@@ -274,11 +284,18 @@ def _read_terms(row: _Row, number: int) -> Log:
     return tuple(terms)
 
 
+def _has_dotted_pairs(row: _Row) -> bool:
+    """Whether a row has entries such as `2.1`. A single one may be a typo."""
+    return sum("." in word for word in row.words) > 1
+
+
 def _without_indexes(words: list[str]) -> list[str]:
     """Reduce `index.term` or `term.index` to the terms. The indexes are the part that counts up."""
     if not words or not all(re.fullmatch(r"[0-9]{1,9}\.[0-9]{1,9}", word) for word in words):
         return words
-    firsts, seconds = map(list, zip(*(word.split(".") for word in words), strict=True))
+    pairs = [word.split(".") for word in words]
+    firsts = [first for first, _ in pairs]
+    seconds = [second for _, second in pairs]
     indexes = [str(index) for index in range(1, len(words) + 1)]
     if firsts == indexes:
         return seconds
