@@ -4,8 +4,8 @@ The terminal and the browser draw the same beats, which are computed from the se
 
 Modules, in reading order: `sentence`, `palette`, `model`, `labels`, `meters`, `frames`, `steps`,
 `spans`, `nouns`, `subjects`, `captions`, `reasons`, `scripts`, `memory`, `beats`, `foreground`,
-`board`, `live_board`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`, `stage`,
-`repair_film`.
+`board`, `live_board`, `passage`, `outline`, `goals`, `code`, `review`, `incident`, `debrief`,
+`stage`, `repair_film`.
 """
 
 from learnetcd.stage.model import (

@@ -1,4 +1,8 @@
-"""Beats: a span of steps as frames, flights and words."""
+"""Building a beat from a span of steps: its frames, and the flights of its messages (see `model`).
+
+Messages fly in *waves* of equal duration. A request is in one wave and its reply in the next, so
+the animation shows what caused what, whatever the real delays were.
+"""
 
 from __future__ import annotations
 
@@ -42,17 +46,24 @@ class _UntimedFlight:
 
     message: Message
     wave: int
-    start: float
-    end: float
+    start: float = 0.0
+    end: float = 0.0
+    """Positions on its link: 0 is the sender, and 1 the receiver."""
     fate: Fate = "travels"
+
+    def timed(self, waves: int) -> Flight:
+        """Return the flight with its times, in a beat that has this many waves."""
+        departs = self.wave / waves
+        arrives = (self.wave + 1) / waves
+        return Flight(self.message, departs, arrives, self.start, self.end, self.fate)
 
 
 def build_beat(span: Span, text: BeatText, memory: Memory, memory_after: Memory) -> Beat:
     """The beat of a span, with what is remembered before and after it."""
-    before = memory.annotate_frame(
-        _with_routine_acks(frame_from_world(span.before), span.before), span.before.step
-    )
-    after = memory_after.annotate_frame(_frame_after(span, before), span.before.step)
+    since = span.before.step
+    frame = _with_routine_acks(frame_from_world(span.before), span.before)
+    before = memory.annotate_frame(frame, since)
+    after = memory_after.annotate_frame(_frame_after(span, before), since)
     ready = _frame_at_cause(span, before)
     return replace(
         build_still_beat(after, text),
@@ -75,7 +86,7 @@ def abridge_flights(flights: Sequence[Flight]) -> tuple[Flight, ...]:
 
     kept = [flight for flight in flights if not is_routine(flight)]
     if all(is_outcome(flight) or flight.start for flight in kept):
-        kept = list(flights)
+        kept = list(flights)  # without the heartbeats, there would be no exchange to show
     departures = sorted({flight.departs for flight in kept})
     waves = min(len(departures), MAX_WAVES + 1)
     numbered = [(min(departures.index(flight.departs), MAX_WAVES), flight) for flight in kept]
@@ -164,8 +175,11 @@ def _as_heartbeat_reply(message: Message) -> Message:
 
 def _frame_at_cause(span: Span, before: Frame) -> Frame:
     """The frame before a span, with the timers as they are when its cause happens."""
-    heartbeats = [step for step in span.steps if step.sent] or span.steps
-    cause = span.causes[0] if span.causes else heartbeats[-1]
+    if span.causes:
+        cause = span.causes[0]
+    else:  # in an idle span, the last heartbeat stands in for the cause
+        heartbeats = [step for step in span.steps if step.sent]
+        cause = heartbeats[-1] if heartbeats else span.steps[-1]
     world = span.before.fork()
     for step in span.steps[: cause.number - span.steps[0].number]:
         world.decide(step.decision)
@@ -187,10 +201,9 @@ def _responses(span: Span) -> list[tuple[int, ClientRecord]]:
     responses = []
     for record in client_records(span.after):
         earlier = span.before.clients.get(record.request_id)
-        client = client_from_record(record)
-        if client.response and (
-            earlier is None or client_from_record(earlier).response != client.response
-        ):
+        old_response = "" if earlier is None else client_from_record(earlier).response
+        response = client_from_record(record).response
+        if response and response != old_response:
             step = record.answered_in if not record.notices else span.steps[-1].number
             responses.append((max(step, span.steps[0].number), record))
     return responses
@@ -207,7 +220,7 @@ def _build_flights(span: Span, before: Frame, after: Frame) -> tuple[Flight, ...
         for number, record in responses:
             if number == step.number:
                 planner.add_response(record)
-    return planner.flights(after)
+    return planner.finish(after)
 
 
 class _FlightPlanner:
@@ -224,7 +237,7 @@ class _FlightPlanner:
 
     def add_request(self, record: ClientRecord) -> None:
         request = client_message(client_from_record(record), "request")
-        self._legs[request.id] = _UntimedFlight(request, 0, 0.0, 1.0, "arrives")
+        self._legs[request.id] = _UntimedFlight(request, wave=0, end=1.0, fate="arrives")
         self._next_wave[request.receiver] = 1
 
     def add_arrival(self, step: Step) -> None:
@@ -252,32 +265,27 @@ class _FlightPlanner:
             wave = self._next_wave.get(packet.sender, 0)
             if self._is_idle and message.kind == "heartbeat":
                 wave = 0
-            self._legs[message.id] = _UntimedFlight(message, wave, 0.0, 0.0)
+            self._legs[message.id] = _UntimedFlight(message, wave)
 
     def add_response(self, record: ClientRecord) -> None:
         response = client_message(client_from_record(record), "response")
         wave = self._next_wave.get(record.member, 0)
         if record.outcome == "unknown":
-            self._legs[response.id] = _UntimedFlight(response, wave, 0.0, LOST_AT, "lost")
+            self._legs[response.id] = _UntimedFlight(response, wave, end=LOST_AT, fate="lost")
         else:
-            self._legs[response.id] = _UntimedFlight(response, wave, 0.0, 1.0, "arrives")
+            self._legs[response.id] = _UntimedFlight(response, wave, end=1.0, fate="arrives")
 
-    def flights(self, after: Frame) -> tuple[Flight, ...]:
+    def finish(self, after: Frame) -> tuple[Flight, ...]:
         """End the unfinished flights where `after` shows them, and give each wave equal time."""
         for message in after.messages:
-            leg = self._legs.setdefault(message.id, _UntimedFlight(message, 0, 0.0, 0.0))
+            leg = self._legs.setdefault(message.id, _UntimedFlight(message, wave=0))
             leg.message = message
             leg.end = message.position
         resting = {message.id for message in after.messages}
         legs = self._legs.values()
         visible = [leg for leg in legs if leg.fate != "travels" or leg.message.id in resting]
         waves = 1 + max((leg.wave for leg in visible), default=0)
-        return tuple(
-            Flight(
-                leg.message, leg.wave / waves, (leg.wave + 1) / waves, leg.start, leg.end, leg.fate
-            )
-            for leg in visible
-        )
+        return tuple(leg.timed(waves) for leg in visible)
 
 
 def _delivers_no_entries(step: Step) -> bool:
@@ -288,7 +296,7 @@ def _delivers_no_entries(step: Step) -> bool:
 
 def _earlier_heartbeats(span: Span) -> set[str]:
     """The ids of all heartbeats but the last on each link: a long wait shows only one round."""
-    sent = [message_from_packet(packet, 0) for step in span.steps for packet in step.sent]
+    sent = [message_from_packet(packet, now=0) for step in span.steps for packet in step.sent]
     routine = [message for message in sent if message.kind in ROUTINE]
     last = {(message.sender, message.receiver): message.id for message in routine}
     return {message.id for message in routine} - set(last.values())

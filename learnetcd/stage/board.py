@@ -204,9 +204,9 @@ class Board:
 
     def ends_at_cursor(self, arrow: Arrow) -> bool:
         """Whether an arrow brings an event from a tile to the cursor of a row."""
-        return any(tile.id == arrow.source for tile in self.tiles) and any(
-            line.is_cursor and line.row == arrow.target for line in self.lines
-        )
+        leaves_tile = any(tile.id == arrow.source for tile in self.tiles)
+        has_cursor = any(line.is_cursor and line.row == arrow.target for line in self.lines)
+        return leaves_tile and has_cursor
 
     def lane_arrows(self, row: Row) -> list[Arrow]:
         """The arrows that start or end at the head of a row. Each needs a lane of its own."""
@@ -216,12 +216,18 @@ class Board:
     def tile_arrows(self, tile: str) -> list[Arrow]:
         """The arrows of a tile, from left to right. The longest is last, so that none cross."""
         order = {row.id: number for number, row in enumerate(self.rows)}
+
+        def row_number(arrow: Arrow) -> int:
+            """The row at whose head an arrow starts or ends; -1 if it joins two tiles."""
+            return max(order.get(arrow.source, -1), order.get(arrow.target, -1))
+
         arrows = (arrow for arrow in self.arrows if tile in (arrow.source, arrow.target))
-        return sorted(arrows, key=lambda a: max(order.get(a.source, -1), order.get(a.target, -1)))
+        return sorted(arrows, key=row_number)
 
     def end_columns(self, row: Row) -> list[int]:
         """The last column of each part on a row, including the events that reach its cursor."""
-        events = {a.source for a in self.arrows if a.target == row.id and self.ends_at_cursor(a)}
+        incoming = [arrow for arrow in self.arrows if arrow.target == row.id]
+        events = {arrow.source for arrow in incoming if self.ends_at_cursor(arrow)}
         ends = [tile.last for tile in self.tiles if tile.row == row.id or tile.id in events]
         ends += [line.last for line in self.lines if line.row == row.id]
         return ends + [marker.column for marker in self.markers if marker.row == row.id]

@@ -27,9 +27,10 @@ STORE_EVENTS: dict[type[TraceEvent], int] = {
 
 
 def code_of_beat(timeline: Timeline, beat: Beat, steps: Iterable[Step]) -> CodeView:
-    """Replay one of the beat's steps under the tracer."""
+    """Return the code behind a beat's most important event, with the lines that ran."""
 
     def rank(item: tuple[Step, int, TraceEvent]) -> tuple[int, ...]:
+        """A sort key. Each element is a reason to pass over an event, the strongest first."""
         step, member, event = item
         is_cause = step.cause is not None and step.cause.event in (event, None)
         store_rank = 0
@@ -57,16 +58,16 @@ def code_of_beat(timeline: Timeline, beat: Beat, steps: Iterable[Step]) -> CodeV
 
 
 def code_of_sentence(session: ReadableSession, sentence: Narration) -> CodeView:
-    """The code behind one of Inspect's sentences."""
+    """Return the code behind a sentence of the trace, as listed in the Inspect view."""
     if not isinstance(session, Session):
         return listing("", sentence.source, "This ran in another process, so no line is marked.")
     with session.lock:
         timeline = session.history.timeline
-        own = [
-            event for member, event in timeline.events(sentence.step) if member == sentence.member
-        ]
-        _, _, position = sentence.event_id
-        for event in (*own[position - 1 :], *own):
+        events = timeline.events(sentence.step)
+        own = [event for member, event in events if member == sentence.member]
+        # A function may emit several events in a step, so search from the sentence's own first.
+        _, _, ordinal = sentence.event_id
+        for event in (*own[ordinal - 1 :], *own):
             if event.source == sentence.source:
                 return code_of_event(timeline, sentence.step, sentence.member, event)
     return listing("", sentence.source, "")

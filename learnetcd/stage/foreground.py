@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from learnetcd.session.run_tree import BackgroundActivity
 from learnetcd.simulator.decisions import Cancel, TellUnreachable
+from learnetcd.stage.beats import map_frames
 from learnetcd.stage.model import Beat, Frame
 from learnetcd.stage.spans import Span
 
@@ -21,24 +22,18 @@ class BackgroundFilter:
     def __init__(self) -> None:
         self._last_beat: Beat | None = None
         self._hidden: set[int] = set()
+        """The IDs of the requests that were in the frame after the latest background step."""
 
     def filter_beat(self, beat: Beat, background: BackgroundActivity) -> Beat:
-        """Return the beat to show instead of the session's latest one."""
+        """Return the beat to show instead of the session's latest one, and remember it."""
         previous = self._last_beat
-        if beat.last == background.last:
+        if beat.last == background.last:  # nothing has happened since the background steps
             self._hidden = {client.id for client in beat.after.clients}
             if previous is not None and previous.last == background.after:
-                previous_frame = previous.after
-                frame = replace(
-                    beat.after, clients=previous_frame.clients, meters=previous_frame.meters
-                )
+                shown = previous.after
+                frame = replace(beat.after, clients=shown.clients, meters=shown.meters)
                 return replace(previous, after=frame, board=beat.board, board_before=None)
-        self._last_beat = replace(
-            beat,
-            before=self._without_background(beat.before),
-            ready=self._without_background(beat.ready),
-            after=self._without_background(beat.after),
-        )
+        self._last_beat = map_frames(beat, self._without_background)
         return self._last_beat
 
     def _without_background(self, frame: Frame) -> Frame:

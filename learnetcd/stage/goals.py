@@ -29,7 +29,7 @@ def holds(goal: Goal, world: World) -> bool:
 
 
 def why_open(goal: Goal, world: World) -> Problem:
-    """Why a goal is not reached, in the author's words or else in its health conditions'."""
+    """Why a goal is not reached, as its author explains it, or else as a health check does."""
     problem = conditions.why_not(goal.condition, world) or Problem("")
     symptom = _first_true(goal.why, world) or problem.symptom
     cause = _first_true(goal.causes, world) or problem.cause
@@ -77,8 +77,9 @@ class GoalTracker:
 
     def _test_new_steps(self) -> None:
         timeline = self._timeline
+        # If the tested branch has since been renamed, test again from the opening.
         is_known = any(branch.name == self._tested_branch for branch in timeline.branches())
-        shared = timeline.last_shared_step(self._tested_branch) if is_known else 0  # or renamed
+        shared = timeline.last_shared_step(self._tested_branch) if is_known else 0
         first = max(self._opening, min(shared, self._tested_step))
         if timeline.step <= first:
             return

@@ -91,13 +91,14 @@ def incident_view(session: ReadableSession) -> IncidentView | None:
 def _find_problems(
     goals: Sequence[Goal], review: Sequence[ReviewedCommand], world: World
 ) -> dict[Goal, Problem]:
-    """The open goals, those that need an undo first. Until a change, the alert says it all."""
+    """Return the problem of each open goal, starting with the goals that need an undo."""
     problems: dict[Goal, Problem] = {}
     harms = {harm for command in review for harm in command.harms}
     for goal in goals:
         for harm in goal.never:
             if harm in harms:
                 problems.setdefault(goal, Problem(f"{harm.text} Undo that."))
+    # Until the reader has changed something, the alert already describes the problem.
     has_tried = any(command.is_change for command in review)
     for goal in goals:
         if goal not in problems and not holds(goal, world):
@@ -106,6 +107,7 @@ def _find_problems(
 
 
 def _find_obstacle(problems: dict[Goal, Problem]) -> str:
+    """Return the cause of the first problem that has any explanation."""
     for problem in problems.values():
         if problem.symptom or problem.cause:
             return problem.cause

@@ -42,7 +42,7 @@ OBJECT_VERBS = {
 }
 
 OBJECT_WRITE = re.compile(rf"({'|'.join(OBJECT_VERBS)}) [A-Z]\w{{0,31}} [\w./:-]{{1,64}}(?= \(|$)")
-"""A request for a Kubernetes object, whose name is not cut off: `create Pod default/web-x7`."""
+"""A read or write of a Kubernetes object, with its whole name: `create Pod default/web-x7`."""
 
 
 def entry_text(entry: Entry) -> str:
@@ -60,7 +60,10 @@ def short_text(text: str) -> str:
     text = short_request(text).removeprefix("put ")
     if OBJECT_WRITE.fullmatch(text):
         return re.sub(r"\S+/", "", text)  # without the namespace
-    return next((name for start, name in INTERNAL.items() if text.startswith(start)), text)
+    for start, name in INTERNAL.items():
+        if text.startswith(start):
+            return name
+    return text
 
 
 def _describe_changes(changes: list[str]) -> str:
@@ -77,7 +80,9 @@ def lease_label(lease: int) -> str:
     >>> lease_label(7), lease_label(10), lease_label(0x694DA2A880F33704)
     ('7', '…000a', '694da2a880f33704')
     """
-    return f"…{lease:04x}" if 10 <= lease < 1 << 16 else f"{lease:x}"
+    if 10 <= lease <= 0xFFFF:  # a short ID that differs from its decimal form
+        return f"…{lease:04x}"
+    return f"{lease:x}"
 
 
 def with_lease_labels(text: str) -> str:
@@ -105,7 +110,8 @@ def clip(text: str, max_words: int = 3, length: int = 20) -> str:
 def abbreviate(text: str) -> str:
     """A Kubernetes write in a narrow space: `+Pod web-x7`. Any other text is unchanged."""
     if match := OBJECT_WRITE.match(text.removeprefix("v3 ")):
-        return OBJECT_VERBS[match[1]].symbol + short_text(match[0]).partition(" ")[2]
+        _, _, kind_and_name = short_text(match[0]).partition(" ")
+        return OBJECT_VERBS[match[1]].symbol + kind_and_name
     return text
 
 

@@ -25,6 +25,15 @@ from learnetcd.stage.model import Frame, Member, Message, Meter
 from learnetcd.stage.spans import Span
 
 LOST_POSITION = 0.3
+"""Where a lost message is drawn on its link: 0 is the sender, and 1 the receiver."""
+
+
+class _EntryCopy(NamedTuple):
+    """An entry in one member's log."""
+
+    member: int
+    log_index: int
+    term: int
 
 
 class ElectionWin(NamedTuple):
@@ -42,8 +51,8 @@ class Memory:
 
     victories: tuple[ElectionWin, ...] = ()
     """The latest one of each member."""
-    committed: frozenset[tuple[int, int, int]] = frozenset()
-    """The (member, index, term) of entries that a member knew to be committed before it crashed."""
+    committed: frozenset[_EntryCopy] = frozenset()
+    """The entries that a member knew to be committed before it crashed."""
     lost: tuple[Message, ...] = ()
     """The latest message that each link has lost, for as long as it stays cut. No heartbeats."""
     read: Meter | None = None
@@ -66,7 +75,11 @@ class Memory:
         )
 
     def annotate_frame(self, frame: Frame, since: int) -> Frame:
-        """The frame with what is remembered. An election is news after the step `since`."""
+        """Add the remembered votes, commits and lost messages to a frame.
+
+        An election's votes are shown if it was won after the step `since`. They stay while the
+        winner leads and has either no other meter or a rival in the same term.
+        """
         leaders = {member.id: member.term for member in frame.members if member.role == "leader"}
         counting = {meter.owner for meter in frame.meters}
 
@@ -97,14 +110,14 @@ class Memory:
         return tuple(victories.values())
 
     def _lost_after(self, span: Span) -> tuple[Message, ...]:
-        by_link = {}
+        by_link = {}  # one message for both directions, so the keys are sets
         for message in self.lost:
             link = (message.sender, message.receiver)
             if link in span.after.cuts:
                 by_link[frozenset(link)] = message
         for step in span.steps:
             if step.packet and isinstance(step.decision, Drop):
-                message = message_from_packet(step.packet, 0)
+                message = message_from_packet(step.packet, now=0)
                 if message.label and span.after.alive(message.receiver):
                     by_link[frozenset(step.packet.link)] = replace(message, position=LOST_POSITION)
         return tuple(by_link.values())
@@ -135,7 +148,8 @@ def _confirmed_read(span: Span) -> Meter | None:
     return meter
 
 
-def _forgotten_commits(span: Span) -> set[tuple[int, int, int]]:
+def _forgotten_commits(span: Span) -> set[_EntryCopy]:
+    """The last committed entries of each member whose commit index fell during a span."""
     forgotten = set()
     for member in span.before.member_ids:
         commit_index = world_queries.commit_index(span.before, member)
@@ -143,16 +157,16 @@ def _forgotten_commits(span: Span) -> set[tuple[int, int, int]]:
             log = span.before.member(member).raft.log
             first = max(log.first_index, commit_index - MAX_ENTRIES + 1)
             for index in range(first, commit_index + 1):
-                forgotten.add((member, index, log.entry(index).term))
+                forgotten.add(_EntryCopy(member, index, log.entry(index).term))
     return forgotten
 
 
-def _mark_committed_entries(member: Member, committed: Collection[tuple[int, int, int]]) -> Member:
+def _mark_committed_entries(member: Member, committed: Collection[_EntryCopy]) -> Member:
     if not committed:
         return member
     log = []
     for tile in member.log:
-        if tile.state == "disk" and (member.id, tile.index, tile.term) in committed:
+        if tile.state == "disk" and _EntryCopy(member.id, tile.index, tile.term) in committed:
             log.append(replace(tile, state="committed"))
         else:
             log.append(tile)

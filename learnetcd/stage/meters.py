@@ -11,13 +11,13 @@ from dataclasses import replace
 
 from learnetcd.core.raft.feature_rules import ReadFacts
 from learnetcd.core.raft.quorum import majority
-from learnetcd.session.views import MemberView
+from learnetcd.session.views import EntryView, MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import CHANGE, clip, short_text
 from learnetcd.stage.model import Meter
 
 Voters = Mapping[str, Collection[int]]
-"""The members whose majority is needed, by `Meter.group`."""
+"""The members whose majority is needed, by group: "" normally, or "old" and "new" if joint."""
 
 OUTCOMES = {"votes": "elected", "commit": "committed", "read": "confirmed"}
 
@@ -75,20 +75,36 @@ def vote_meters(
 
 
 def empty_meter(slots: int) -> Meter:
-    """What a candidate will need."""
+    """A meter without an owner, which shows how many votes a candidate will need."""
     text = f"A leader needs {majority(slots)} of {slots} votes"
     wordings = text, text.removeprefix("A leader ")
-    return Meter("votes", 0, slots, majority(slots), (), (), False, text, wordings=wordings)
+    return Meter(
+        "votes",
+        owner=0,
+        slots=slots,
+        needed=majority(slots),
+        yes=(),
+        no=(),
+        reached=False,
+        text=text,
+        wordings=wordings,
+    )
+
+
+def _entry_to_count(leader: MemberView) -> EntryView | None:
+    """The leader's first uncommitted entry of its own term, or else its last entry."""
+    for entry in leader.entries(leader.commit_index + 1, leader.commit_index + LOOKAHEAD):
+        if entry.term == leader.term:  # entries of earlier terms commit only with a later one
+            return entry
+    last = leader.entries(leader.last_index, leader.last_index)
+    return last[0] if last else None
 
 
 def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
-    # Count the first uncommitted entry. Entries of earlier terms only commit with a later one.
-    pending = leader.entries(leader.commit_index + 1, leader.commit_index + LOOKAHEAD)
-    own = [entry for entry in pending if entry.term == leader.term]
-    candidates = own or leader.entries(leader.last_index, leader.last_index)
-    if not candidates:
+    """The copies of an entry that a leader has counted."""
+    entry = _entry_to_count(leader)
+    if entry is None:
         return
-    entry = candidates[0]
     yes = [peer.member for peer in leader.peers if peer.match_index >= entry.index]
     if leader.durable_index >= entry.index:
         yes.append(leader.id)
@@ -112,7 +128,16 @@ def _commit_meters(leader: MemberView, voters: Voters) -> Iterator[Meter]:
             text = f"{name}: {result}"
         needed = majority(slots)
         meter = Meter(
-            "commit", leader.id, slots, needed, counted, (), reached, text, entry.index, group
+            "commit",
+            leader.id,
+            slots,
+            needed,
+            yes=counted,
+            no=(),
+            reached=reached,
+            text=text,
+            index=entry.index,
+            group=group,
         )
         yield _with_words(meter, leader.name, "copies", text, result)
 
@@ -123,11 +148,13 @@ def read_meter(leader: int, name: str, facts: ReadFacts) -> Meter:
     slots = len(facts.voters)
     result = f"{len(yes)} of {slots} confirm the leader"
     text = f"read: {result}"
-    meter = Meter("read", leader, slots, majority(slots), yes, (), facts.confirmed, text)
+    needed = majority(slots)
+    meter = Meter("read", leader, slots, needed, yes, no=(), reached=facts.confirmed, text=text)
     return _with_words(meter, name, "confirmations", text, result)
 
 
 def _with_words(meter: Meter, owner: str, counted: str, *wordings: str) -> Meter:
+    """Give a meter its heading and these wordings, followed by shorter ones for narrow views."""
     if meter.group:
         counted = f"{meter.group} members"
     count = f"{len(meter.yes)} of {meter.slots}"

@@ -242,7 +242,7 @@ class Frame:
 
     @property
     def drawn_messages(self) -> tuple[Message, ...]:
-        """The messages in flight, after those that are only evidence."""
+        """The messages in flight, after the lost and delivered ones that the caption is about."""
         return *self.lost, *self.arrived, *self.messages
 
     def columns(self, count: int) -> list[int]:
@@ -258,9 +258,10 @@ class Frame:
 
     def name(self, member: int) -> str:
         """The name of a member, or `client`."""
-        return next(
-            (candidate.name for candidate in self.members if candidate.id == member), "client"
-        )
+        for other in self.members:
+            if other.id == member:
+                return other.name
+        return "client"
 
 
 @dataclass(frozen=True, slots=True)
@@ -322,7 +323,7 @@ class Beat:
 
 @dataclass(frozen=True, slots=True)
 class Stop:
-    """One beat on the scrubber."""
+    """One beat on the scrubber, which is the slider that moves through a run."""
 
     step: int
     """The last step of the beat."""

@@ -54,6 +54,7 @@ def link_words(text: str, names: Names, *, links_numbers: bool = False) -> Sente
     tokens = text.split(" ")
     for token, following in zip(tokens, [*tokens[1:], ""], strict=True):
         word = token.rstrip(".,:;?!").removesuffix("'s")
+        # A key may be named `a`. The next word tells it from the article.
         is_article = token in ("a", "A") and following not in ("and", "is", "to", "with")
         is_count = word.isdigit() and not links_numbers
         noun = word if is_article or is_count else names.get(word, word)
@@ -66,9 +67,10 @@ def link_words(text: str, names: Names, *, links_numbers: bool = False) -> Sente
 def names_in_frame(frame: Frame, subjects: Collection[str]) -> Names:
     """What an author can name in the Raft picture. `majority` is a meter of the `subjects`."""
     names: dict[str, list[str]] = {}
-    for element, _, words in _elements(frame, subjects):
-        for word in filter(None, words):
-            names.setdefault(word, []).append(element)
+    for element in _elements(frame, subjects):
+        for name in element.names:
+            if name:
+                names.setdefault(name, []).append(element.id)
     return {name: Noun(name, "plain", tuple(ids)) for name, ids in names.items()}
 
 
@@ -110,7 +112,7 @@ def colored(sentence: Sentence, looks: Mapping[str, Look]) -> Sentence:
 
 def element_looks(frame: Frame) -> dict[str, Look]:
     """The look of each element of a frame."""
-    return {element: look for element, look, _ in _elements(frame, ())}
+    return {element.id: element.look for element in _elements(frame, subjects=())}
 
 
 def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[Element]:
@@ -128,9 +130,8 @@ def _elements(frame: Frame, subjects: Collection[str]) -> Iterator[Element]:
 
 def _member_elements(frame: Frame) -> Iterator[Element]:
     for member in frame.members:
-        yield Element(
-            f"member-{member.id}", STATUS_LOOKS.get(member.status, "member"), [member.name]
-        )
+        member_look = STATUS_LOOKS.get(member.status, "member")
+        yield Element(f"member-{member.id}", member_look, [member.name])
         for tile in member.log:
             look: Look = "committed" if tile.state == "committed" and not tile.was else "entry"
             names = [tile.text, tile.was, f"{member.name}'s {tile.text}", f"{member.name}'s log"]

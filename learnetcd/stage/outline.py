@@ -12,46 +12,39 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from functools import cached_property
 from itertools import groupby
 
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
 from learnetcd.simulator.decisions import Submit, TypeLine
-from learnetcd.simulator.language.storyboard import Caption, Labels
+from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
-from learnetcd.stage.beats import (
-    abridge_flights,
-    build_beat,
-    build_still_beat,
-    map_frames,
-    name_clients,
-)
-from learnetcd.stage.board import Board
-from learnetcd.stage.captions import BeatText, beat_text, opening_text
-from learnetcd.stage.captions.endings import ending_caption, is_uneventful
-from learnetcd.stage.captions.text import build_text
 from learnetcd.stage.foreground import only_closes_connections
-from learnetcd.stage.frames import frame_from_world
-from learnetcd.stage.labels import label_members, label_rows
 from learnetcd.stage.memory import Memory
-from learnetcd.stage.model import Beat, Frame
-from learnetcd.stage.nouns import link_words, names_on_board
+from learnetcd.stage.passage import FAULTS, HEADLINES, NEWS, BeatPart, Passage
 from learnetcd.stage.pictures.catalog import (
     PICTURES,
     RAFT,
     default_picture,
     picture_of_new_cluster,
 )
-from learnetcd.stage.pictures.focus import with_boards, with_context
-from learnetcd.stage.pictures.picture import BeatContext, Picture
-from learnetcd.stage.sentence import Sentence
+from learnetcd.stage.pictures.picture import BeatContext
 from learnetcd.stage.spans import Span, recorded_span
-from learnetcd.stage.steps import MINOR_KINDS
-from learnetcd.stage.subjects import focus_beat, jargon_in
+
+__all__ = [
+    "BRIEF_MS",
+    "FAULTS",
+    "HEADLINES",
+    "MAX_TYPED_REQUESTS",
+    "NEWS",
+    "REMEMBERED_BEATS",
+    "WINDOW",
+    "BeatPart",
+    "Outline",
+    "Passage",
+]
 
 WINDOW = 1_500
 """A long run is divided into beats only within this many steps of the current one."""
@@ -63,185 +56,6 @@ REMEMBERED_BEATS = 30
 """How many earlier worlds a picture can consult."""
 
 MAX_TYPED_REQUESTS = 20
-
-NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
-"""These kinds of part end a beat in every picture."""
-
-HEADLINES = (
-    "violation",
-    "overwrite",
-    "elected",
-    "commit",
-    "step-down",
-    "snapshot",
-    "crash",
-    "restart",
-    "partition",
-    "heal",
-    "vote-denied",
-    "defeat",
-    "held-back",
-    "response",
-    "timeout",
-    "request",
-)
-"""A written beat takes its kind and label from the first of these that it covers."""
-
-FAULTS = frozenset({"crash", "restart", "partition", "action"})
-"""A written beat that covers one of these is about it too."""
-
-
-class BeatPart:
-    """A span, with the memory of the parts before it."""
-
-    def __init__(self, span: Span, memory: Memory) -> None:
-        """`memory` is as it was before the span."""
-        self.span = span
-        self.last = span.after.step
-        self.memory = memory
-        self.memory_after = memory.after(span)
-
-
-class Passage:
-    """The parts of one beat, which is computed on first use. The opening beat has no parts."""
-
-    def __init__(
-        self,
-        parts: Sequence[BeatPart],
-        situation: BeatContext,
-        picture: Picture | None,
-        previous: Passage | None,
-        caption: Caption | None,
-        *,
-        is_free_play: bool = False,
-    ) -> None:
-        """`picture` is None for Raft, and `caption` is None unless the author wrote one.
-
-        `is_free_play` says that neither a script nor a typed line has caused the beat.
-        """
-        self.parts = parts
-        self.situation = situation
-        self.last = situation.world.step
-        self._picture = picture
-        self._caption = caption
-        self._is_free_play = is_free_play
-        self._previous = previous if picture else None
-        self._earlier_jargon: frozenset[str] = frozenset()
-        if previous and not picture:
-            self._earlier_jargon = previous.jargon
-        self._labels: Labels = ()
-        self._listed: Sequence[str] = ()
-        if caption and caption.last == self.last:
-            self._labels = caption.labels
-            self._listed = caption.subjects
-
-    @property
-    def jargon(self) -> frozenset[str]:
-        """The technical terms that the captions have used, up to and including this one."""
-        return self._earlier_jargon | jargon_in(self.text.caption)
-
-    @cached_property
-    def text(self) -> BeatText:
-        """The caption: the author's, or else the picture's, or else Raft's."""
-        text = self._raft_text()
-        if self._picture and self.parts and text.kind not in NEWS:
-            text = text._replace(label="")  # a rejected transaction is "committed", too
-        if caption := self._caption:
-            return text._replace(caption=caption.text, why=caption.why or text.why)
-        if text.topic in ("two-leaders", "no-quorum"):
-            return text  # these matter in every picture
-        if self._picture and (description := self._picture.describe(self.situation)):
-            return text._replace(caption=description)
-        return text
-
-    @cached_property
-    def board(self) -> Board | None:
-        """The picture at the end of the beat."""
-        if self._picture is None:
-            return None
-        board = self._picture.draw(self.situation)
-        if self._labels:
-            return label_rows(board, self._labels)
-        return board
-
-    @cached_property
-    def beat(self) -> Beat:
-        """The frames, the flights and the text."""
-        beat = name_clients(self._build_beat(), self.situation.client_names)
-        if self.board is None:
-            beat = replace(beat, after=label_members(beat.after, self._labels))
-            return focus_beat(beat, self._listed, self.jargon)
-        names = names_on_board(self.board)
-        is_linked = with_context(self.board, Sentence(beat.caption).elements)
-        caption = beat.caption if is_linked else link_words(beat.caption, names)
-        beat = replace(beat, caption=caption, board=self.board, subjects=())
-        if self._previous and self._previous.board:
-            beat = with_boards(beat, self._previous.board, self.board)
-        listed = (id_ for name in self._listed if name in names for id_ in names[name].elements)
-        return replace(beat, subjects=with_context(self.board, listed) or beat.subjects)
-
-    def _raft_text(self) -> BeatText:
-        """The text of the part that matters most."""
-        if not self.parts:
-            return opening_text(frame_from_world(self.situation.world))
-        texts = [beat_text(part.span, self.situation.client_names) for part in self.parts]
-        if not self._caption:
-            # A part with a label, such as an election or a commit, is the one to report.
-            labeled = [text for text in texts if text.label]
-            return (labeled or texts)[-1]
-        main = min(reversed(texts), key=_importance)
-        faults = [subject for text in texts if text.kind in FAULTS for subject in text.subjects]
-        return main._replace(subjects=(*main.subjects, *faults))
-
-    def _build_beat(self) -> Beat:
-        situation = self.situation
-        if not self.parts:
-            return build_still_beat(frame_from_world(situation.world), self.text)
-        span = Span(situation.before, situation.steps, situation.world)
-        text = self._ending() or self.text
-        beat = build_beat(span, text, self.parts[0].memory, self.parts[-1].memory_after)
-        if situation.typed_since:
-            beat = map_frames(beat, self._without_earlier_responses)
-        if len(self.parts) > 1:
-            beat = replace(beat, flights=abridge_flights(beat.flights))
-        return beat
-
-    def _ending(self) -> BeatText | None:
-        """The text that says that nothing more will happen, once a whole round has shown that.
-
-        It is not part of `text`, which every known beat needs, because it takes a look ahead.
-        """
-        rounds = self.parts[-1].memory_after.idle_rounds
-        if (
-            not self._is_free_play
-            or rounds < 2
-            or not all(map(is_uneventful, self.situation.steps))
-        ):
-            return None
-        caption = ending_caption(self.parts[-1].span, rounds)
-        if caption is None:
-            return None
-        return build_text(self.text.kind, caption._replace(label=self.text.label))
-
-    def _without_earlier_responses(self, frame: Frame) -> Frame:
-        """While a typed command waits for a leader, an old response would look like its own."""
-        clients = []
-        for client in frame.clients:
-            record = self.situation.world.clients.get(client.id)
-            if (
-                record is None
-                or record.is_open
-                or record.notices
-                or record.answered_in >= self.situation.typed_since
-            ):
-                clients.append(client)
-        return replace(frame, clients=tuple(clients))
-
-
-def _importance(text: BeatText) -> tuple[int, bool, bool]:
-    """A sort key that puts the most important part of a beat first."""
-    rank = (*HEADLINES, text.kind).index(text.kind)
-    return rank, not text.label, text.kind in (*MINOR_KINDS, "heartbeat")
 
 
 class Outline:
@@ -265,7 +79,7 @@ class Outline:
         """The steps that each line typed at the prompt has caused. No beat spans two commands."""
         self._origin: World | None = None
         self._branch = history.timeline.branch
-        self._length = -1
+        self._length = -1  # unlike any real length, so that the first update reads the branch
         self._passages: dict[tuple[object, ...], Passage] = {}
 
     # -- parts ----------------------------------------------------------------------------------
@@ -282,12 +96,7 @@ class Outline:
         """Start again if a step is outside the known parts, or drop those far before it."""
         timeline = self.history.timeline
         first = self.opening if step >= self.opening else 0
-        origin = self._origin
-        if (
-            origin is None
-            or (step <= origin.step and origin.step > first)
-            or step > self.end.step + WINDOW
-        ):
+        if self._is_outside_window(step, first):
             start = first if step - first <= WINDOW else step - WINDOW // 5
             self._origin = timeline.world_at(start)
             self.parts = []
@@ -295,21 +104,32 @@ class Outline:
             self.parts = self.parts[WINDOW // 2 :]
             self._origin = self.parts[0].span.before
 
+    def _is_outside_window(self, step: int, first: int) -> bool:
+        """Whether a step needs a new window. No window starts before the step `first`."""
+        if self._origin is None:
+            return True
+        is_before = step <= self._origin.step and self._origin.step > first
+        return is_before or step > self.end.step + WINDOW
+
     def _add_parts(self, step: int) -> None:
         """Divide the recorded run into parts, up to one window past a step."""
         timeline = self.history.timeline
         while (world := self.end).step < min(timeline.played_to, step + WINDOW):
             memory = self.parts[-1].memory_after if self.parts else Memory()
             part = self._build_part(world, timeline.played_to, memory)
-            may_merge = self.parts and world.step not in self._scripted_boundaries()
-            if may_merge and (
-                only_closes_connections(part.span, hides_watchers=self.hides_watchers)
-                or self._is_rest_of_command(part.span)
-            ):
+            if self._continues_last_part(part.span):
                 previous = self.parts.pop()
                 steps = previous.span.steps + part.span.steps
                 part = BeatPart(Span(previous.span.before, steps, part.span.after), previous.memory)
             self.parts.append(part)
+
+    def _continues_last_part(self, span: Span) -> bool:
+        """Whether a span is too slight for a part of its own, and may join the previous one."""
+        if not self.parts or span.before.step in self._scripted_boundaries():
+            return False
+        if only_closes_connections(span, hides_watchers=self.hides_watchers):
+            return True
+        return self._is_rest_of_command(span)
 
     @property
     def origin(self) -> World:
@@ -329,18 +149,39 @@ class Outline:
         return step > len(shared.decisions) and len(shared.captions) < len(written.captions)
 
     def _follow_branch(self) -> None:
+        """Catch up with a timeline that has grown, or has switched to another branch."""
         timeline = self.history.timeline
-        if timeline.branch != self._branch:
-            is_known = any(branch.name == self._branch for branch in timeline.branches())
-            shared = timeline.last_shared_step(self._branch) if is_known else -1
-            self.parts = [part for part in self.parts if part.last <= shared]
-            if self._origin and self._origin.step > shared:
-                self._origin = None
-        known = max(0, self._length) if timeline.branch == self._branch else 0
+        if timeline.branch == self._branch:
+            known = max(0, self._length)
+        else:
+            self._drop_unshared_parts()
+            known = 0
         self._branch = timeline.branch
         self._length = timeline.played_to
         decisions = map(timeline.decision, range(1, timeline.played_to + 1))
         self.storyboard = self.history.storyboard.for_run(decisions)
+        self._background_until = self._last_named_request()
+        self._read_clients_after(known)
+
+    def _drop_unshared_parts(self) -> None:
+        """Drop the parts of the previous branch that the timeline's current one does not share."""
+        timeline = self.history.timeline
+        is_known = any(branch.name == self._branch for branch in timeline.branches())
+        shared = timeline.last_shared_step(self._branch) if is_known else -1
+        self.parts = [part for part in self.parts if part.last <= shared]
+        if self._origin and self._origin.step > shared:
+            self._origin = None
+
+    def _last_named_request(self) -> int:
+        """The ID of the script's last request by a named client, capped where the run leaves it."""
+        decisions = self.storyboard.decisions
+        followed = [decision.request_id for decision in decisions if isinstance(decision, Submit)]
+        last_named = max(self.history.storyboard.client_names, default=0)
+        return min(last_named, max(followed, default=0))
+
+    def _read_clients_after(self, known: int) -> None:
+        """Record the client names and the typed lines in the steps after `known`."""
+        timeline = self.history.timeline
         added = timeline.decisions_between(known, timeline.played_to)
         if not known:
             self._client_names = {}
@@ -349,13 +190,6 @@ class Outline:
             for decision in added
             if isinstance(decision, Submit) and decision.client
         }
-        scripted = [
-            decision.request_id
-            for decision in self.storyboard.decisions
-            if isinstance(decision, Submit)
-        ]
-        last_named = max(self.history.storyboard.client_names, default=0)
-        self._background_until = min(last_named, max(scripted, default=0))
         if self._typed_lines or TypeLine in map(type, added):
             from learnetcd.prompt.follower import shell_through  # lazy: it needs `ctl`
 
@@ -398,24 +232,29 @@ class Outline:
     @property
     def default_picture(self) -> str:
         """The picture that the scene names, or else the one that suits the run."""
-        named = self.storyboard.picture.partition(" ")[0]
+        named, _, _ = self.storyboard.picture.partition(" ")
+        if named:
+            return named
         origin = self.history.origin
         is_scene = origin.scene is not None
-        if named or is_scene or V3 not in (origin.api, self.end.setup.api):
-            return named or default_picture(self.end, is_scene=is_scene)
+        if is_scene or V3 not in (origin.api, self.end.setup.api):
+            return default_picture(self.end, is_scene=is_scene)
         latest = self.end.clients.latest(MAX_TYPED_REQUESTS)
         typed = [record for record in latest if self._typed_line_at(record.asked_in)]
         return picture_of_new_cluster(self.end, typed)
 
     def lazy_beats(self, picture: str) -> list[Passage]:
-        """All beats of a picture, starting with the opening."""
+        """All beats of a picture, starting with the opening.
+
+        Unchanged passages are reused from the previous call, with whatever they have computed.
+        """
         known = self._passages
         self._passages = {}
         passages: list[Passage] = []
         opening = None
         question = self.storyboard.question
         if question and self.origin.step == self.opening and picture == self.default_picture:
-            opening = Caption(0, 0, question)
+            opening = Caption(first=0, last=0, text=question)
         for parts, caption in [([], opening), *self._group_parts(picture)]:
             predecessor = passages[-1] if passages else id(self.origin)
             key = (picture, caption, *parts, predecessor)

@@ -42,13 +42,18 @@ def recede(color: Color, strength: float) -> Color:
 
     def mix(front: str, back: str) -> str:
         channels = zip(bytes.fromhex(front[1:]), bytes.fromhex(back[1:]), strict=True)
-        return "#" + bytes(round(b + (f - b) * strength) for f, b in channels).hex()
+        mixed = [round(below + (above - below) * strength) for above, below in channels]
+        return "#" + bytes(mixed).hex()
 
-    return Color(*map(mix, color, PALETTE["ground"]))
+    ground = PALETTE["ground"]
+    return Color(mix(color.light, ground.light), mix(color.dark, ground.dark))
 
 
 STRENGTHS = {"follower": 0.35, "leader": 0.22, "wire": 0.35}
+"""The opacity of each receded color that does not have the default."""
+_DEFAULT_STRENGTH = 0.125
+
 PALETTE |= {
-    f"{name}-receded": recede(PALETTE[name], STRENGTHS.get(name, 0.125))
+    f"{name}-receded": recede(PALETTE[name], STRENGTHS.get(name, _DEFAULT_STRENGTH))
     for name in ("wire", "follower", "leader", "vote", "entry", "commit", "fault")
 }

@@ -28,17 +28,22 @@ class Shot(NamedTuple):
 
 
 def build_film(history: History, shots: Sequence[Shot]) -> list[Beat]:
-    """Draw a node's layers, the vital signs that are a problem at the alert, or else Raft."""
+    """Return a still beat for each shot. The first shot is that of the alert.
+
+    The picture is the layers of the kubeadm node, if there is one. Otherwise, it is the vital signs
+    that were a problem at the alert, or the Raft cluster if none was.
+    """
     worlds = [history.timeline.world_at(shot.step) for shot in shots]
-    labels = vital_signs.problems(worlds[0])
+    at_alert = worlds[0]
+    problems = vital_signs.problems(at_alert)
     beats: list[Beat] = []
     for shot, world in zip(shots, worlds, strict=True):
-        text = BeatText("action", shot.caption, shot.label, shot.why, "", ())
+        text = BeatText("action", shot.caption, shot.label, shot.why, citation="", focus=())
         beat = build_still_beat(frame_from_world(world), text)
         if world.node:
-            beat = replace(beat, board=node_layers.draw(world, worlds[0]))
-        elif labels:
-            beat = replace(beat, board=vital_signs.draw(world, labels))
+            beat = replace(beat, board=node_layers.draw(world, at_alert))
+        elif problems:
+            beat = replace(beat, board=vital_signs.draw(world, problems))
         if beats:
             beat = replace(beat, board_before=beats[-1].board)
         beats.append(beat)

@@ -77,7 +77,7 @@ class ReviewedCommand:
 
     @property
     def effect(self) -> Literal["helped", "harmed", "none"]:
-        """Harm outweighs help."""
+        """The command's overall effect. Any harm outweighs its help."""
         if self.harms:
             return "harmed"
         if self.helps:
@@ -86,13 +86,13 @@ class ReviewedCommand:
 
     @property
     def sentence(self) -> str:
-        """Empty if the effect is `none`."""
+        """The text of its first finding; empty if the effect is `none`."""
         return self.findings[0].text if self.findings else ""
 
 
 _observed: WeakKeyDictionary[History, dict[tuple[str, int, int], ReviewedCommand]]
 _observed = WeakKeyDictionary()
-"""By branch, first step and last step, because each observation replays a part of the run."""
+"""A cache of `_observe`, which replays steps. Keys: (branch, a line's step, the next line's)."""
 
 
 def review_commands(history: History, incident: Incident) -> list[ReviewedCommand]:
@@ -147,12 +147,13 @@ def _observe_lines(history: History, incident: Incident) -> Iterator[ReviewedCom
 def _observe(
     timeline: Timeline, incident: Incident, line: str, step: int, last_step: int
 ) -> ReviewedCommand:
+    """Replay the steps of one typed line, and note the conditions that became true."""
     world = timeline.world_at(step)
     at_ms = world.now
     possible_harms = [goal for goal in incident.harms if not holds(goal, world)]
     possible_helps = [goal for goal in incident.helps if not holds(goal, world)]
     decisions = timeline.decisions_between(step, last_step)
-    harms = find_lasting(world, decisions, possible_harms)
+    harms = find_lasting(world, decisions, possible_harms)  # this advances `world` to `last_step`
     changes = [decision for decision in decisions if _is_change(decision)]
     if world.node:  # what the kubelet does is the late effect of an edit
         changes = [change for change in changes if not isinstance(change, BY_KUBELET)]
@@ -183,6 +184,7 @@ def _join(first: ReviewedCommand, rest: ReviewedCommand) -> ReviewedCommand:
 
 
 def _is_change(decision: Decision) -> bool:
+    """Whether a decision is a change by the reader, rather than a read or background work."""
     match decision:
         case Submit(request=V3Request(RangeRequest() | WatchCreateRequest())):
             return False

@@ -12,7 +12,7 @@ STARTER_SCENES = ("first-leader", "one-write", "split", "cut-leader", "fig8")
 
 @cache
 def title(scene: str, *, is_live: bool = False, heading: str = "") -> str:
-    """The title of a run: a question for a starter scene, and otherwise the scene's own title."""
+    """The title of a run: that of its library scene, or else the heading or the scene's name."""
     if is_live:
         return "A live cluster"
     if scene in library.scene_names():
@@ -24,4 +24,6 @@ def title(scene: str, *, is_live: bool = False, heading: str = "") -> str:
 def next_scene(scene: str) -> str:
     """The scene to watch next: the next starter scene, or else the next one in the library."""
     names = STARTER_SCENES if scene in STARTER_SCENES[:-1] else library.scene_names()
-    return names[names.index(scene) + 1] if scene in names[:-1] else ""
+    if scene not in names[:-1]:
+        return ""  # it is the last one, or the user's own
+    return names[names.index(scene) + 1]

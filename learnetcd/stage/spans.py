@@ -3,6 +3,8 @@
     heartbeat  sync | S1 votes  sync  S3 votes  sync | ballot arrives: S2 leads | ...
     waiting           one cause, twice, and its local work
 
+A *cause* is something that deserves a caption, such as a vote or a crash (see `steps`).
+
 A span starts with routine steps, continues through its first cause and any repetitions of that
 cause, and ends when the members involved have finished their disk writes. The same function divides
 a recorded run and decides how far "Next" goes at the end of one.
@@ -33,6 +35,9 @@ MAX_STEPS = 1_500
 """The longest span."""
 
 CHECKPOINT_INTERVAL = 50
+
+_RECENT_REQUESTS = 20
+"""How many requests are searched for a waiting client."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -84,7 +89,7 @@ def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:
     world = tracer.world
     configs = [world.config(member) for member in world.member_ids]
     limit_ms = max(config.election_wait_ms for config in configs) + REPETITION_WINDOW_MS
-    if any(record.outcome == "pending" for record in world.clients.latest(20)):
+    if any(record.outcome == "pending" for record in world.clients.latest(_RECENT_REQUESTS)):
         limit_ms = max(limit_ms, CLIENT_WAIT_MS)
     until = world.now + limit_ms
     while world.now <= until and (decision := world.next_decision()) is not None:
@@ -92,13 +97,11 @@ def _run_until_timeout(tracer: Tracer) -> Iterator[Step]:
 
 
 def _first_beat(run: Iterator[Step], tracer: Tracer) -> list[Step]:
+    """Take the steps of one beat from `run`, which advances `tracer.world` as it is consumed."""
     steps: list[Step] = []
     for step in run:
-        if (
-            step.cause
-            and _is_action(step)
-            and any(earlier.has(HeartbeatHeard) for earlier in steps)
-        ):
+        is_intervention = step.cause is not None and _is_action(step)
+        if is_intervention and any(earlier.has(HeartbeatHeard) for earlier in steps):
             return steps  # the wait is a beat of its own, because it did not cause the action
         steps.append(step)
         if step.cause:
@@ -126,6 +129,7 @@ def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step
         elif step.cause and step.cause.kind not in MINOR_KINDS:
             break
         elif step.cause or not is_busy:
+            # This step belongs to the beat only if another repetition follows it.
             is_busy = False
             continue
         length = len(steps)
@@ -153,6 +157,7 @@ def _is_repetition(first: Step, step: Step) -> bool:
 
 
 def _is_busy(world: World, kind: str, members: list[int]) -> bool:
+    """Whether these members have work left that belongs to a beat of this kind."""
     if kind in CLOSING_KINDS and any(packet.sender in members for packet in world.packets()):
         return True
     known = [member for member in members if member in world.member_ids]

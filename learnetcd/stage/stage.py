@@ -12,6 +12,7 @@ other views can move the same session at any time.
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.code_view import CodeView
@@ -89,7 +90,8 @@ class Stage:
         if not isinstance(session, Session):
             return _view_of_servers(session)
         with session.lock:
-            waiting = session.view().clients if session.is_live else ()  # this also catches up
+            # This comes first, because `view` also makes a live session catch up with its cluster.
+            waiting = session.view().clients if session.is_live else ()
             outline = self._update(session)
             picture = self.chosen_picture or outline.default_picture
             step = session.history.timeline.step
@@ -102,21 +104,10 @@ class Stage:
                 beat = passages[number].beat
             else:  # another view stopped in the middle of this beat
                 beat = outline.partial_beat(picture, passages[: number + 1], step).beat
-            if background := session.background:
-                beat = self._foreground.filter_beat(beat, background)
-                waiting = tuple(client for client in waiting if client.id not in background.waiting)
-            admitted = session.history.timeline.world.clients
-            queued = [client for client in waiting if client.id not in admitted]
-            clients = _queued_clients(queued, beat.after)
-            if clients:
-                visible = latest_clients([*beat.after.clients, *clients])
-                beat = replace(beat, after=replace(beat.after, clients=visible), subjects=())
-            if outline.origin.setup.beginnings:
-                beat = with_progress(beat, clients)
+            beat = self._with_real_clients(beat, waiting, session, outline)
+            title = scripts.title(outline.scene, is_live=session.is_live, heading=outline.heading)
             return StageView(
-                title=scripts.title(
-                    outline.scene, is_live=session.is_live, heading=outline.heading
-                ),
+                title=title,
                 layers=_visible_layers(beat.after, outline),
                 beat=beat,
                 number=number,
@@ -145,9 +136,8 @@ class Stage:
         """The function that mattered in one of this stage's beats, with the lines that ran."""
         session = self.session
         if not isinstance(session, Session):
-            return replace(
-                NO_CODE, summary="These servers run elsewhere. Inspect lists their code."
-            )
+            summary = "These servers run elsewhere. Inspect lists their code."
+            return replace(NO_CODE, summary=summary)
         with session.lock:
             spans = (part.span for part in self._update(session).parts if part.last >= beat.first)
             steps = [step for span in spans for step in span.steps]
@@ -258,14 +248,32 @@ class Stage:
         session.choose(decision)
         return self.view()
 
+    def _with_real_clients(
+        self, beat: Beat, waiting: Sequence[ClientView], session: Session, outline: Outline
+    ) -> Beat:
+        """Hide a real cluster's background requests, and show those that wait to be admitted."""
+        if background := session.background:
+            beat = self._foreground.filter_beat(beat, background)
+            waiting = [client for client in waiting if client.id not in background.waiting]
+        admitted = session.history.timeline.world.clients
+        queued = [client for client in waiting if client.id not in admitted]
+        clients = _queued_clients(queued, beat.after)
+        if clients:
+            visible = latest_clients([*beat.after.clients, *clients])
+            beat = replace(beat, after=replace(beat.after, clients=visible), subjects=())
+        if outline.origin.setup.beginnings:  # only a run of real members has initial disks
+            beat = with_progress(beat, clients)
+        return beat
+
     def _update(self, session: Session) -> Outline:
+        """Bring the outline up to date with the session, or start a new one, and return it."""
         history = session.history
         if history.storyboard is not self._storyboard:  # a lecture assigns its own
             self._storyboard = history.storyboard
             self._outline = None
-        if (background := session.background) and (
-            self._outline is None or self._outline.opening < background.last
-        ):  # background steps get no beats
+        background = session.background
+        if background and (self._outline is None or self._outline.opening < background.last):
+            # Start after the background steps, which get no beats.
             self._outline = Outline(history, background.last, hides_watchers=True)
         if self._outline is None or self._outline.history is not history:
             self._outline = Outline(history, self._find_opening(session))
@@ -339,7 +347,7 @@ def _visible_layers(frame: Frame, outline: Outline | None = None) -> tuple[Layer
 
 
 def _view_of_servers(session: ReadableSession) -> StageView:
-    """Attached servers report no messages, so their stage is the latest frame and event."""
+    """Show the latest frame and event of attached servers, which report no messages."""
     view = session.view()
     frame = frame_from_view(view)
     beat_text = opening_text(frame)
@@ -349,9 +357,20 @@ def _view_of_servers(session: ReadableSession) -> StageView:
         text = event.text
         for member in frame.members:
             text = text.replace(member_name(member.id), member.name)
-        beat_text = BeatText("event", shorten(text), "", text, event.citation, (event.member,))
-    beat = build_still_beat(frame, beat_text)
-    stops = (Stop(view.step, ""),)
-    title = "Running servers"
-    at_end = view.step >= view.length
-    return StageView(title, _visible_layers(frame), beat, 0, stops, not session.is_live, at_end)
+        beat_text = BeatText(
+            "event",
+            caption=shorten(text),
+            label="",
+            why=text,
+            citation=event.citation,
+            focus=(event.member,),
+        )
+    return StageView(
+        title="Running servers",
+        layers=_visible_layers(frame),
+        beat=build_still_beat(frame, beat_text),
+        number=0,
+        stops=(Stop(view.step, label=""),),
+        can_go_back=not session.is_live,
+        at_end=view.step >= view.length,
+    )

@@ -150,15 +150,14 @@ class Tracer:
         is_drop = isinstance(decision, decisions.Drop)
         is_manual = is_drop and not world_queries.is_automatic(world, decision)
         sentence = intervention_sentence(world, decision) if type(decision) in ACTIONS else ""
-        violated = len(world_queries.violations(world))
+        earlier_violations = len(world_queries.violations(world))
         world.decide(decision)
         cause = self._classify_cause(decision)
-        if world.judge and len(world.judge.violations) > violated:
+        if world.judge and len(world.judge.violations) > earlier_violations:
             cause = Cause("violation", world.judge.violations[-1].member, subject=world.step)
         elif is_drop and packet and (is_manual or self._is_notable_loss(packet)):
-            cause = Cause(
-                "lost", packet.sender, subject=(packet.sender, type(packet.message).__name__)
-            )
+            subject = (packet.sender, type(packet.message).__name__)
+            cause = Cause("lost", packet.sender, subject=subject)
         sent = tuple(in_flight for in_flight in world.packets() if in_flight.sent_in == world.step)
         events = tuple(self._events)
         return Step(world.step, world.now, decision, events, packet, sent, sentence, cause)
@@ -178,6 +177,7 @@ class Tracer:
         return not is_routine and world.alive(packet.receiver)
 
     def _classify_cause(self, decision: Decision) -> Cause | None:
+        """The cause of the step just executed: its action, or else its most important event."""
         if isinstance(decision, decisions.Note) and decision.is_quiet:
             return None
         if load.is_write(decision):
@@ -216,6 +216,7 @@ class Tracer:
                 return False
 
     def _serves_only_the_load(self, event: TraceEvent) -> bool:
+        """Whether an event belongs to the steady writes of a `load`, and to no other client."""
         if not self.world.load.interval_ms or KINDS[type(event)] not in WRITE_KINDS:
             return False
         recent = self.world.clients.latest(RECENT_REQUESTS)
@@ -225,6 +226,10 @@ class Tracer:
         return all(record.outcome != "pending" for record in others)
 
     def _caption_subject(self, member: int, event: TraceEvent) -> Hashable:
+        """What events of one kind must have in common to share a beat.
+
+        With None they always share one, and with the number of the step they never do.
+        """
         match event:
             case elections.ElectionStarted():
                 return self.world.now, event.pre_vote

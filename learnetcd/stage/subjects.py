@@ -46,6 +46,12 @@ METERS: dict[type[TraceEvent], str] = {
 }
 """The kind of meter that shows a trace event."""
 
+_JARGON = {"term"}
+"""The concepts that the picture leaves out until a caption has mentioned them."""
+
+_ARRIVED_POSITION = 0.75
+"""Where a delivered message is drawn on its link: 0 is the sender, and 1 the receiver."""
+
 
 def evidence(span: Span) -> Iterator[str]:
     """The elements that show the cause of a span."""
@@ -69,7 +75,7 @@ def evidence(span: Span) -> Iterator[str]:
         yield _link_id(*link)
     for step in span.steps:
         for packet in step.sent:
-            if packet.sender in senders and message_from_packet(packet, 0).label:
+            if packet.sender in senders and message_from_packet(packet, now=0).label:
                 yield f"message-{message_id(*packet.key)}"
 
 
@@ -94,7 +100,9 @@ def entry_ids(members: Collection[int], first: int, last: int) -> tuple[str, ...
 
 def jargon_in(caption: str) -> set[str]:
     """The things that a caption introduces, and that the picture leaves out until then."""
-    return {word.lower().rstrip(".,:;?!'s") for word in caption.split()} & {"term"}
+    # Strip punctuation, and plural or possessive endings.
+    words = {word.lower().rstrip(".,:;?!'s") for word in caption.split()}
+    return words & _JARGON
 
 
 def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Beat:
@@ -115,12 +123,7 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
     if subjects:
         looks = {element: looks[element] for element in subjects}
     elif beat.first <= beat.last:  # the opening shows the whole setting
-        subjects = [*caption.elements, *beat.subjects]
-        if beat.kind == "violation":
-            subjects += _conflict(after)
-        if beat.kind == "commit":  # the leader's meter may have moved on to its next entry
-            counting = {meter.id for meter in after.meters if not meter.reached}
-            subjects = [subject for subject in subjects if subject not in counting]
+        subjects = _computed_subjects(beat, caption, after)
     lost = tuple(message for message in after.lost if f"message-{message.id}" in subjects)
     subjects += [_link_id(message.sender, message.receiver) for message in lost]
     drawn = {*element_looks(after), *(f"message-{flight.message.id}" for flight in beat.flights)}
@@ -134,6 +137,17 @@ def focus_beat(beat: Beat, listed: Sequence[str], jargon: Collection[str]) -> Be
     )
 
 
+def _computed_subjects(beat: Beat, caption: Sentence, after: Frame) -> list[str]:
+    """The subjects of a beat for which the author has listed none."""
+    subjects = [*caption.elements, *beat.subjects]
+    if beat.kind == "violation":
+        subjects += _conflict(after)
+    if beat.kind == "commit":  # the leader's meter may have moved on to its next entry
+        counting = {meter.id for meter in after.meters if not meter.reached}
+        subjects = [subject for subject in subjects if subject not in counting]
+    return subjects
+
+
 def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
     """The last message that each member has received from each other one, with a label."""
     deposed = {
@@ -142,21 +156,22 @@ def _arrivals(beat: Beat, members: Sequence[Member]) -> tuple[Message, ...]:
     last = {}
     for message in (flight.message for flight in beat.flights if flight.fate == "arrives"):
         link = message.sender, message.receiver
-        label = (
-            deposed.get(message.receiver)
-            or message.label
-            or message.kind.removeprefix("heartbeat-")
-        )
+        label = message.label or message.kind.removeprefix("heartbeat-")
+        if message.receiver in deposed:  # what matters is the term that made it step down
+            label = deposed[message.receiver]
         if CLIENT not in link:
-            last[link] = replace(message, label=label, position=0.75, held=False)
+            last[link] = replace(message, label=label, position=_ARRIVED_POSITION, held=False)
     return tuple(last.values())
 
 
 def _conflict(frame: Frame) -> Iterator[str]:
     """The evidence for a violation of safety: entries that differ, and rival leaders."""
     yield from (f"entry-{member.id}-{frame.diverges_at}" for member in frame.members)
-    if len(leaders := [member.id for member in frame.members if member.role == "leader"]) > 1:
-        yield from (f"{kind}-{id_}" for id_ in leaders for kind in ("member", "meter-votes"))
+    leaders = [member.id for member in frame.members if member.role == "leader"]
+    if len(leaders) > 1:
+        for leader in leaders:
+            yield f"member-{leader}"
+            yield f"meter-votes-{leader}"
 
 
 def _with_changes(member: Member, before: Frame) -> Member:
@@ -172,9 +187,13 @@ def _with_changes(member: Member, before: Frame) -> Member:
 
 def _declutter(frame: Frame, subjects: Collection[str], jargon: Collection[str]) -> Frame:
     """The frame without the terms and finished commits that nothing refers to."""
-    meters = [m for m in frame.meters if not m.reached or m.kind != "commit" or m.id in subjects]
+    meters = []
+    for meter in frame.meters:
+        is_finished_commit = meter.kind == "commit" and meter.reached
+        if not is_finished_commit or meter.id in subjects:
+            meters.append(meter)
     if len(meters) > 2:  # a view may have room for only two
         meters = [meter for meter in meters if meter.id in subjects] or meters
     has_rivals = sum(member.role == "leader" for member in frame.members) > 1
-    terms = has_rivals or frame.diverges_at > 0 or "term" in jargon
-    return replace(frame, meters=tuple(meters), shows_terms=terms, lost=())
+    shows_terms = has_rivals or frame.diverges_at > 0 or "term" in jargon
+    return replace(frame, meters=tuple(meters), shows_terms=shows_terms, lost=())

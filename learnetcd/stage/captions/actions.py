@@ -55,22 +55,20 @@ def _network_action(step: Step, span: Span) -> Caption:
     match step.decision:
         case decisions.Cut() if _loses_quorum(span):
             sentence = "This partition leaves no side with a majority, so no new write can commit."
-            return Caption(sentence, "partition", "no-quorum")
+            return Caption(sentence, label="partition", topic="no-quorum")
         case decisions.Cut():
-            return Caption(_describe_partition(span.after), "partition")
+            return Caption(_describe_partition(span.after), label="partition")
         case decisions.Heal():
             return _heal(span)
         case decisions.Hold(sender=sender, receiver=receiver):
             template = "A message from {sender} to {receiver} is delayed."
             return say(template, sender=CaptionSubject(sender), receiver=CaptionSubject(receiver))
         case decisions.Release(receiver=receiver):
-            return say(
-                "The delayed message continues to {receiver}.", receiver=CaptionSubject(receiver)
-            )
+            template = "The delayed message continues to {receiver}."
+            return say(template, receiver=CaptionSubject(receiver))
         case decisions.Duplicate(sender=sender):
-            return say(
-                "The network duplicates a message from {sender}.", sender=CaptionSubject(sender)
-            )
+            template = "The network duplicates a message from {sender}."
+            return say(template, sender=CaptionSubject(sender))
         case _:
             return Caption(step.sentence)
 
@@ -118,9 +116,10 @@ def _heal(span: Span) -> Caption:
     world = span.after
     crossing = [packet for packet in world.packets() if packet.link in span.before.cuts]
     arriving = [packet for packet in crossing if world_queries.will_arrive(world, packet)]
+    # Heartbeats have no label, and are not worth a mention.
     rescued = [packet for packet in arriving if message_from_packet(packet, world.now).label]
     if not rescued:
-        return Caption("The network heals, and messages get through again.", "healed")
+        return Caption("The network heals, and messages get through again.", label="healed")
     template = "The network heals, so the {messages} still in flight can arrive after all."
     words = "messages" if len(rescued) > 1 else "message"
     return say(template, messages=messages_noun(words, rescued), label="healed", topic="delayed")

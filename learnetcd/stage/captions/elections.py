@@ -91,7 +91,7 @@ def _vote_granted(event: elections.VoteGranted, who: CaptionSubject, world: Worl
 
 
 def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
-    """Name only the rejections that have the same reason as this one."""
+    """The caption of a rejected vote, and of any others that have the same reason as this one."""
     template = _rejection_template(event)
     voters = []
     candidates = set()
@@ -101,10 +101,9 @@ def _vote_denied(event: elections.VoteRefused, span: Span) -> Caption:
             if isinstance(other, elections.VoteRefused) and _rejection_template(other) == template:
                 voters.append(voter)
                 candidates.add(other.candidate)
-                log_ends.append(f"entry-{voter}-{other.verdict.facts.last_index}")
-                log_ends.append(
-                    f"entry-{other.candidate}-{other.verdict.facts.candidate_last_index}"
-                )
+                facts = other.verdict.facts
+                log_ends.append(f"entry-{voter}-{facts.last_index}")
+                log_ends.append(f"entry-{other.candidate}-{facts.candidate_last_index}")
     who = CaptionSubject(*voters)
     whom = "the vote requests" if len(candidates) > 1 else CaptionSubject(*candidates)
     they = "they" if who.is_plural else "it"
@@ -143,12 +142,11 @@ def _elected(event: elections.BecameLeader, who: CaptionSubject, world: World) -
         if any(world_queries.term(world, rival) > event.term for rival in rivals):
             template = "{who} wins term {term} too late: a later term already has a leader."
         they = "they" if len(rivals) > 1 else "it"
-        sentence = compose(
-            template, who=who, term=event.term, rivals=CaptionSubject(*rivals), they=they
-        )
-        return Caption(sentence, label, "two-leaders")
+        others = CaptionSubject(*rivals)
+        sentence = compose(template, who=who, term=event.term, rivals=others, they=they)
+        return Caption(sentence, label, topic="two-leaders")
     votes = "both the old and the new majority"
-    if everyone := voters_in(world, winner).get(""):
+    if everyone := voters_in(world, winner).get(""):  # the only group, unless it is joint
         votes = f"{len(event.voters)} of {len(everyone)} votes, a majority,"
     template = "{who} has {votes} and becomes the leader of term {term}."
     return say(template, who=who, votes=votes, term=event.term, label=label)
@@ -174,6 +172,5 @@ def _stepped_down(event: elections.LeaderSteppedDown, who: CaptionSubject, span:
         return say(template, who=who, term=term, sender=sender, label=label)
     if step.has(membership.ConfigurationChanged):
         return say("{who} is no longer a voter, so it steps down.", who=who, label=label)
-    return say(
-        "{who} has not heard from a majority in time, so it steps down.", who=who, label=label
-    )
+    template = "{who} has not heard from a majority in time, so it steps down."
+    return say(template, who=who, label=label)

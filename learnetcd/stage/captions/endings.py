@@ -42,7 +42,7 @@ def ending_caption(span: Span, rounds: int) -> Caption | None:
     if not _is_at_rest(world):
         return None
     suggestions = _suggestions(world)
-    advice = suggestions[rounds % len(suggestions)]
+    advice = suggestions[rounds % len(suggestions)]  # they take turns
     cause = span.causes[0].cause if span.causes else None
     if cause and cause.kind == "timeout":
         who = CaptionSubject(cause.member)
@@ -55,13 +55,16 @@ def ending_caption(span: Span, rounds: int) -> Caption | None:
         leader = CaptionSubject(world_queries.leader_of_latest_term(world))
         template = "{leader} leads the majority, and nothing more will change. Try {advice}."
         return say(template, leader=leader, advice=advice, topic="stalled")
-    return say(
-        "Nothing more will happen, except heartbeats. Try {advice}.", advice=advice, topic="idle"
-    )
+    template = "Nothing more will happen, except heartbeats. Try {advice}."
+    return say(template, advice=advice, topic="idle")
 
 
 def _is_at_rest(world: World) -> bool:
-    """Look ahead until every election timer could have fired, and every message has arrived."""
+    """Whether nothing more will happen without the user.
+
+    This runs a copy of the world until every election timer could have fired, and every message
+    has arrived.
+    """
     if _expects_input(world):
         return False
     if GroundTruth(world).has_quorum and not world_queries.can_commit(world):
@@ -78,7 +81,8 @@ def _is_at_rest(world: World) -> bool:
 
 def _expects_input(world: World) -> bool:
     """Whether real clients, a deadline or chance could end a long calm."""
-    if world.setup.beginnings or world.load.interval_ms or world.clients.pending:
+    is_live = bool(world.setup.beginnings)
+    if is_live or world.load.interval_ms or world.clients.pending:
         return True
     if any(world.network.fault_rates) or world.network.loss_rules:
         return True

@@ -71,7 +71,9 @@ def _describe_heartbeats(span: Span) -> str:
     followers: dict[int, list[int]] = {}
     packets: list[Packet] = []
     for step in span.steps:
-        packets += filter(None, (step.packet, *step.sent))
+        if step.packet:
+            packets.append(step.packet)
+        packets += step.sent
         for member, event in step.events:
             if isinstance(event, replication.HeartbeatHeard):
                 leader = event.leader

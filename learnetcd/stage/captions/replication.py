@@ -35,9 +35,8 @@ def replication_caption(event: TraceEvent, who: CaptionSubject, span: Span) -> C
         case replication.CommitLearned():
             return _commit_learned(event, span)
         case replication.AppendRefused():
-            return say(
-                "{who} {who:reject} AppendEntries: the previous entry does not match.", who=who
-            )
+            template = "{who} {who:reject} AppendEntries: the previous entry does not match."
+            return say(template, who=who)
         case replication.NextIndexMovedBack(member=follower):
             template = "{who} retries from an earlier entry of {follower:'s} log."
             return say(template, who=who, follower=CaptionSubject(follower))
@@ -84,15 +83,13 @@ def _stored(event: replication.EntriesAccepted, who: CaptionSubject, world: Worl
 
 
 def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: World) -> Caption:
-    """A leader has counted another copy of an entry, but its commit index stays."""
+    """The caption for a leader that has counted another copy of an entry, but cannot commit it."""
     (leader,) = who.members
     is_held_back = isinstance(event, replication.CommitHeldBack)
     if is_held_back and world.alive(leader):
         raft = world.member(leader).raft
-        if (
-            raft.log.last_term == raft.term
-            and _status(world, leader, index) is EntryStatus.COMMITTED
-        ):
+        has_own_entry = raft.log.last_term == raft.term
+        if has_own_entry and _status(world, leader, index) is EntryStatus.COMMITTED:
             # The old entry is settled, so the news is that the leader's own one still waits.
             index = raft.log.last_index
             is_held_back = False
@@ -103,9 +100,8 @@ def _cannot_commit(event: TraceEvent, who: CaptionSubject, index: int, world: Wo
             template = "Another leader committed {entry}, but {who} does not know that."
         return say(template, who=who, entry=entry, topic="unknown-commit")
     if is_held_back:
-        return say(
-            "{who} cannot commit {entry} yet: it is from an earlier term.", who=who, entry=entry
-        )
+        template = "{who} cannot commit {entry} yet: it is from an earlier term."
+        return say(template, who=who, entry=entry)
     if is_joint(world, leader):
         return say("{who} cannot commit yet: " + BOTH_MAJORITIES, who=who)
     template = "{who} receives an acknowledgment, but cannot commit {entry} yet."
@@ -140,24 +136,22 @@ def _committed(event: replication.EntryCommitted, who: CaptionSubject, span: Spa
         )
     entries = entries_noun(span.after, holders, first, event.last)
     template = "A majority has {entries} on disk, so {who} commits {them}."
-    return say(
-        template, who=who, entries=entries, them=pronoun(first, event.last), label="committed"
-    )
+    them = pronoun(first, event.last)
+    return say(template, who=who, entries=entries, them=them, label="committed")
 
 
 def _commit_learned(event: replication.CommitLearned, span: Span) -> Caption:
-    learners = [
+    informed = [
         member
         for step in span.causes
         for member, other in step.events
         if isinstance(other, replication.CommitLearned) and other.first <= event.last <= other.last
     ]
-    who = CaptionSubject(*learners)
+    who = CaptionSubject(*informed)
     entry = entries_noun(span.after, who.members, event.last, event.last)
     if event.first < event.last:
-        return say(
-            "{who} {who:learn} that everything up to {entry} is committed.", who=who, entry=entry
-        )
+        template = "{who} {who:learn} that everything up to {entry} is committed."
+        return say(template, who=who, entry=entry)
     return say("{who} {who:learn} from the leader that {entry} is committed.", who=who, entry=entry)
 
 
@@ -173,9 +167,8 @@ def _storage_caption(event: TraceEvent, who: CaptionSubject) -> Caption | None:
             template = "{who} {who:save} a snapshot of everything up to entry {index}."
             return say(template, who=who, index=index)
         case storage.LogSynced():
-            return say(
-                "{who:'s} disk finishes syncing, so what it wrote now survives a crash.", who=who
-            )
+            template = "{who:'s} disk finishes syncing, so what it wrote now survives a crash."
+            return say(template, who=who)
         case _:
             return None
 

@@ -54,10 +54,10 @@ def response_caption(
             template = "{member} responds to {request}: {response}."
         case _ if response:
             watcher = Actor("the watcher", client.elements)
-            news = clip(response.split(", ")[-1], max_words=6, length=40)
-            return say(
-                "{member} notifies {watcher}: {news}.", member=member, watcher=watcher, news=news
-            )
+            latest_event = response.split(", ")[-1]
+            news = clip(latest_event, max_words=6, length=40)
+            template = "{member} notifies {watcher}: {news}."
+            return say(template, member=member, watcher=watcher, news=news)
         case _:
             return None
     return say(
@@ -75,24 +75,21 @@ def store_caption(event: TraceEvent, who: CaptionSubject) -> Caption | None:
     match event:
         case storage.KeysExpired(keys=keys):
             names = clip(", ".join(key.lstrip("/") for key in keys))
-            return say(
-                "{who} {who:delete} {keys}, because the TTL has expired.", who=who, keys=names
-            )
+            template = "{who} {who:delete} {keys}, because the TTL has expired."
+            return say(template, who=who, keys=names)
         case membership.ConfigurationChanged(new=new):
             return say("{who} {who:adopt} the new membership: {new}.", who=who, new=str(new))
         case v3.KeysCompacted(revision=revision):
             template = "{who} {who:discard} the key history before revision {revision}."
             return say(template, who=who, revision=revision)
         case membership.ReadIndexGiven() if event.verdict.facts.lease:
-            return say(
-                "{who} trusts its lease, so the read can proceed without a majority.", who=who
-            )
+            template = "{who} trusts its lease, so the read can proceed without a majority."
+            return say(template, who=who)
         case membership.ReadIndexGiven() if not event.verdict.facts.confirmed:
             return say("{who} lets the read proceed without checking that it still leads.", who=who)
         case membership.ReadIndexGiven():
-            return say(
-                "A majority confirms that {who} still leads, so the read can proceed.", who=who
-            )
+            template = "A majority confirms that {who} still leads, so the read can proceed."
+            return say(template, who=who)
         case _:
             return None
 
@@ -100,7 +97,8 @@ def store_caption(event: TraceEvent, who: CaptionSubject) -> Caption | None:
 def _request_template(step: Step, record: ClientRecord, world: World) -> str:
     if step.has(MemberStopped):
         return SENDS + ", which stops, because its write fails."
-    if step.has(replication.LeaderAppended) and not step.has(clients.RequestAnswered):  # no alarm
+    # If the request was rejected at once, the appended entry is the alarm that it raised.
+    if step.has(replication.LeaderAppended) and not step.has(clients.RequestAnswered):
         if world.alive(record.member) and GroundTruth(world).is_deposed(record.member):
             return SENDS + ", a stale leader, which appends it anyway."
         return SENDS + ", which appends it to its log."

@@ -64,7 +64,8 @@ def beat_text(span: Span, client_names: Mapping[int, str]) -> BeatText:
         return build_text("heartbeat", Caption(idle_caption(span), topic=topic))
     who = CaptionSubject(*(cause.member for cause in causes))
     caption = _caption(causes[0], who, span, client_names)
-    text = build_text(causes[0].kind, caption, focus=tuple(filter(None, who.members)))
+    focus = tuple(member for member in who.members if member)  # a network fault has member 0
+    text = build_text(causes[0].kind, caption, focus)
     why = _why(text, causes[0], span) or span.causes[0].sentence or str(caption.sentence)
     return text._replace(why=why, subjects=(*text.subjects, *evidence(span)))
 
@@ -74,10 +75,11 @@ def opening_text(frame: Frame) -> BeatText:
     leaders = [member for member in frame.members if member.role == "leader"]
     if not leaders:
         sentence = "There is no leader yet. Each member's election timer is running."
-        return build_text("start", Caption(sentence, "start"))
+        return build_text("start", Caption(sentence, label="start"))
     leader = max(leaders, key=lambda member: member.term)
     sentence = f"{leader.name} is the leader of term {leader.term}."
-    return build_text("start", Caption(sentence, "start", "heartbeat"), focus=(leader.id,))
+    caption = Caption(sentence, label="start", topic="heartbeat")
+    return build_text("start", caption, focus=(leader.id,))
 
 
 def build_text(kind: str, caption: Caption, focus: tuple[int, ...] = ()) -> BeatText:
@@ -111,11 +113,11 @@ def _caption(
     step = span.causes[0]
     world = span.after
     if cause.kind == "violation":
-        return Caption(f"{frame_from_world(world).violation}.", "unsafe")
+        return Caption(f"{frame_from_world(world).violation}.", label="unsafe")
     if cause.kind == "lost":
         return loss_caption(span)
-    request_id = getattr(cause.event or step.decision, "request_id", 0)
-    anonymous = "the client" if cause.event else "A client"
+    request_id = getattr(cause.event or step.decision, "request_id", 0)  # 0 without a client
+    anonymous = "the client" if cause.event else "A client"  # an action's caption starts with it
     client = Actor(client_names.get(request_id, anonymous), (f"client-{request_id}",))
     if cause.kind == "request":
         return request_caption(step, world.clients[request_id], client, world)

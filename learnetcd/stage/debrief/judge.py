@@ -72,7 +72,7 @@ class Finding(NamedTuple):
 
 
 class Debrief(NamedTuple):
-    """The verdict on a repair. Only one that has resolved the incident has the last two."""
+    """The verdict on a repair. `prices` and `afterward` are empty until it has succeeded."""
 
     findings: tuple[Finding, ...] = ()
     prices: tuple[str, ...] = ()
@@ -90,6 +90,7 @@ class Judge:
         self._goals = scene.goals
         self._incident = scene.incident
         self._causes: dict[tuple[ReviewedCommand, ...], dict[Goal, ReviewedCommand]] = {}
+        """A cache of `_find_causes`, for each prefix of a review."""
 
     def debrief(self, review: Sequence[ReviewedCommand], *, is_solved: bool) -> Debrief:
         """Judge the commands that have led to the current step."""
@@ -159,6 +160,7 @@ class Judge:
     def _try_without(
         self, trials: Trials, review: Sequence[ReviewedCommand], omitted: Sequence[ReviewedCommand]
     ) -> Literal["works", "costs more", "fails"]:
+        """Run the repair without some commands, and compare its outcome with the real one."""
         first = min((review.index(command) for command in omitted), default=0)
         timeline = trials.run(review[first:], omitted).timeline
         if not all(holds(goal, timeline.world) for goal in self._goals):
@@ -169,6 +171,7 @@ class Judge:
         avoided = [
             harm for harm in self._incident.harms if harm not in done and not holds(harm, world)
         ]
+        # This also advances `world` to the end of the trial, where the prices are compared.
         new_harms = find_lasting(world, timeline.decisions_between(step, timeline.step), avoided)
         if any(harm in goal.never for goal in self._goals for harm in new_harms):
             return "fails"
@@ -190,7 +193,10 @@ def _may_matter(command: ReviewedCommand) -> bool:
 
 
 def _find_causes(trials: Trials, review: Sequence[ReviewedCommand]) -> dict[Goal, ReviewedCommand]:
-    """Omit ever more changes, the latest first, until the last command's findings disappear."""
+    """Find the command that caused each finding of the last command.
+
+    The search omits ever more changes, the latest first, until those findings disappear.
+    """
     causes: dict[Goal, ReviewedCommand] = {}
     unexplained = review[-1].findings
     changes = [command for command in reversed(review) if command.is_change]

@@ -26,7 +26,10 @@ class Trials:
     def run(
         self, commands: Sequence[ReviewedCommand], without: Collection[ReviewedCommand]
     ) -> History:
-        """Type consecutive commands again. The result is valid until the next trial."""
+        """Type consecutive commands again, but only wait in place of those in `without`.
+
+        All trials share one history, so the result is valid only until the next trial.
+        """
         from learnetcd.prompt.prompt import READING_MS, Prompt  # lazy: it needs `ctl`
 
         session = self._session
@@ -35,7 +38,9 @@ class Trials:
         prompt = Prompt(session)
 
         def wait(duration_ms: int) -> None:
-            prompt.run(f"sleep {max(0, duration_ms - READING_MS) / 1000}")
+            # The prompt itself lets `READING_MS` pass after each command.
+            seconds = max(0, duration_ms - READING_MS) / 1000
+            prompt.run(f"sleep {seconds}")
 
         omitted_lines = set[str]()
         for command in commands:
@@ -51,6 +56,7 @@ class Trials:
 
     @cached_property
     def _session(self) -> Session:
+        """The private copy of the run, whose branch "main" is the original."""
         original = self._history
         timeline = Timeline(original.timeline.setup)
         for decision in original.timeline.decisions_between(0, original.timeline.step):

@@ -18,27 +18,18 @@ from learnetcd.core.wire.rpcpb.kv import (
     TxnResponse,
 )
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
-from learnetcd.session.build_views.cluster_view import (
-    requested_revision,
-    result_text,
-)
+from learnetcd.session.build_views.cluster_view import requested_revision, result_text
 from learnetcd.session.stale_reads import missed_change
 from learnetcd.session.views import ClientView
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import (
-    is_single_key_read,
-    request_text,
-)
+from learnetcd.simulator.formatting import is_single_key_read, request_text
 from learnetcd.simulator.log_tables import history
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import short_text
-from learnetcd.stage.model import (
-    Client,
-    ClientState,
-)
+from learnetcd.stage.model import Client, ClientState
 
 MAX_CLIENTS = 3
-
+_RECENT_REQUESTS = 20
 
 CLIENT_STATES: dict[str, ClientState] = {
     "pending": "waiting",
@@ -63,8 +54,12 @@ def clients_from_world(world: World) -> tuple[Client, ...]:
 
 def client_records(world: World) -> list[ClientRecord]:
     """The latest requests, without those that build a table's logs or announce real members."""
-    latest = [record for record in world.clients.latest(20) if record.client != history.CLIENT]
-    return [record for record in latest if not isinstance(record.request, ClusterRequest)]
+    latest = world.clients.latest(_RECENT_REQUESTS)
+    return [
+        record
+        for record in latest
+        if record.client != history.CLIENT and not isinstance(record.request, ClusterRequest)
+    ]
 
 
 def client_from_record(record: ClientRecord) -> Client:
@@ -83,6 +78,7 @@ def client_from_record(record: ClientRecord) -> Client:
 
 
 def _short_response(record: ClientRecord, object_read: str) -> str:
+    """The response in a few words. `object_read` is the result of `_describe_object_read`."""
     body = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
     match body:
         case CompactionResponse():
@@ -106,7 +102,7 @@ def _short_response(record: ClientRecord, object_read: str) -> str:
 
 
 def mark_if_stale(client: Client, world: World) -> Client:
-    """A stale read is not shown as a success."""
+    """Return the client, with the state "stale" if its read has missed a change."""
     if missed_change(world, world.clients[client.id]):
         return replace(client, state="stale")
     return client
@@ -123,7 +119,7 @@ def _describe_object_read(record: ClientRecord) -> str:
         if is_watch or not name:
             return ""
         return f"get {name}"
-    key = parse_key(request.key + b"any")
+    key = parse_key(request.key + b"any")  # a made-up name turns the prefix into an object's key
     if key is None or key.kind not in RESOURCES:
         return ""
     verb = "watch" if is_watch else "list"

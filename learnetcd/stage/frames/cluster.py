@@ -12,9 +12,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from itertools import combinations
 
-from learnetcd.session.build_views.cluster_view import (
-    ClusterViewBuilder,
-)
+from learnetcd.session.build_views.cluster_view import ClusterViewBuilder
 from learnetcd.session.views import ClusterView, MemberView
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.log_tables import history
@@ -24,11 +22,7 @@ from learnetcd.stage.frames.members import build_member, with_lost_entries, with
 from learnetcd.stage.frames.messages import message_from_packet
 from learnetcd.stage.frames.violations import violation_text
 from learnetcd.stage.meters import empty_meter, quorum_meters, reported_voters, voters_in
-from learnetcd.stage.model import (
-    Frame,
-    Link,
-    Meter,
-)
+from learnetcd.stage.model import Frame, Link, Meter
 
 MAX_ENTRIES = 12
 """A frame contains this many log indexes, counted from the end of the longest log."""
@@ -80,6 +74,7 @@ def _build_frame(
     *,
     is_table: bool = False,
 ) -> Frame:
+    """Build a frame's members, links and meters. The caller adds the time and the traffic."""
     conflicts = (_first_conflict(*pair) for pair in combinations(members, 2))
     diverges_at = min(filter(None, conflicts), default=diverged_at)
     last = max((member.last_index for member in members), default=0)
@@ -87,7 +82,8 @@ def _build_frame(
     first = max(1, last - length + 1)
     ids = [member.id for member in members]
     links = tuple(
-        Link(a, b, (a, b) not in cuts, (b, a) not in cuts) for a, b in combinations(sorted(ids), 2)
+        Link(a, b, a_to_b=(a, b) not in cuts, b_to_a=(b, a) not in cuts)
+        for a, b in combinations(sorted(ids), 2)
     )
     placeholder = None
     if not last and all(member.role != "leader" for member in members):
@@ -121,7 +117,8 @@ def _first_conflict(a: MemberView, b: MemberView) -> int:
     if a.last_term == b.last_term or first > last or not differ(last):
         return 0
     # Raft §5.3: logs that agree at an index also agree before it.
-    return first + bisect_left(range(last - first), True, key=lambda offset: differ(first + offset))
+    # A binary search therefore finds the index at which `differ` turns from False to True.
+    return first + bisect_left(range(first, last), True, key=differ)
 
 
 def _connected_components(ids: Sequence[int], links: Sequence[Link]) -> tuple[tuple[int, ...], ...]:

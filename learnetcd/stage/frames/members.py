@@ -10,12 +10,7 @@ from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.session.views import EntryView, Mark, MemberView
 from learnetcd.simulator.world import World
 from learnetcd.stage.labels import entry_text, short_text
-from learnetcd.stage.model import (
-    NOT_STARTED,
-    EntryState,
-    Member,
-    Tile,
-)
+from learnetcd.stage.model import NOT_STARTED, EntryState, Member, Tile
 
 LOOKBACK = 100
 """How many applied entries are searched for a member's removal."""
@@ -32,6 +27,7 @@ def build_member(view: MemberView, first: int, last: int, diverges_at: int) -> M
     """A member with its entries from `first` to `last`, and those where the logs diverge."""
     entries = view.entries(first, last)
     if diverges_at:
+        # Add the last common entry and the first different one, if they come before `first`.
         entries = view.entries(diverges_at - 1, min(diverges_at, first - 1)) + entries
     role = view.role
     if view.learner and role == "follower":
@@ -71,7 +67,7 @@ def _build_tile(entry: EntryView, commit_index: int) -> Tile:
 
 
 def with_lost_entries(member: Member, truth: GroundTruth) -> Member:
-    """Leave a trace of each committed entry on the tile that has taken its place."""
+    """Set `was` on each tile that has taken the place of a committed entry."""
     if truth.is_intact:
         return member
     tiles = []
@@ -86,7 +82,10 @@ def with_lost_entries(member: Member, truth: GroundTruth) -> Member:
 def with_membership(
     members: Sequence[Member], views: Sequence[MemberView], world: World
 ) -> tuple[Member, ...]:
-    """The members, compared with the newest configuration that a running member has applied."""
+    """Label the members outside the configuration, and add those in it that have never started.
+
+    The configuration is the newest one that a running member has applied.
+    """
     configured = {
         view.id: world.member(view.id).raft.configuration.members for view in views if view.alive
     }
@@ -106,6 +105,7 @@ def with_membership(
 
 
 def _non_member_label(member: Member, newest: MemberView) -> str:
+    """Say why a member is not in the configuration. A removal appears in the log as `-S2`."""
     applied = newest.entries(max(1, newest.applied_index - LOOKBACK), newest.applied_index)
     if any(f"-{member_name(member.id)}" in entry.text.split() for entry in applied):
         return "removed"

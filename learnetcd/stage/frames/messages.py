@@ -4,24 +4,17 @@ from __future__ import annotations
 
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator.formatting import (
-    message_name,
-    message_text,
-    payload_text,
-)
+from learnetcd.simulator.formatting import message_name, message_text, payload_text
 from learnetcd.simulator.network import Packet
 from learnetcd.stage.labels import clip, entry_text, short_text
-from learnetcd.stage.model import (
-    Message,
-    MessageKind,
-)
+from learnetcd.stage.model import Message, MessageKind
 
 MESSAGE_KINDS: dict[type[raft.Message], MessageKind] = {
     raft.RequestVote: "vote-request",
     raft.RequestPreVote: "vote-request",
     raft.RequestVoteReply: "ballot",
     raft.RequestPreVoteReply: "ballot",
-    raft.AppendEntries: "heartbeat",
+    raft.AppendEntries: "heartbeat",  # without entries
     raft.AppendEntriesReply: "ack",
     raft.Heartbeat: "heartbeat",
     raft.HeartbeatReply: "heartbeat-reply",
@@ -40,6 +33,10 @@ MESSAGE_LABELS: dict[type[raft.Message], str] = {
 }
 """These two tables hold for a message that carries neither entries nor a rejection."""
 
+_START_POSITION = 0.35
+_TRAVEL = 0.35
+"""A message in flight is drawn only on the middle of its link. Both are fractions of the link."""
+
 
 def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
     """The id of a message between two members."""
@@ -51,7 +48,6 @@ def message_from_packet(packet: Packet, now: int) -> Message:
     term = packet.message.term
     if isinstance(packet.message, raft.AppendEntries) and packet.message.entries:
         term = packet.message.entries[-1].term
-    progress = (now - packet.sent_at) / max(1, packet.arrives_at - packet.sent_at)
     return Message(
         id=message_id(*packet.key),
         kind=_message_kind(packet.message),
@@ -60,9 +56,16 @@ def message_from_packet(packet: Packet, now: int) -> Message:
         label=_message_label(packet.message),
         detail=message_text(packet.message),
         term=term,
-        position=round(0.35 + 0.35 * min(1.0, max(0.0, progress)), 3),
+        position=_position(packet, now),
         held=packet.held,
     )
+
+
+def _position(packet: Packet, now: int) -> float:
+    duration_ms = max(1, packet.arrives_at - packet.sent_at)
+    progress = (now - packet.sent_at) / duration_ms
+    clamped = min(1.0, max(0.0, progress))
+    return round(_START_POSITION + _TRAVEL * clamped, 3)
 
 
 def _message_kind(message: raft.Message) -> MessageKind:

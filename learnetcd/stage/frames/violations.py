@@ -6,9 +6,7 @@ import re
 
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.invariants.invariant import Violation
-from learnetcd.stage.model import (
-    Frame,
-)
+from learnetcd.stage.model import Frame
 
 VIOLATIONS = {
     "election safety": "Two leaders were elected in {subject}",
@@ -43,7 +41,8 @@ ONLY_IF = {
     "durable log": "is missing",
     "same content": "revision",
 }
-"""These invariants can fail in other ways too. The consequence holds if the finding says this."""
+"""These invariants can fail in other ways too. Their text in `VIOLATIONS` applies only if the
+violation's own sentence matches this pattern."""
 
 
 def violation_text(violation: Violation, frame: Frame) -> str:
@@ -52,7 +51,8 @@ def violation_text(violation: Violation, frame: Frame) -> str:
         return conflict
     if violation.name == "steady vote" and violation.sentence.endswith("no vote"):
         return f"{member_name(violation.member)} forgot its vote"
-    is_usual = re.search(ONLY_IF.get(violation.name, ""), violation.sentence)
+    pattern = ONLY_IF.get(violation.name)
+    is_usual = pattern is None or re.search(pattern, violation.sentence)
     if violation.name not in VIOLATIONS or not is_usual:
         return str(violation)
     match = re.search(r"(term|entry|revision) \d+", violation.sentence)
@@ -61,7 +61,9 @@ def violation_text(violation: Violation, frame: Frame) -> str:
 
 
 def _describe_conflicting_commits(frame: Frame) -> str:
-    committed: dict[int, tuple[str, int]] = {}
+    committed: dict[
+        int, tuple[str, int]
+    ] = {}  # by index: the first member seen, and its term there
     for member in frame.members:
         for tile in member.log:
             if tile.state != "committed":

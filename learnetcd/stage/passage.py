@@ -1,0 +1,215 @@
+"""A passage: the stretch of a run that one beat shows, and how its caption and picture are made.
+
+A passage consists of *parts*, each of which is one cause and its effect in Raft. `outline` decides
+which parts belong together. A run has many beats and a view shows only one, so a passage computes
+its text, its board and its frames on first use.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import cached_property
+
+from learnetcd.simulator.language.storyboard import Caption, Labels
+from learnetcd.stage.beats import (
+    abridge_flights,
+    build_beat,
+    build_still_beat,
+    map_frames,
+    name_clients,
+)
+from learnetcd.stage.board import Board
+from learnetcd.stage.captions import BeatText, beat_text, opening_text
+from learnetcd.stage.captions.endings import ending_caption, is_uneventful
+from learnetcd.stage.captions.text import build_text
+from learnetcd.stage.frames import frame_from_world
+from learnetcd.stage.labels import label_members, label_rows
+from learnetcd.stage.memory import Memory
+from learnetcd.stage.model import Beat, Client, Frame
+from learnetcd.stage.nouns import link_words, names_on_board
+from learnetcd.stage.pictures.focus import with_boards, with_context
+from learnetcd.stage.pictures.picture import BeatContext, Picture
+from learnetcd.stage.sentence import Sentence
+from learnetcd.stage.spans import Span
+from learnetcd.stage.steps import MINOR_KINDS
+from learnetcd.stage.subjects import focus_beat, jargon_in
+
+NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
+"""These kinds of part end a beat in every picture."""
+
+HEADLINES = (
+    "violation",
+    "overwrite",
+    "elected",
+    "commit",
+    "step-down",
+    "snapshot",
+    "crash",
+    "restart",
+    "partition",
+    "heal",
+    "vote-denied",
+    "defeat",
+    "held-back",
+    "response",
+    "timeout",
+    "request",
+)
+"""A written beat takes its kind and label from the first of these that it covers."""
+
+FAULTS = frozenset({"crash", "restart", "partition", "action"})
+"""A written beat that covers one of these is about it too."""
+
+
+class BeatPart:
+    """One cause and its effect in Raft: a span, with the memory of the parts before it."""
+
+    def __init__(self, span: Span, memory: Memory) -> None:
+        """`memory` is as it was before the span."""
+        self.span = span
+        self.last = span.after.step
+        self.memory = memory
+        self.memory_after = memory.after(span)
+
+
+class Passage:
+    """The parts of one beat, which is computed on first use. The opening beat has no parts."""
+
+    def __init__(
+        self,
+        parts: Sequence[BeatPart],
+        situation: BeatContext,
+        picture: Picture | None,
+        previous: Passage | None,
+        caption: Caption | None,
+        *,
+        is_free_play: bool = False,
+    ) -> None:
+        """`picture` is None for Raft, and `caption` is None unless the author wrote one.
+
+        `is_free_play` says that neither a script nor a typed line has caused the beat.
+        """
+        self.parts = parts
+        self.situation = situation
+        self.last = situation.world.step
+        self._picture = picture
+        self._caption = caption
+        self._is_free_play = is_free_play
+        self._previous = previous if picture else None
+        self._earlier_jargon: frozenset[str] = frozenset()
+        if previous and not picture:
+            self._earlier_jargon = previous.jargon
+        self._labels: Labels = ()
+        self._written_subjects: Sequence[str] = ()
+        if caption and caption.last == self.last:
+            self._labels = caption.labels
+            self._written_subjects = caption.subjects
+
+    @property
+    def jargon(self) -> frozenset[str]:
+        """The technical terms that the captions have used, up to and including this one."""
+        return self._earlier_jargon | jargon_in(self.text.caption)
+
+    @cached_property
+    def text(self) -> BeatText:
+        """The caption: the author's, or else the picture's, or else Raft's."""
+        text = self._raft_text()
+        if self._picture and self.parts and text.kind not in NEWS:
+            text = text._replace(label="")  # a rejected transaction is "committed", too
+        if caption := self._caption:
+            return text._replace(caption=caption.text, why=caption.why or text.why)
+        if text.topic in ("two-leaders", "no-quorum"):
+            return text  # these matter in every picture
+        if self._picture and (description := self._picture.describe(self.situation)):
+            return text._replace(caption=description)
+        return text
+
+    @cached_property
+    def board(self) -> Board | None:
+        """The picture at the end of the beat."""
+        if self._picture is None:
+            return None
+        board = self._picture.draw(self.situation)
+        if self._labels:
+            return label_rows(board, self._labels)
+        return board
+
+    @cached_property
+    def beat(self) -> Beat:
+        """The frames, the flights and the text."""
+        beat = name_clients(self._build_beat(), self.situation.client_names)
+        if self.board is None:
+            beat = replace(beat, after=label_members(beat.after, self._labels))
+            return focus_beat(beat, self._written_subjects, self.jargon)
+        return self._with_board(beat, self.board)
+
+    def _with_board(self, beat: Beat, board: Board) -> Beat:
+        """Add a board to a beat, and point its caption and subjects at the board's parts."""
+        names = names_on_board(board)
+        linked = with_context(board, Sentence(beat.caption).elements)
+        caption = beat.caption if linked else link_words(beat.caption, names)
+        beat = replace(beat, caption=caption, board=board, subjects=())
+        if self._previous and self._previous.board:
+            beat = with_boards(beat, self._previous.board, board)
+        nouns = [names[name] for name in self._written_subjects if name in names]
+        listed = [element for noun in nouns for element in noun.elements]
+        return replace(beat, subjects=with_context(board, listed) or beat.subjects)
+
+    def _raft_text(self) -> BeatText:
+        """The text of the part that matters most."""
+        if not self.parts:
+            return opening_text(frame_from_world(self.situation.world))
+        texts = [beat_text(part.span, self.situation.client_names) for part in self.parts]
+        if not self._caption:
+            # A part with a label, such as an election or a commit, is the one to report.
+            labeled = [text for text in texts if text.label]
+            return (labeled or texts)[-1]
+        main = min(reversed(texts), key=_importance)  # of equally important ones, the last
+        faults = [subject for text in texts if text.kind in FAULTS for subject in text.subjects]
+        return main._replace(subjects=(*main.subjects, *faults))
+
+    def _build_beat(self) -> Beat:
+        situation = self.situation
+        if not self.parts:
+            return build_still_beat(frame_from_world(situation.world), self.text)
+        span = Span(situation.before, situation.steps, situation.world)
+        text = self._ending() or self.text
+        beat = build_beat(span, text, self.parts[0].memory, self.parts[-1].memory_after)
+        if situation.typed_since:
+            beat = map_frames(beat, self._without_earlier_responses)
+        if len(self.parts) > 1:
+            beat = replace(beat, flights=abridge_flights(beat.flights))
+        return beat
+
+    def _ending(self) -> BeatText | None:
+        """The text that says that nothing more will happen, once a whole round has shown that.
+
+        It is not part of `text`, which every known beat needs, because it takes a look ahead.
+        """
+        rounds = self.parts[-1].memory_after.idle_rounds
+        if not self._is_free_play or rounds < 2:
+            return None
+        if not all(map(is_uneventful, self.situation.steps)):
+            return None
+        caption = ending_caption(self.parts[-1].span, rounds)
+        if caption is None:
+            return None
+        return build_text(self.text.kind, caption._replace(label=self.text.label))
+
+    def _without_earlier_responses(self, frame: Frame) -> Frame:
+        """Hide the responses from before a typed command, which would look like its own."""
+
+        def is_current(client: Client) -> bool:
+            record = self.situation.world.clients.get(client.id)
+            if record is None or record.is_open or record.notices:
+                return True
+            return record.answered_in >= self.situation.typed_since
+
+        return replace(frame, clients=tuple(filter(is_current, frame.clients)))
+
+
+def _importance(text: BeatText) -> tuple[int, bool, bool]:
+    """A sort key that puts the most important part of a beat first."""
+    rank = HEADLINES.index(text.kind) if text.kind in HEADLINES else len(HEADLINES)
+    return rank, not text.label, text.kind in (*MINOR_KINDS, "heartbeat")
