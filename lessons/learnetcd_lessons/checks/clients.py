@@ -32,7 +32,7 @@ from learnetcd_lessons.checks.connection import (
 )
 from learnetcd_lessons.checks.connection import late_commit_scenarios as late_commit_scenarios
 from learnetcd_lessons.checks.connection import setup_line as setup_line
-from learnetcd_lessons.checks.exercise import ClientProgram
+from learnetcd_lessons.checks.exercise import ClientProgram, ClientScenario
 from learnetcd_lessons.checks.run import Run
 
 ME = "me"
@@ -56,6 +56,7 @@ class Client(V3Client):
     """A client of both APIs."""
 
     _saves = 0
+    """Counts the calls of `save`, so that a scenario can schedule commands after `save 2`."""
 
     # -- writing ------------------------------------------------------------------------------
 
@@ -106,12 +107,15 @@ class Client(V3Client):
 
         `number` is the token. Without one, the write is unconditional.
         """
-        latest = self._runner.world.member(self._leader()).node_at(SAVED)
-        last_number = int((latest.value or "").partition(":")[0]) if latest else 0
+        latest = self._runner.world.member(self._wait_for_leader()).node_at(SAVED)
+        last_number = 0
+        if latest:
+            token, _, _ = (latest.value or "").partition(":")
+            last_number = int(token)
         if 0 < number < last_number:
             raise Refused(0, f"the storage has already seen fencing token {last_number}")
         self._saves += 1
-        command = f"v2 put {member_name(self._leader())} {SAVED}={number}:{text}"
+        command = f"v2 put {member_name(self._wait_for_leader())} {SAVED}={number}:{text}"
         self._wait_for_response(self._send(command, f"save {self._saves}"))
 
     def _read(self, key: str, quorum: bool) -> MemberResponse | None:
@@ -137,11 +141,13 @@ def key_from_node(node: Node, response: MemberResponse) -> Found:
 
 def format_options(options: Mapping[str, str | int | bool]) -> str:
     """Format request options in scene syntax: ` prev_exist:off`."""
-    switches = {True: "on", False: "off"}
-    return "".join(
-        f" {name}:{switches[value] if isinstance(value, bool) else value}"
-        for name, value in options.items()
-    )
+    return "".join(f" {name}:{_format_value(value)}" for name, value in options.items())
+
+
+def _format_value(value: str | int | bool) -> str:
+    if isinstance(value, bool):
+        return "on" if value else "off"
+    return str(value)
 
 
 def first_mistake(
@@ -150,20 +156,25 @@ def first_mistake(
     """Run a program in each scenario; return its first mistake and that run, or ("", None)."""
     for scenario in exercise.scenarios:
         if exercise.play is not None:
-            mistake, failed = exercise.play(scenario, program)
-            if mistake:
-                return f"{scenario.name}: {mistake}", failed
-            continue
-        client = Client(scenario)
-        try:
-            result = program(client, ME)
-        except (NoAnswer, Refused) as error:
-            sentence = f"your program ended with {type(error).__name__}: {error}."
-            return f"{scenario.name}: {sentence}", client.run()
-        except UserError as error:
-            return f"{scenario.name}: {error}", client.run()
-        run = client.run()
-        assert exercise.check_run is not None, f"{exercise.name} has no judge"
-        if mistake := exercise.check_run(run, result):
+            mistake, run = exercise.play(scenario, program)
+        else:
+            mistake, run = _run_scenario(exercise, scenario, program)
+        if mistake:
             return f"{scenario.name}: {mistake}", run
     return "", None
+
+
+def _run_scenario(
+    exercise: ClientProgram, scenario: ClientScenario, program: Callable[[Client, str], object]
+) -> tuple[str, Run]:
+    """Run a program in one scenario. Return its mistake, if any, and the run."""
+    client = Client(scenario)
+    try:
+        result = program(client, ME)
+    except (NoAnswer, Refused) as error:
+        return f"your program ended with {type(error).__name__}: {error}.", client.run()
+    except UserError as error:
+        return str(error), client.run()
+    run = client.run()
+    assert exercise.check_run is not None, f"{exercise.name} has no judge"
+    return exercise.check_run(run, result), run

@@ -73,19 +73,20 @@ class V3Client(Connection):
         self, prefix: str, revision: int = 0, serializable: bool = False
     ) -> tuple[list[V3Found], int]:
         """Return the keys that have a prefix, sorted by name, and the store's revision."""
-        return self._range(f"{prefix} prefix", serializable, revision), self.revision
+        keys = self._range(f"{prefix} prefix", serializable, revision)
+        return keys, self.revision
 
     def v3_put(self, key: str, value: str, lease: int = 0) -> int:
         """Write a key, optionally attached to a lease, and return the new revision."""
         attached = f" lease:{lease}" if lease else ""
-        self._unwrap_response(PutResponse, self._write("v3 put", f"{key}={value}{attached}"))
+        self._accept_response(PutResponse, self._write("v3 put", f"{key}={value}{attached}"))
         return self.revision
 
     def v3_delete(self, key: str, prefix: bool = False) -> int:
         """Delete a key, or all keys with a prefix, and return how many there were."""
         keys = f"{key} prefix" if prefix else key
         result = self._write("v3 delete", keys)
-        return self._unwrap_response(DeleteRangeResponse, result).deleted
+        return self._accept_response(DeleteRangeResponse, result).deleted
 
     def v3_txn(self, condition: str, then: str) -> bool:
         """Execute operations atomically if a condition holds, and return whether it held.
@@ -93,7 +94,7 @@ class V3Client(Connection):
         The arguments use scene syntax: `v3_txn("version(x)=0 and mod(y)=3", "put x=1, delete y")`.
         """
         result = self._write("v3 txn", f"if {condition} then {then}")
-        return self._unwrap_response(TxnResponse, result).succeeded
+        return self._accept_response(TxnResponse, result).succeeded
 
     def v3_watch(
         self, key: str, revision: int = 0, prefix: bool = False, timeout_s: int = 0
@@ -114,7 +115,8 @@ class V3Client(Connection):
             assert isinstance(notice, WatchResponse), "it watched the v3 store"
             if notice.compact_revision:
                 raise Refused(int(Code.OUT_OF_RANGE), "mvcc: required revision has been compacted")
-            self.revision = notice.header.revision if notice.header else self.revision
+            if notice.header:
+                self.revision = notice.header.revision
             events += [
                 V3Event(event.type.name, kv.key.decode(), kv.value.decode(), kv.mod_revision)
                 for event in notice.events
@@ -136,7 +138,7 @@ class V3Client(Connection):
 
     def _lease(self, kind: type[Response], arguments: str) -> Response:
         result = self._wait_for_response(self._send(f"v3 lease {self.member} {arguments}"))
-        return self._unwrap_response(kind, result)
+        return self._accept_response(kind, result)
 
     def _range(self, keys: str, serializable: bool, revision: int) -> list[V3Found]:
         command = f"v3 get {self.member} {keys}"
@@ -145,10 +147,10 @@ class V3Client(Connection):
         if serializable:
             command += " serializable"
         result = self._wait_for_response(self._send(command))
-        return [key_from_kv(kv) for kv in self._unwrap_response(RangeResponse, result).kvs]
+        return [key_from_kv(kv) for kv in self._accept_response(RangeResponse, result).kvs]
 
-    def _unwrap_response(self, kind: type[Response], result: MemberResponse) -> Response:
-        """Return the message in a response, and note its revision."""
+    def _accept_response(self, kind: type[Response], result: MemberResponse) -> Response:
+        """Update `self.revision` from a response, and return the message in it."""
         response = unwrap_response(result)
         assert isinstance(response, kind), f"the request has a {kind.__name__}"
         if header := getattr(response, "header", None):
@@ -158,5 +160,11 @@ class V3Client(Connection):
 
 def key_from_kv(kv: KeyValue) -> V3Found:
     """Convert a key-value pair in a response."""
-    revisions = kv.create_revision, kv.mod_revision
-    return V3Found(kv.value.decode(), kv.version, *revisions, kv.key.decode(), kv.lease)
+    return V3Found(
+        key=kv.key.decode(),
+        value=kv.value.decode(),
+        version=kv.version,
+        create_revision=kv.create_revision,
+        mod_revision=kv.mod_revision,
+        lease=kv.lease,
+    )

@@ -57,8 +57,11 @@ class FormationResult:
 
     def __str__(self) -> str:
         """The verdict, and then a line for each host."""
-        lines = [f"{host.name}: {host.error or f'member {host.id}'}" for host in self.hosts]
-        return "\n".join([self.verdict, *lines])
+        lines = [self.verdict]
+        for host in self.hosts:
+            status = host.error or f"member {host.id}"
+            lines.append(f"{host.name}: {status}")
+        return "\n".join(lines)
 
 
 def form_clusters(texts: Sequence[str]) -> FormationResult:
@@ -144,6 +147,7 @@ def fetch_member_list(host: Host, others: Iterable[Host]) -> Host:
 def find_clusters(alive: Sequence[Host], hosts: Sequence[Host]) -> list[list[Host]]:
     """Group the live hosts into working clusters, largest first."""
     groups: dict[int, list[Host]] = {}
+    # Try each host as the leader. Its followers need to reach only it, not each other.
     for leader in alive:
         if leader.cluster is None:
             continue
@@ -170,14 +174,17 @@ def can_communicate(host: Host, other: Host, hosts: Iterable[Host]) -> bool:
 
 
 def can_reach(host: Host, other: Host, hosts: Iterable[Host]) -> bool:
-    """Whether the second host listens where the first one looks for it."""
+    """Whether the second host listens where the first one looks for it.
+
+    If all `hosts` listen only on loopback addresses, they are taken to share one machine.
+    """
     assert host.settings is not None, "it starts"
     assert other.settings is not None, "it starts"
     listening = [url for each in hosts if each.settings for url in each.settings.listen_peer_urls]
     on_one_machine = all(map(is_loopback, listening))
     routes = dict(host.settings.peer_routes)
     urls = [routes.get(url, url) for url in other.settings.initial_advertise_peer_urls]
-    if not on_one_machine:
+    if not on_one_machine:  # a loopback address would lead back to the caller
         urls = [url for url in urls if not is_loopback(url)]
     pairs = product(urls, other.settings.listen_peer_urls)
     return any(url_reaches_listener(url, listen_url) for url, listen_url in pairs)
@@ -186,11 +193,11 @@ def can_reach(host: Host, other: Host, hosts: Iterable[Host]) -> bool:
 def url_reaches_listener(url: str, listening: str) -> bool:
     """Whether `url` reaches a server that listens on `listening`."""
     advertised = urlsplit(url)
-    real = urlsplit(listening)
-    if (advertised.scheme, advertised.port) != (real.scheme, real.port):
+    listener = urlsplit(listening)
+    if (advertised.scheme, advertised.port) != (listener.scheme, listener.port):
         return False
-    is_name = not is_ip_address(advertised.hostname or "") and not is_loopback(url)
-    return is_name or real.hostname in {advertised.hostname, *WILDCARD_ADDRESSES}
+    is_dns_name = not is_ip_address(advertised.hostname or "") and not is_loopback(url)
+    return is_dns_name or listener.hostname in {advertised.hostname, *WILDCARD_ADDRESSES}
 
 
 def diagnose_host(host: Host, largest: Sequence[Host], hosts: Iterable[Host]) -> Host:

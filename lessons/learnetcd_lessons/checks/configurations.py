@@ -28,37 +28,51 @@ ETCD_INITIAL_CLUSTER_STATE="new"
 MEMBERS = ",".join(f"{name}=http://{address}:2380" for name, address in HOSTS.items())
 LAST = "etcd-0-14=http://172.16.0.14:2380"
 
-CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
+
+class _Edit(NamedTuple):
+    """A replacement in the files of some hosts."""
+
+    hosts: tuple[str, ...]
+    old: str
+    new: str
+
+
+def _edit(host: str, old: str, new: str) -> _Edit:
+    return _Edit((host,), old, new)
+
+
+def _listen_on_loopback(host: str) -> _Edit:
+    setting = "LISTEN_PEER_URLS"
+    return _edit(host, f'{setting}="http://{HOSTS[host]}:', f'{setting}="http://127.0.0.1:')
+
+
+CHANGES: dict[str, tuple[_Edit, ...]] = {
     "the original files": (),
     "etcd-0-14 lists the members in a different order": (
-        (("etcd-0-14",), MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
+        _edit("etcd-0-14", MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
     ),
-    "etcd-0-14 has a different token": ((("etcd-0-14",), "etcd-token", "etcd-token-2"),),
+    "etcd-0-14 has a different token": (_edit("etcd-0-14", "etcd-token", "etcd-token-2"),),
     "each host has a different token": tuple(
-        ((name,), "etcd-token", f"token-of-{name}") for name in HOSTS
+        _edit(name, "etcd-token", f"token-of-{name}") for name in HOSTS
     ),
     "etcd-0-14 does not list etcd-0-8": (
-        (("etcd-0-14",), "etcd-0-8=http://172.16.0.8:2380,", ""),
+        _edit("etcd-0-14", "etcd-0-8=http://172.16.0.8:2380,", ""),
     ),
     "etcd-0-14 has no ETCD_INITIAL_CLUSTER": (
-        (("etcd-0-14",), f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),
+        _edit("etcd-0-14", f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),
     ),
     "etcd-0-14 has the name of another host": (
-        (("etcd-0-14",), 'NAME="etcd-0-14"', 'NAME="etcd-0-17"'),
+        _edit("etcd-0-14", 'NAME="etcd-0-14"', 'NAME="etcd-0-17"'),
     ),
-    "etcd-0-14 has the state 'existing'": ((("etcd-0-14",), '"new"', '"existing"'),),
-    "all three have the state 'existing'": ((ALL_HOSTS, '"new"', '"existing"'),),
-    "etcd-0-14 listens for peers only on 127.0.0.1": (
-        (("etcd-0-14",), 'PEER_URLS="http://172.16.0.14:2380"\nETCD_LISTEN_C',
-         'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C'),
+    "etcd-0-14 has the state 'existing'": (_edit("etcd-0-14", '"new"', '"existing"'),),
+    "all three have the state 'existing'": (_Edit(ALL_HOSTS, '"new"', '"existing"'),),
+    "etcd-0-14 listens for peers only on 127.0.0.1": (_listen_on_loopback("etcd-0-14"),),
+    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": (
+        _listen_on_loopback("etcd-0-17"),
+        _listen_on_loopback("etcd-0-14"),
     ),
-    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": tuple(
-        ((name,), f'PEER_URLS="http://{HOSTS[name]}:2380"\nETCD_LISTEN_C',
-         'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C')
-        for name in ("etcd-0-17", "etcd-0-14")
-    ),
-}  # fmt: skip
-"""For each title: the hosts whose files differ from the original, the old text and the new one."""
+}
+"""The examples by title, each as the edits that produce it from the original files."""
 
 
 FORMS = {"hosts": CHANGES}
@@ -66,7 +80,7 @@ FORMS = {"hosts": CHANGES}
 
 
 def example_files(title: str) -> tuple[str, ...]:
-    """The files of the three hosts."""
+    """Return the files of the three hosts in one of the examples."""
     texts = {
         name: FILE_TEMPLATE.format(name=name, address=address, members=MEMBERS)
         for name, address in HOSTS.items()

@@ -74,11 +74,12 @@ class Connection:
 
     def __init__(self, scenario: ClientScenario) -> None:
         """Start the cluster."""
+        # Only the setup is used, but the parser requires a claim.
         self._runner = SceneRunner(parse("client", f"claim: x.\n{setup_line(scenario)}").setup)
         self._scheduled_commands = dict(scenario.scheduled_commands)
         self._balanced = scenario.balanced
-        self._late_after = scenario.late_after
-        self._delayed = ""
+        self._responses_until_release = scenario.late_after
+        self._held_link = ""
         """The link on which the first write is being held, if any."""
         self._requests = self._writes = self._slept_ms = 0
         self.member = "S1"
@@ -92,7 +93,7 @@ class Connection:
             self._execute(f"run {milliseconds} ms")
 
     def run(self) -> Run:
-        """Return the whole run, after everything has settled."""
+        """Heal the network, let everything settle, and return the whole run."""
         self._release_delayed_write()
         self._execute("heal; run 3 s")
         return Run(self._runner.world.setup, self._runner.decisions)
@@ -100,33 +101,37 @@ class Connection:
     def _write(self, verb: str, arguments: str) -> MemberResponse:
         """Send a write and wait for the response."""
         self._writes += 1
-        if self._writes == 1 and self._late_after:
+        if self._writes == 1 and self._responses_until_release:
             self._send_and_time_out(verb, arguments)
         command = f"{verb} {self.member} {arguments}"
         return self._wait_for_response(self._send(command, f"write {self._writes}"))
 
     def _send_and_time_out(self, verb: str, arguments: str) -> None:
         """Send a write to a follower, hold it on its way to the leader, and give up waiting."""
-        leader = member_name(self._leader())
+        leader = member_name(self._wait_for_leader())
         if self.member == leader:
             self._switch_member()
         request_id = self._send(f"{verb} {self.member} {arguments}", "write 1")
-        self._delayed = f"{self.member}>{leader}"
-        self._execute(f"hold {self._delayed} proposal; run 1 s; cancel c{request_id}")
+        self._held_link = f"{self.member}>{leader}"
+        self._execute(f"hold {self._held_link} proposal; run 1 s; cancel c{request_id}")
         self._switch_member()
         raise NoAnswer(f"{self._runner.world.clients[request_id].request}: timed out")
 
     def _release_delayed_write(self) -> None:
         """Let the delayed write reach the leader and commit."""
-        if self._delayed:
-            link = self._delayed
-            self._delayed = ""
+        if self._held_link:
+            link = self._held_link
+            self._held_link = ""
             self._execute(f"release {link} proposal; settle")
 
     def _send(self, command: str, name: str = "") -> int:
-        """Send a request, run the commands scheduled after it, and return its ID."""
+        """Send a request, run the commands scheduled after it, and return its ID.
+
+        A scenario refers to the request by its number, `request 3`, or by `name`, as in `write 1`.
+        """
         self._requests += 1
-        limit = MAX_REQUESTS + min(self._slept_ms // 100, POLLING_REQUESTS)
+        polls = self._slept_ms // 100  # each 100 ms of sleep earns one more request
+        limit = MAX_REQUESTS + min(polls, POLLING_REQUESTS)
         if self._requests > limit:
             raise UserError(f"your program is still running after {limit} requests.")
         self._execute(command)
@@ -136,14 +141,14 @@ class Connection:
         return request_id
 
     def _wait_for_response(self, request_id: int) -> MemberResponse:
-        """Wait for the response to a request."""
+        """Wait for a response; raise `NoAnswer` or `Refused` unless the request succeeded."""
         self._execute(f"run until answered c{request_id}")
         record = self._runner.world.clients[request_id]
         response = record.answer
         assert response is not None, "it was answered"
-        if self._delayed:
-            self._late_after -= 1
-            if not self._late_after:
+        if self._held_link:
+            self._responses_until_release -= 1
+            if not self._responses_until_release:
                 self._release_delayed_write()
         if self._balanced or response.outcome is Outcome.UNKNOWN:
             self._switch_member()
@@ -160,7 +165,7 @@ class Connection:
         until = f"told c{request_id} or c{request_id} ended"
         if timeout_s:
             until += f" or time {self._runner.world.now + timeout_s * 1000} ms"
-        with suppress(UserError):  # it never happens
+        with suppress(UserError):  # if the condition never holds, the checks below report it
             self._execute(f"run until {until}")
         watch = self._runner.world.clients[request_id]
         if watch.watches:
@@ -172,7 +177,7 @@ class Connection:
         self._switch_member()
         raise NoAnswer(f"watch {key}: no response")
 
-    def _leader(self) -> int:
+    def _wait_for_leader(self) -> int:
         self._execute("run until leader")
         return world_queries.leader_of_latest_term(self._runner.world)
 
@@ -182,6 +187,7 @@ class Connection:
         self.member = calls.fail_over(self.member, names)
 
     def _execute(self, commands: str) -> None:
+        """Run semicolon-separated scene commands, filling in `{index}` and `{revision}`."""
         for text in filter(None, commands.split("; ")):
             command = text
             if "{index}" in text or "{revision}" in text:

@@ -203,7 +203,9 @@ class Round:
 
 def with_default_api(setup: str) -> str:
     """Add `api v3` to the setup of a round, unless it names an API."""
-    return setup if "api v" in setup else f"{setup}; api v3".removeprefix("; ")
+    if "api v" in setup:
+        return setup
+    return f"{setup}; api v3".removeprefix("; ")
 
 
 @dataclass(frozen=True, slots=True)

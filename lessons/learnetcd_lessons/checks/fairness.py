@@ -47,9 +47,17 @@ def _replay_actions(run: Run) -> InvariantChecker:
         is_action = is_learner_action(original, decision)
         original.decide(decision)
         if not is_action:
-            while (due := next(iter(correct.choices()), None)) and due.at < original.now:
-                correct.decide(due.decision)
+            _advance_to(correct, original.now)
         if not isinstance(decision, SetRule):
             with suppress(UserError):  # the two runs have diverged
                 correct.decide(decision)
     return checker
+
+
+def _advance_to(world: World, time_ms: int) -> None:
+    """Let everything happen that is due before this time."""
+    while True:
+        due = next(iter(world.choices()), None)
+        if due is None or due.at >= time_ms:
+            return
+        world.decide(due.decision)

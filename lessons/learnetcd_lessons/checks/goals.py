@@ -3,7 +3,7 @@
     votes(run)[1]           {1: 1, 2: 2, 3: 3}: each voter in term 1, and its candidate
     leaders(run)[1]         [1, 3]: the members that were elected in term 1
     writes(run, "x")        the acknowledged writes of x, through either API
-    with_guards(goal, forbid_write("x"), forbid_wipe())     a goal that also requires its cause
+    with_guards(goal, forbid_write("x"), forbid_wipe())     a goal that rules out these shortcuts
 
 An exercise's goal is a function that takes a run and returns a description of what is missing, or
 "". Build goals from these functions, and add a query here once a second exercise needs it.
@@ -98,11 +98,8 @@ def reads(run: Run, key: str = "") -> list[Operation]:
         if isinstance(record.request, KeyRequest) and record.request.method is Method.GET
     ]
     for record in run.world.clients.values():
-        response = _v3_response(record)
-        in_txn = response.responses if isinstance(response, TxnResponse) else ()
-        for candidate in (response, *(operation.response_range for operation in in_txn)):
-            if isinstance(candidate, RangeResponse):
-                operations += [_v3_operation(record, kv.key, kv.value) for kv in candidate.kvs]
+        for response in _range_responses(record):
+            operations += [_v3_operation(record, kv.key, kv.value) for kv in response.kvs]
     operations.sort(key=lambda operation: operation.record.request_id)
     return _filter_by_key(operations, key)
 
@@ -129,6 +126,17 @@ def _written_pairs(record: ClientRecord, response: object = None) -> Iterator[Op
             yield from (_v3_operation(record, put.key, put.value) for put in puts)
 
 
+def _range_responses(record: ClientRecord) -> Iterator[RangeResponse]:
+    """Yield the result of a v3 read, or of each read in a transaction."""
+    response = _v3_response(record)
+    if isinstance(response, RangeResponse):
+        yield response
+    elif isinstance(response, TxnResponse):
+        for operation in response.responses:
+            if operation.response_range is not None:
+                yield operation.response_range
+
+
 def _v3_response(record: ClientRecord) -> object:
     return record.answer.response if isinstance(record.answer, V3MemberResponse) else None
 
@@ -144,12 +152,22 @@ def _filter_by_key(operations: list[Operation], key: str) -> list[Operation]:
     ]
 
 
-# --- causes ---------------------------------------------------------------------------------------
+# --- guards ---------------------------------------------------------------------------------------
 
 
 def with_guards(goal: Goal, *guards: Goal) -> Goal:
-    """Return a goal that is met only if the guards are, too. They are checked once it is."""
-    return lambda run: next(filter(None, (check(run) for check in (goal, *guards))), "")
+    """Return a goal that also requires the guards, which rule out shortcuts such as a wiped disk.
+
+    The guards are checked only once the goal itself is met.
+    """
+
+    def guarded_goal(run: Run) -> str:
+        for check in (goal, *guards):
+            if objection := check(run):
+                return objection
+        return ""
+
+    return guarded_goal
 
 
 def forbid_write(key: str) -> Goal:
@@ -157,7 +175,8 @@ def forbid_write(key: str) -> Goal:
 
     def guard(run: Run) -> str:
         sent = (record for record in run.world.clients.values() if record.asked_in > run.start_step)
-        if _filter_by_key([put for record in sent for put in _written_pairs(record)], key):
+        puts = [put for record in sent for put in _written_pairs(record)]
+        if _filter_by_key(puts, key):
             return f"You wrote {key} yourself. Reach the goal without writing it."
         return ""
 

@@ -62,7 +62,8 @@ class FaultyConnection(Connection):
     def trigger_scheduled_commands(self, moment: str, **names: object) -> None:
         """Count a moment, and run the commands that are attached to it."""
         self._counts[moment] += 1
-        self.execute(self.pending.pop(f"{moment} {self._counts[moment]}", "").format(**names))
+        commands = self.pending.pop(f"{moment} {self._counts[moment]}", "")
+        self.execute(commands.format(**names))
 
     def send(self, request: LoggedRequest | UnloggedRequest) -> int:
         """Send one of the program's requests."""
@@ -105,7 +106,7 @@ class FaultyApiServer(ApiServer):
                 "may have been compacted."
             )
         events = super().watch(kind, resource_version)
-        executed = len(self.etcd.executed)
+        executed_before = len(self.etcd.executed)
         self.etcd.trigger_scheduled_commands("during watch")
         try:
             yield from events
@@ -114,8 +115,9 @@ class FaultyApiServer(ApiServer):
             raise
         self.etcd.trigger_scheduled_commands("after watch")
         more_to_come = any(moment.startswith("after watch") for moment in self.etcd.pending)
-        if len(self.etcd.executed) == executed and not more_to_come:
-            raise StopProgram
+        was_quiet = len(self.etcd.executed) == executed_before
+        if was_quiet and not more_to_come:
+            raise StopProgram  # the scenario is over, and the program would watch forever
 
     def update(self, item: ApiObject) -> ApiObject:
         """Replace a whole object, unless it has changed since `item.resource_version`."""

@@ -1,4 +1,8 @@
-"""The check of a stage of the Raft lab, and the film of its failure."""
+"""The check of a stage of the Raft lab, and the film of its failure.
+
+A *film* is a failing run that the learner can step through. The one stage that has a file of its
+own is about retries, and has a separate test runner.
+"""
 
 import os
 from collections.abc import Iterator
@@ -75,5 +79,6 @@ def check_stage(exercise: LabStage, path: Path, label: str) -> ExerciseResult:
         with suppress(OSError):
             page.write_text(render_beats_page(recorded.title, recorded.beats), encoding="utf-8")
             depth = 2 if exercise.has_own_file else 3  # below the lessons folder
-            text += f"\nOr open {'/'.join(page.parts[-depth:])} in a browser."
+            relative_path = "/".join(page.parts[-depth:])
+            text += f"\nOr open {relative_path} in a browser."
     return ExerciseResult(False, text)

@@ -68,7 +68,7 @@ SMOKE_TEST_STEPS = (
 
 
 def run_smoke_test(code: StudentCode) -> MemberFailure | None:
-    """Play the life of a small cluster."""
+    """Check that three members elect a leader, accept writes, and survive its crash."""
     runner = SceneRunner(with_student_code(Setup(members=(1, 2, 3), seed=1), code))
     for commands, message in SMOKE_TEST_STEPS:
         for command in commands.split("; "):
@@ -147,7 +147,7 @@ ROUNDS = 300
 LEARNER_MUTANTS = {
     "B01", "B02", "B03", "B04", "B08", "B09", "B10", "B11", "B22", "B25", "B40", "B41", "B42",
 }  # fmt: skip
-"""Mutants with a bug in a function that learners write."""
+"""The IDs of the mutants (deliberate bugs) that are in a function that learners write."""
 
 
 def check_known_bugs(code: StudentCode) -> MemberFailure | None:
@@ -166,9 +166,10 @@ def bug_detecting_scenes() -> Iterator[Scene]:
     for name in scene_names():
         scene = load_scene(name)
         is_sound = not (scene.setup.broken_rules or scene.expects_violation)
-        if is_sound and any(
+        detects_bug = any(
             mutant in LEARNER_MUTANTS or "rule " in mutant for mutant in scene.fails_under
-        ):
+        )
+        if is_sound and detects_bug:
             yield scene
 
 
@@ -191,7 +192,7 @@ def run_model_checker(code: StudentCode) -> MemberFailure | None:
     own_starts = [replace(start, setup=with_student_code(start.setup, code)) for start in starts]
     search = Search(depth=60)
     for _ in islice(search.rounds(own_starts, Bounds(), seed=1), ROUNDS):
-        pass
+        pass  # the search is lazy: each iteration runs one round
     example = search.counterexample
     if example is None:
         return None

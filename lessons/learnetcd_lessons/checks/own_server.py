@@ -71,8 +71,9 @@ def start_cluster(path: Path, program: tuple[str, ...]) -> Iterator[MixedCluster
     with TemporaryDirectory(prefix="learnetcd-own-") as name:
         folder = Path(name)
         addresses = free_addresses(3)
-        learner_members = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
-        members = [learner_members[0], *local_members(folder, addresses, program)[1:]]
+        own, *_ = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
+        _, *others = local_members(folder, addresses, program)
+        members = [own, *others]
         cluster = MixedCluster(folder, members)
         try:
             for member in members:
@@ -89,7 +90,8 @@ class MixedCluster:
     def __init__(self, folder: Path, members: list[LocalMember]) -> None:
         """Store the members without starting them."""
         self.folder = folder
-        self.learner_member, self.other_member, _ = self.members = members
+        self.members = members
+        self.learner_member, self.other_member, _ = members
         self.processes = dict[str, subprocess.Popen[bytes]]()
 
     def run_checks(self) -> None:
@@ -163,7 +165,7 @@ class MixedCluster:
     def get_json(self, member: LocalMember, path: str) -> dict[str, object]:
         """Fetch JSON from a member, or return {} if it does not respond."""
         try:
-            return request_json(member.client_url + path, None)
+            return request_json(member.client_url + path, value=None)
         except (OSError, ValueError):
             return {}
 
@@ -176,7 +178,8 @@ class MixedCluster:
     def make_learner_member_leader(self) -> None:
         """Transfer leadership to the learner's member."""
         stats = self.get_json(self.learner_member, "/v2/stats/self")
-        own_id = str(int(str(stats.get("id", "0")), 16))
+        hex_id = str(stats.get("id", "0"))
+        own_id = str(int(hex_id, 16))  # v2 reports IDs in hexadecimal, and v3 takes them in decimal
 
         def try_transfer() -> bool:
             for member in self.members[1:]:

@@ -125,6 +125,7 @@ class Run:
 
     def events(self, *kinds: type[Kind]) -> list[TimedEvent[Kind]]:
         """All trace events of some kinds, in order."""
+        # Each one is rebuilt, so that the type checker knows its narrower type.
         return [
             TimedEvent(timed.step, timed.at_ms, timed.member, timed.event)
             for timed in self._events
@@ -151,12 +152,14 @@ class Run:
         """
         later = self._events_after(after)
         events = [timed for timed in later if timed.step <= decided_at] or later
-        by_landmark = any(timed.event.landmark for timed in events if timed.step == events[-1].step)
-        limit = MAX_DECISIVE_LINES if by_landmark else MAX_NARRATION_LINES
+        final_events = [timed.event for timed in events if timed.step == events[-1].step]
+        ends_with_landmark = any(event.landmark for event in final_events)
+        # Above the limit, only landmarks remain. A low one would hide a deciding minor event.
+        limit = MAX_DECISIVE_LINES if ends_with_landmark else MAX_NARRATION_LINES
         return self._format_events(events, limit)[-MAX_DECISIVE_LINES:]
 
     def _events_after(self, step: int) -> list[TimedEvent[TraceEvent]]:
-        """Return the events after a step, without asides."""
+        """Return the events after a step, without asides (minor remarks)."""
         return [timed for timed in self._events if timed.step > step and not timed.event.aside]
 
     def _format_events(self, events: list[TimedEvent[TraceEvent]], limit: int) -> list[str]:
@@ -221,7 +224,7 @@ class Run:
         remarks = []
         stops = set[int]()
         failure = ""
-        numbered = [(0, command) for command in scene.start]
+        numbered = [(0, command) for command in scene.start]  # the header's have no line number
         numbered += [(line.number, line.command) for line in scene.body if line.command is not None]
         for number, command in numbered:
             where = f"Line {number}, {command.text!r}"
@@ -249,10 +252,10 @@ def run_failed_command_partially(runner: SceneRunner, failed: SceneCommand) -> N
     """Run the beginning of a command that failed because it would have waited forever."""
     if not failed.text.startswith(WAITING_COMMANDS):
         return
-    verb, _, member = failed.text.partition(" S")
+    verb, _, member_number = failed.text.partition(" S")
     with suppress(UserError):  # the member is down or paused
         if verb == "elect":
-            runner.decide(Campaign(int(member)))
+            runner.decide(Campaign(int(member_number)))
         for decision in due_decisions(runner.world, ELECTION_MS):
             runner.decide(decision)
 
@@ -268,7 +271,7 @@ def due_decisions(world: World, duration_ms: int) -> Iterator[Decision]:
 
 
 def timestamped_line(at_ms: int, sentence: str) -> str:
-    """A sentence with its time."""
+    """Prefix a sentence with its time."""
     return f"{at_ms:>6,} ms  {sentence}"
 
 

@@ -1,6 +1,6 @@
 """Parse and validate the commands in a learner's file before any of them is executed.
 
-    parse_commands("learnetcd serve --name m1")  one command, as its words
+    parse_commands(PortMapping(), "stop m1")     [[["stop", "m1"]]]: texts, commands, words
 
 Commands must stay within the exercise. Only a few are allowed, and they may refer only to files in
 the exercise's folder and to loopback addresses. `shell_text` splits the text into commands.
@@ -20,7 +20,9 @@ LOCALHOST = r"(?:127\.0\.0\.1|localhost)"
 PORT = re.compile(rf"\b({LOCALHOST}):(\d+)")
 ENDPOINT = re.compile(rf"(?:https?://)?{LOCALHOST}:(\d+)/?")
 ADDRESS = re.compile(r"//([^\s,/]*)|([\w.\-\]]+:\d+)")
+"""Matches the host and port of a URL, or else a bare `host:port`."""
 OUTSIDE_PATH = re.compile(r"(^|=)[/~]|\.\.")
+"""Matches `..`, or an absolute or home path, which may be the value of a flag."""
 EXTERNAL_FLAGS = ("config-file", "environment-file", "discovery", "proxy")
 """Prefixes of the flags that refer to other files or machines."""
 DISCOVERY_FLAGS = ("--discovery", "-d")
@@ -72,7 +74,7 @@ class PortMapping:
         """For each free port, the one in the text."""
 
     def substitute(self, args: Sequence[str]) -> list[str]:
-        """The words with free ports."""
+        """Replace each local port in a command by a free one, which is reserved on first use."""
         return [PORT.sub(self._free_address, arg) for arg in args]
 
     def _free_address(self, match: re.Match[str]) -> str:
@@ -85,9 +87,11 @@ class PortMapping:
 
     def restore_ports(self, text: str) -> str:
         """Translate the ports in a program's output back to those that the learner wrote."""
-        return PORT.sub(
-            lambda match: f"{match[1]}:{self._original_ports.get(match[2], match[2])}", text
-        )
+        return PORT.sub(self._original_address, text)
+
+    def _original_address(self, match: re.Match[str]) -> str:
+        host, port = match.groups()
+        return f"{host}:{self._original_ports.get(port, port)}"
 
     def close(self) -> None:
         """Release the ports for the servers to use."""
@@ -106,28 +110,40 @@ def validate_command(command: shell_text.ShellCommand) -> list[str]:
             f"The only variables in an exercise are {' and '.join(VARIABLES)}; found {unknown[0]}. "
             "Write its value into the command, or use a flag."
         )
+    args = _require_allowed(_normalize(command))
+    for arg in args:
+        require_local(arg)
+    return args
+
+
+def _normalize(command: shell_text.ShellCommand) -> list[str]:
+    """Return a command's words, in the standard form if it is a client's."""
     match command.args:
         case ["etcdctl", *rest] | ["learnetcd", "etcdctl", *rest]:
-            args = normalize_client_command(rest, {"ETCDCTL_API": "3"} | command.variables)
+            return normalize_client_command(rest, {"ETCDCTL_API": "3"} | command.variables)
         case ["etcdutl", *rest] | ["learnetcd", "etcdutl", *rest]:
-            args = normalize_client_command(rest, {"ETCDCTL_API": "3"})
+            return normalize_client_command(rest, {"ETCDCTL_API": "3"})
         case ["learnetcd", "ctl", *rest]:
-            args = normalize_client_command(rest, {"ETCDCTL_API": "2"} | command.variables)
+            return normalize_client_command(rest, {"ETCDCTL_API": "2"} | command.variables)
         case _:
-            args = command.args
+            return command.args
+
+
+def _require_allowed(args: list[str]) -> list[str]:
+    """Return a command with its defaults filled in; raise `UserError` unless it is allowed."""
     match args:
         case ["etcdctl", verb, *_] if verb in V3_VERBS:
-            pass
+            return args
         case ["learnetcd", "serve", *_]:
-            args = with_default_addresses(args)
+            return with_default_addresses(args)
         case ["learnetcd", "ctl", verb, *_] if verb in VERBS:
-            pass
+            return args
         case ["curl", *rest]:
-            args = validate_curl(rest)
+            return validate_curl(rest)
         case ["learnetcd", "certs", _, *_] | ["stop", _]:
-            pass
+            return args
         case [program, *_] if program in FILE_COMMANDS:
-            pass
+            return args
         case _:
             raise UserError(
                 "A command must begin with 'learnetcd serve', with 'etcdctl' (v3) and one of "
@@ -135,9 +151,6 @@ def validate_command(command: shell_text.ShellCommand) -> list[str]:
                 f"{', '.join(sorted(VERBS))}, or with 'learnetcd certs', curl, stop, cp, mv or rm; "
                 f"found {' '.join(args[:3])!r}."
             )
-    for arg in args:
-        require_local(arg)
-    return args
 
 
 def require_local(arg: str) -> None:
@@ -221,11 +234,17 @@ def with_default_addresses(args: Sequence[str]) -> list[str]:
 
 def serve_command(number: int, flags: str = "") -> str:
     """Return the command that starts m1, m2 or m3 of the cluster that an exercise provides."""
-    peers = ",".join(f"m{n}=http://127.0.0.1:{2378 + 2 * n}" for n in (1, 2, 3))
-    client = f"http://127.0.0.1:{2377 + 2 * number}"
-    peer = f"http://127.0.0.1:{2378 + 2 * number}"
+    peers = ",".join(f"m{n}={_member_url(n, first_port=2380)}" for n in (1, 2, 3))
+    client = _member_url(number, first_port=2379)
+    peer = _member_url(number, first_port=2380)
     return (
         f"learnetcd serve --name m{number} --initial-cluster {peers} --strict-reconfig-check=false "
         f"--listen-client-urls {client} --advertise-client-urls {client} --listen-peer-urls {peer} "
         f"--initial-advertise-peer-urls {peer} {flags}"
     )
+
+
+def _member_url(number: int, first_port: int) -> str:
+    """Return a member's URL. Each member takes two ports: 2379 and 2380, 2381 and 2382, ..."""
+    port = first_port + 2 * (number - 1)
+    return f"http://127.0.0.1:{port}"

@@ -16,6 +16,7 @@ from base64 import b64encode
 from typing import Any
 
 DIRECT_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+"""Ignores the proxy settings in the environment, because the servers are local."""
 TIMEOUT_S = 20
 
 

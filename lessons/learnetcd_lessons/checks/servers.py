@@ -70,8 +70,19 @@ class Server:
         return last_log_line(self.log_path)
 
 
+@dataclass(frozen=True, slots=True)
+class _Result:
+    """The result of one command. It succeeded unless there is an `error`."""
+
+    error: str = ""
+    output: str = ""
+
+
 class Servers:
-    """The processes and files of some commands, until the end of a `with` block."""
+    """The processes and files of some commands, until the end of a `with` block.
+
+    In the queries, `number` is a server's index in `running`.
+    """
 
     def __init__(
         self,
@@ -89,7 +100,6 @@ class Servers:
         self._before, self._commands = server_commands.parse_commands(self._ports, before, text)
         self._corrupt_files = corrupt_files
         self._prepare = prepare
-        self._output = ""
         self._cleanup = ExitStack()
         self._client_ports: dict[str, Server] = {}
         """For each client port, the last server that was started on it."""
@@ -108,21 +118,8 @@ class Servers:
         with ExitStack() as stack:
             self.folder = Path(stack.enter_context(TemporaryDirectory(prefix="learnetcd-")))
             stack.callback(self._stop_all)
-            for args in self._before:
-                failure = self._execute(args)
-                assert not failure, f"{shlex.join(args)}: {failure}"
-            if self._corrupt_files is not None:
-                self._corrupt_files(self.folder)
-            if self._prepare is not None:
-                self._wait_for_health()
-                self._prepare(self)
-            for number, args in enumerate(self._commands, 1):
-                self._output = ""
-                failure = self._execute(args)
-                self._add_to_transcript(args)
-                if failure:
-                    self.error = f"Command {number} failed: {self._ports.restore_ports(failure)}"
-                    break
+            self._set_up()
+            self._run_learner_commands()
             self._cleanup = stack.pop_all()
         return self
 
@@ -160,18 +157,10 @@ class Servers:
 
     def ctl(self, *args: str, api: int = 2) -> tuple[int, str]:
         """Run a `learnetcd ctl` command, and return its exit code and output."""
-        return self._run_learnetcd(["ctl", *args], api)
-
-    def _run_learnetcd(self, args: Sequence[str], api: int = 2) -> tuple[int, str]:
-        with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as output_file:
-            process = start_learnetcd(args, self.folder, Path(output_file.name), api)
-            try:
-                code = process.wait(TIMEOUT_S)
-                self._output = output_file.read()
-                return code, self._output
-            except subprocess.TimeoutExpired:
-                stop_process(process)
-                return 1, f"it did not finish within {TIMEOUT_S} s."
+        try:
+            return self._run_learnetcd(["ctl", *args], api)
+        except subprocess.TimeoutExpired:
+            return 1, _timeout_message()
 
     def wait(self, check: Callable[[], str], timeout_s: float = TIMEOUT_S) -> str:
         """Run `check` once all servers respond, and return its complaint or why they did not."""
@@ -196,8 +185,33 @@ class Servers:
 
     # -- commands -----------------------------------------------------------------------------
 
-    def _execute(self, args: Sequence[str]) -> str:
-        """Execute a command, and return an error message or ""."""
+    def _set_up(self) -> None:
+        """Create the situation in which the learner starts."""
+        for args in self._before:
+            error = self._execute(args).error
+            assert not error, f"{shlex.join(args)}: {error}"
+        if self._corrupt_files is not None:
+            self._corrupt_files(self.folder)
+        if self._prepare is not None:
+            self._wait_for_health()
+            self._prepare(self)
+
+    def _run_learner_commands(self) -> None:
+        for number, args in enumerate(self._commands, 1):
+            result = self._execute(args)
+            self._add_to_transcript(args, result.output.strip())
+            if result.error:
+                self.error = f"Command {number} failed: {self.restore_ports(result.error)}"
+                return
+
+    def _add_to_transcript(self, args: Sequence[str], output: str) -> None:
+        if len(output) > MAX_OUTPUT_CHARS:
+            output = f"{output[:MAX_OUTPUT_CHARS]}\n(The rest is not shown.)"
+        if output:
+            self.transcript += self.restore_ports(f"$ {' '.join(args)}\n{output}\n")
+
+    def _execute(self, args: Sequence[str]) -> _Result:
+        """Execute a command that `server_commands` has validated."""
         match args:
             case ["learnetcd", "serve", *flags]:
                 return self._start(flags)
@@ -205,79 +219,76 @@ class Servers:
                 return self._run_client(command, api=2)
             case ["etcdctl", *command]:
                 return self._run_client(command, api=3)
-            case ["learnetcd", "certs", *_]:
-                return error_line(*self._run_learnetcd(args[1:]))
+            case ["learnetcd", "certs", *command]:
+                return self._run_certs(command)
             case ["curl", url, *pipe]:
                 pattern = pipe[-1] if pipe else ""
                 return self._curl(url, pattern)
             case ["stop", name]:
                 return self._stop(name)
             case _:
-                return self._run(args)
+                return self._run_file_command(args)
 
-    def _run_client(self, command: list[str], api: int) -> str:
+    def _run_client(self, command: list[str], api: int) -> _Result:
+        """Run a client's command, which may contact only the servers of this exercise."""
         given = ""
-        if command[-1].startswith("--endpoints="):
+        if command[-1].startswith("--endpoints="):  # `server_commands` has moved it to the end
             *command, flag = command
             given = flag.removeprefix("--endpoints=")
         if any(command[: len(verbs)] == verbs for verbs in OFFLINE):
             return self._retry_ctl(self._substitute_member_ids(command), api)
         if not self.running:  # without a server, it would ask the usual port
-            return "no server is running."
+            return _Result(error="no server is running.")
         endpoints = []
         for endpoint in (given or self.running[0].url).split(","):
             server = self._client_ports.get(port_of(endpoint))
             if server is None:
                 urls = ", ".join(running.url for running in self.running)
-                return f"no server listens for clients at {endpoint}. Use one of {urls}."
+                error = f"no server listens for clients at {endpoint}. Use one of {urls}."
+                return _Result(error)
             if server in self.running:  # another program may have taken a stopped server's port
                 endpoints.append(server_commands.with_scheme(endpoint))
         if not endpoints:
-            return f"no server is running at {given}."
+            return _Result(error=f"no server is running at {given}.")
         self._wait_for_health()
-        return self._retry_ctl(
-            ["--endpoints", ",".join(endpoints), *self._substitute_member_ids(command)], api
-        )
+        args = ["--endpoints", ",".join(endpoints), *self._substitute_member_ids(command)]
+        return self._retry_ctl(args, api)
 
-    def _curl(self, url: str, pattern: str) -> str:
+    def _curl(self, url: str, pattern: str) -> _Result:
         url = url.replace("//localhost:", "//127.0.0.1:")
         urls = [server.url.replace("//localhost:", "//127.0.0.1:") for server in self.running]
         if not any(url.startswith(f"{server_url}/") for server_url in urls):
-            return f"expected a path on a running server ({', '.join(urls) or 'there is none'})."
+            choices = ", ".join(urls) or "there is none"
+            return _Result(error=f"expected a path on a running server ({choices}).")
         self._wait_for_health()
         try:
-            self._output = curl(url, pattern)
+            return _Result(output=curl(url, pattern))
         except (OSError, ValueError, HTTPException) as error:
-            return str(error)
-        return ""
+            return _Result(error=str(error))
 
-    def _add_to_transcript(self, args: Sequence[str]) -> None:
-        if output := self._output.strip():
-            if len(output) > MAX_OUTPUT_CHARS:
-                output = f"{output[:MAX_OUTPUT_CHARS]}\n(The rest is not shown.)"
-            self.transcript += self.restore_ports(f"$ {' '.join(args)}\n{output}\n")
-
-    def _start(self, flags: Sequence[str]) -> str:
+    def _start(self, flags: Sequence[str]) -> _Result:
         given = from_command_line(flags)
         name = str(given["name"].value) if "name" in given else "default"
         urls = [*map(str, given["listen-client-urls"].value)]  # type: ignore[call-overload]  # a list
         log_path = self.folder / f"{name}.journal"
         process = start_learnetcd(["serve", *flags], self.folder, log_path)
-        self.running.append(Server(name, urls[0], process, log_path))
-        self._client_ports |= dict.fromkeys(map(port_of, urls), self.running[-1])
-        return ""
+        server = Server(name, urls[0], process, log_path)
+        self.running.append(server)
+        for url in urls:
+            self._client_ports[port_of(url)] = server
+        return _Result()
 
-    def _stop(self, name: str) -> str:
+    def _stop(self, name: str) -> _Result:
         for server in self.running:
             if server.name == name:
                 stop_process(server.process)
                 self.running.remove(server)
-                return ""
-        return f"no server named {name} is running."
+                return _Result()
+        return _Result(error=f"no server named {name} is running.")
 
-    def _run(self, args: Sequence[str]) -> str:
+    def _run_file_command(self, args: Sequence[str]) -> _Result:
         try:
-            result = subprocess.run(
+            process = subprocess.run(
                 args,
                 cwd=self.folder,
                 env=environment(),
@@ -289,21 +300,45 @@ class Servers:
                 check=False,
             )
         except subprocess.TimeoutExpired:
-            return f"it did not finish within {TIMEOUT_S} s."
-        return error_line(result.returncode, result.stderr or result.stdout)
+            return _Result(error=_timeout_message())
+        return _Result(error_line(process.returncode, process.stderr or process.stdout))
 
-    def _retry_ctl(self, args: Sequence[str], api: int) -> str:
+    def _run_certs(self, args: Sequence[str]) -> _Result:
+        try:
+            code, output = self._run_learnetcd(["certs", *args])
+        except subprocess.TimeoutExpired:
+            return _Result(error=_timeout_message())
+        return _Result(error_line(code, output), output)
+
+    def _retry_ctl(self, args: Sequence[str], api: int) -> _Result:
         """Retry a `learnetcd ctl` command until the cluster is ready for it.
 
         A cluster rejects a new member until all existing members have been connected for five
         seconds.
         """
         deadline = time.monotonic() + TIMEOUT_S
+        output = ""
         while True:
-            failure = error_line(*self.ctl(*args, api=api))
-            if not any(excerpt in failure for excerpt in NOT_READY) or time.monotonic() > deadline:
-                return failure
+            try:
+                code, output = self._run_learnetcd(["ctl", *args], api)
+            except subprocess.TimeoutExpired:
+                return _Result(_timeout_message(), output)
+            error = error_line(code, output)
+            is_temporary = any(excerpt in error for excerpt in NOT_READY)
+            if not is_temporary or time.monotonic() > deadline:
+                return _Result(error, output)
             time.sleep(0.5)
+
+    def _run_learnetcd(self, args: Sequence[str], api: int = 2) -> tuple[int, str]:
+        """Run `learnetcd`, and return its exit code and output, or raise `TimeoutExpired`."""
+        with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as output_file:
+            process = start_learnetcd(args, self.folder, Path(output_file.name), api)
+            try:
+                code = process.wait(TIMEOUT_S)
+            except subprocess.TimeoutExpired:
+                stop_process(process)
+                raise
+            return code, output_file.read()
 
     def _wait_for_health(self) -> None:
         """Wait for a healthy majority. If none forms, the next command reports the error."""
@@ -327,6 +362,10 @@ class Servers:
     def _stop_all(self) -> None:
         for server in reversed(self.running):
             stop_process(server.process)
+
+
+def _timeout_message() -> str:
+    return f"it did not finish within {TIMEOUT_S} s."
 
 
 def start_learnetcd(
@@ -353,7 +392,8 @@ def start_process(
 
 def last_log_line(path: Path) -> str:
     """The last line of a server log, without the time."""
-    return path.read_text("utf-8", "replace").strip().split("\n")[-1].split(" | ")[-1]
+    lines = path.read_text("utf-8", "replace").strip().split("\n")
+    return lines[-1].split(" | ")[-1]
 
 
 def port_of(url: str) -> str:
@@ -375,7 +415,7 @@ def read_data_dir(folder: Path, name: str) -> RecoveredState:
 
 def responds_at_url(server: Server) -> bool:
     """Whether this server, rather than another that took its port first, responds at its URL."""
-    return request_json(f"{server.url}/v2/stats/self", None)["name"] == server.name
+    return request_json(f"{server.url}/v2/stats/self", value=None)["name"] == server.name
 
 
 def request_json(url: str, value: str | None) -> dict[str, object]:

@@ -19,11 +19,11 @@ from dataclasses import dataclass
 from learnetcd.errors import UserError
 
 TYPOGRAPHY = str.maketrans(
-    dict.fromkeys("\u2018\u2019", "'")
+    dict.fromkeys("\u2018\u2019", "'")  # curly quotes
     | dict.fromkeys("\u201c\u201d\u201e", '"')
-    | dict.fromkeys("\u00a0\u202f", " ")
-    | dict.fromkeys("\u200b\ufeff", "")
-    | {"\u2011": "-"}
+    | dict.fromkeys("\u00a0\u202f", " ")  # no-break spaces
+    | dict.fromkeys("\u200b\ufeff", "")  # zero-width spaces
+    | {"\u2011": "-"}  # a no-break hyphen
 )
 LONG_DASH = re.compile(r"(?<!\S)-?[\u2013\u2014]-?(\w[\w-]*)")
 """A flag whose hyphens have been turned into a dash."""
@@ -34,7 +34,14 @@ TOKEN = re.compile(
       | (?P<redirection>[12&]?>>?\s*(?:&[12]|[^\s;&]+))
       | (?P<separator>&&?|;)
       | (?P<continuation>\\\s*(?:\s\#.*)?$)
-      | (?:'[^']*'|"(?:\\.|[^"\\])*"|\\\S|\\\s(?=\s*[^\s\#])|[^\s;&\\]|&(?=\w+=))+
+      | (?:                         # a word, which consists of:
+            '[^']*'                 #   text in single quotes
+          | "(?:\\.|[^"\\])*"       #   text in double quotes
+          | \\\S                    #   an escaped character
+          | \\\s(?=\s*[^\s\#])      #   an escaped space, unless it ends the line's command
+          | [^\s;&\\]               #   an ordinary character
+          | &(?=\w+=)               #   the & between the parameters of a URL
+        )+
     """,
     re.VERBOSE,
 )
@@ -77,8 +84,9 @@ def _split(text: str) -> Iterator[list[str]]:
         if line.lstrip().startswith("```"):
             continue
         is_continued = False
-        for token in TOKEN.finditer(LONG_DASH.sub(_restore_hyphens, PROMPT.sub("", line))):
-            if token.lastgroup is None:
+        cleaned = LONG_DASH.sub(_restore_hyphens, PROMPT.sub("", line))
+        for token in TOKEN.finditer(cleaned):
+            if token.lastgroup is None:  # a word
                 args.append(_unquote(token[0], line))
             elif token.lastgroup == "separator":
                 yield args
@@ -101,6 +109,7 @@ def _unquote(word: str, line: str) -> str:
             "that command on its own line, and type in the value that the feedback shows."
         )
     try:
-        return re.sub(r"\$\{(\w+)\}", r"$\1", "".join(shlex.split(word)))
+        unquoted = "".join(shlex.split(word))
     except ValueError as error:
         raise UserError(f"Cannot parse {line!r}: {error}.") from None
+    return re.sub(r"\$\{(\w+)\}", r"$\1", unquoted)  # ${m3} becomes $m3

@@ -18,7 +18,7 @@ from learnetcd.prompt import Prompt, can_run, is_scene_command
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.free_text import without_markup
-from learnetcd.simulator.language.scene_file import LINE_SYMBOLS, parse
+from learnetcd.simulator.language.scene_file import LINE_SYMBOLS, Scene, parse
 from learnetcd.simulator.language.scene_runner import with_broken_rule
 from learnetcd.text import normalize_newlines, read_text
 from learnetcd_lessons.checks.run import CommandFailedError, Run
@@ -36,12 +36,18 @@ def read_run(path: Path, hidden_rule: str = "") -> Run:
     scene = parse(path.stem, "\n".join(lines[:first]))
     if hidden_rule:
         scene = with_broken_rule(scene, hidden_rule)
+    return _type_lines(scene, lines, scene_length=first)
+
+
+def _type_lines(scene: Scene, lines: list[str], scene_length: int) -> Run:
+    """Type a file's commands at the prompt. `scene` is parsed from its first lines."""
+    body_numbers = {line.number for line in scene.body}
     session = Session(start_history(scene.setup, Origin.of(scene)))
     prompt = Prompt(session)
     stops = set[int]()
     failure = ""
     for number, line in enumerate(lines, 1):
-        if number > first or any(item.number == number for item in scene.body):
+        if number in body_numbers or number > scene_length:  # anything but the header
             stops.add(session.history.timeline.step)
             try:
                 type_line(session, prompt, line.strip())
@@ -59,7 +65,10 @@ def read_run(path: Path, hidden_rule: str = "") -> Run:
 def is_shell_line(line: str) -> bool:
     """Whether a line is for the prompt's shell, rather than part of a scene."""
     line = without_markup(line.strip())
-    if not line or line[0] in LINE_SYMBOLS or re.match(r"[\w-]+:", line) or is_scene_command(line):
+    if not line or line[0] in LINE_SYMBOLS:  # blank, or an annotation of the scene
+        return False
+    is_header_field = re.match(r"[\w-]+:", line)
+    if is_header_field or is_scene_command(line):
         return False
     if re.fullmatch(r"put S\d \S+", line):  # unlike at the prompt, a write without a value
         return False
@@ -70,7 +79,7 @@ def is_shell_line(line: str) -> bool:
 
 def type_line(session: Session, prompt: Prompt, line: str) -> None:
     """Run one line, which may be the input of an unfinished command."""
-    if not prompt.ps1.endswith("$ "):
+    if not prompt.ps1.endswith("$ "):  # a command is waiting for more input
         prompt.run(line.removeprefix(">").strip())
     elif is_shell_line(line):
         prompt.run(without_markup(line))

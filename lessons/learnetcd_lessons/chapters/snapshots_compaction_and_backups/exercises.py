@@ -278,7 +278,9 @@ def check_restored_with_new_id(servers: Servers) -> str:
     """A server has the key from the backup, and does not reuse the lost member's ID."""
     if not servers.running:
         return "No server is running at the end."
-    old = {(servers.folder / OLD_ID).read_text(), f"{identity.member_id(*DEFAULTS):x}"}
+    recorded_id = (servers.folder / OLD_ID).read_text()
+    default_id = f"{identity.member_id(*DEFAULTS):x}"
+    old_ids = {recorded_id, default_id}
 
     def check() -> str:
         root = servers.request(0, "/v2/keys/?recursive=true")["node"]
@@ -286,7 +288,8 @@ def check_restored_with_new_id(servers: Servers) -> str:
         keys = {node["key"]: node.get("value") for node in root.get("nodes", ())}
         if keys.get("/lesson") != VALUE:
             return "The server is running, but /lesson does not have the value from the backup."
-        if reused := old & {member["id"] for member in servers.members()}:
+        current_ids = {member["id"] for member in servers.members()}
+        if reused := old_ids & current_ids:
             return (
                 f"The key is back, but so is the lost member's ID, {reused.pop()}. An ID is "
                 "computed from the peer URL and the cluster token."

@@ -68,6 +68,7 @@ def check_write_step_order(module: ModuleType) -> str:
     if not isinstance(result, list | tuple):
         return f"Expected a list of the nine steps, got {result!r}."
     steps = [FIRST_EDITION.get(str(step), str(step)) for step in result]
+    # The learner's list reveals unknown and repeated steps, and ours reveals missing ones.
     for step in (*steps, *PREREQUISITES):
         if step not in PREREQUISITES:
             return f"{step!r} is not one of the nine steps. Reorder the lines without editing them."
@@ -75,7 +76,7 @@ def check_write_step_order(module: ModuleType) -> str:
             return f"Expected each step once, but {step!r} appears {steps.count(step)} times."
     for position, step in enumerate(steps):
         needed, reason = PREREQUISITES[step]
-        if not {*needed} <= {*steps[:position]}:
+        if not set(needed).issubset(steps[:position]):
             return f"Step {position + 1}, {result[position]!r}, comes too early: {reason}."
     return ""
 
@@ -123,11 +124,13 @@ def trace_requests(requests: tuple[str, ...]) -> list[tuple[int, Row]]:
         path = request_stages(session, request, session.view().step)
         appended = next((hop for hop in path if hop.entry), None)
         for hop in path:
+            # Only the hop that appends the entry knows both the entry and the request.
+            knows_request = not hop.entry or hop is appended
             row: Row = {
                 "at_ms": hop.at_ms,
                 "member": f"S{hop.member}",
                 "part": hop.part,
-                "request": request if not hop.entry or hop is appended else None,
+                "request": request if knows_request else None,
                 "entry": hop.entry or None,
             }
             rows.append((hop.at_ms, request, row))

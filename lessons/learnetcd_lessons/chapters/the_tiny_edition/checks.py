@@ -72,13 +72,17 @@ async def settle(cluster: Cluster) -> None:
 
 
 async def key_expiry_scenario(cluster: Cluster) -> None:
-    """The timestamps are unrelated to trio's clock, so a store that reads a clock fails."""
+    """Check that keys expire on time, notify their watchers, and keep their TTLs in a snapshot.
+
+    The timestamps are unrelated to trio's clock, so a store that reads a clock fails.
+    """
 
     async def send(now: int, method: str, key: str, **options: object) -> object:
         return await cluster.request(cluster.leader(), method, key, "1", now=now, **options)
 
-    async def expect(now: int, key: str, exists: bool, description: str) -> None:
-        if (await send(now, "GET", key) != harness.KEY_NOT_FOUND) != exists:
+    async def expect(now: int, key: str, description: str, *, exists: bool) -> None:
+        is_found = await send(now, "GET", key) != harness.KEY_NOT_FOUND
+        if is_found != exists:
             outcome = "is gone" if exists else "still exists"
             raise ViolationError(
                 f"{key} was set at time 100 {description}. At time {now}, it {outcome}."
@@ -88,16 +92,17 @@ async def key_expiry_scenario(cluster: Cluster) -> None:
         await send(100, "PUT", key, ttl=seconds)
     await send(101, "PUT", "/b")
     await send(101, "DELETE", "/c")
-    await send(102, "PUT", "/a", previous_exists=False)
-    await expect(104, "/a", True, "with a TTL of 5")
-    if isinstance(await send(106, "PUT", "/e", previous_exists=False), int):
+    await send(102, "PUT", "/a", previous_exists=False)  # fails, because /a exists
+    await expect(104, "/a", "with a TTL of 5", exists=True)
+    result = await send(106, "PUT", "/e", previous_exists=False)
+    if isinstance(result, int):  # an error code
         raise ViolationError(
             "/e expired at time 105, but at time 106, a request to create it failed."
         )
     await expect(
-        106, "/a", False, "with a TTL of 5, which a read or a failed write must not change"
+        106, "/a", "with a TTL of 5, which a read or a failed write must not change", exists=False
     )
-    await expect(106, "/b", True, "with a TTL of 5, then overwritten without a TTL")
+    await expect(106, "/b", "with a TTL of 5, then overwritten without a TTL", exists=True)
     history = cluster.members[cluster.leader()].store.history
     for key in ("/a", "/f"):  # no request asks for /f again
         if not any((event.node.key, event.node.value) == (key, None) for event in history):
@@ -105,14 +110,14 @@ async def key_expiry_scenario(cluster: Cluster) -> None:
                 f"{key} has expired, but the history has no event that tells its watchers."
             )
 
-    for _ in range(12):
+    for _ in range(12):  # `run_scenario` makes the members take a snapshot every 10 entries
         await send(107, "PUT", "/filler")
     for name in NAMES:
         cluster.crash(name)
     await settle(cluster)
     description = "with a TTL of 50, and read after all members restarted from a snapshot"
-    await expect(149, "/d", True, description)
-    await expect(151, "/d", False, description)
+    await expect(149, "/d", description, exists=True)
+    await expect(151, "/d", description, exists=False)
 
 
 async def rejoin(cluster: Cluster) -> None:
@@ -122,6 +127,7 @@ async def rejoin(cluster: Cluster) -> None:
     term = cluster.members[leader].raft.term
 
     def heal_on_first_send(step: Step) -> None:
+        """Heal at the worst moment: the follower is heard before it has heard the leader."""
         if (step.name, step.verb) == (follower, "sends"):
             cluster.heal()
 

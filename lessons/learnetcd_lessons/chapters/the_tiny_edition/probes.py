@@ -1,6 +1,7 @@
 """Checks of a learner's `Raft` in states that a random run rarely reaches.
 
 They only tick members and deliver their messages, so they do not depend on how a class is written.
+A *poll* is a round of pre-votes: a member asks whether its peers would vote for it.
 """
 
 from random import Random
@@ -67,33 +68,39 @@ def find_pre_vote_mistake(raft_class: type[Raft]) -> str:
         poller = restart_member(raft_class, "m1", poller_log)
         peer = restart_member(raft_class, "m2", peer_log)
         if starts_an_election(poller, peer) != would_win:
-            outcome = (
-                "m1 never started an election, although m2 would vote for it in the next term"
-                if would_win
-                else "m1 started an election, although m2 would not vote for it"
-            )
-            return (
-                "m3 is down, and there is no leader. m1's log ends with "
-                f"{len(poller_log)}@{poller_log[-1]}, and m2's with "
-                f"{len(peer_log)}@{peer_log[-1]}. {outcome}."
-            )
-    if starts_an_election(
-        restart_member(raft_class, "m1", (1,), FIVE), restart_member(raft_class, "m2", (1,), FIVE)
-    ):
+            return _describe_wrong_outcome(poller_log, peer_log, would_win)
+
+    poller = restart_member(raft_class, "m1", log=(1,), names=FIVE)
+    peer = restart_member(raft_class, "m2", log=(1,), names=FIVE)
+    if starts_an_election(poller, peer):
         return "m1 started an election, although only one of its four peers supported its poll."
     return ""
 
 
+def _describe_wrong_outcome(poller_log: Terms, peer_log: Terms, would_win: bool) -> str:
+    if would_win:
+        outcome = "m1 never started an election, although m2 would vote for it in the next term"
+    else:
+        outcome = "m1 started an election, although m2 would not vote for it"
+    return (
+        "m3 is down, and there is no leader. m1's log ends with "
+        f"{len(poller_log)}@{poller_log[-1]}, and m2's with "
+        f"{len(peer_log)}@{peer_log[-1]}. {outcome}."
+    )
+
+
 def find_missing_optimization(raft_class: type[Raft]) -> str:
     """Return the name of a safe method of the stub whose effect has been lost, or ""."""
-    voter = restart_member(raft_class, "m1", (1,))
+    # A repeated vote changes nothing, so the stub does not save it again.
+    voter = restart_member(raft_class, "m1", log=(1,))
     for _ in range(2):
         voter.unsaved.clear()
         voter.step(Message("m2", "m1", TERM + 1, RequestVote(1, 1)))
     if voter.unsaved:
         return "save"
 
-    leader = restart_member(raft_class, "m1", (1,))
+    # The stub commits an entry of an earlier term once every member has it.
+    leader = restart_member(raft_class, "m1", log=(1,))
     leader.start_election()
     leader.step(Message("m2", "m1", leader.term, RequestVoteReply(granted=True)))
     for peer in leader.peers:

@@ -14,6 +14,7 @@ from learnetcd_lessons.checks.goals import forbid_crash, successful_v2_requests,
 from learnetcd_lessons.checks.run import Run
 
 SILENT_S = 5
+"""How long a watch must stay silent after a write has been acknowledged."""
 
 
 def v2_changes(run: Run, key: str) -> list[Node]:
@@ -35,14 +36,15 @@ def watched_api(record: ClientRecord, key: str) -> str:
 
 
 def check_alarm_missed(run: Run) -> str:
-    """A loop of plain v2 watches misses alarm=fire, and receives a later event."""
+    """Check that a loop of plain v2 watches misses alarm=fire, and receives a later event."""
     received = set[int]()
     for record in run.world.clients.values():
         request = record.request
         if isinstance(request, WatchRequest) and request.key == "/alarm":
             if request.since_index or request.stream:
                 return f"This loop uses no options. It only sends `watch S{record.member} alarm`."
-            received |= {e.node.modified_index for e in record.notices if isinstance(e, Event)}
+            events = (notice for notice in record.notices if isinstance(notice, Event))
+            received |= {event.node.modified_index for event in events}
     fires = [node.modified_index for node in v2_changes(run, "/alarm") if node.value == "fire"]
     if not fires:
         return "No v2 write of alarm=fire has been acknowledged yet."
@@ -58,7 +60,7 @@ def check_alarm_missed(run: Run) -> str:
 
 
 def check_watch_stays_silent(run: Run) -> str:
-    """A watch stays open and silent, because its member has not applied an acknowledged write."""
+    """Check that a watch stays open and silent, because its member lacks an acknowledged write."""
     if forbidden := forbid_crash(run):
         return forbidden
     watchers = [record for record in run.world.clients.values() if watched_api(record, "x")]
@@ -75,8 +77,8 @@ def check_watch_stays_silent(run: Run) -> str:
     ]
     if not pairs:
         return "Start the watch before the write, and use the same API for both."
-    missing = [explain_why_watch_not_silent(run, watcher, write) for watcher, write in pairs]
-    return missing[0] if all(missing) else ""
+    objections = [explain_why_watch_not_silent(run, watcher, write) for watcher, write in pairs]
+    return objections[0] if all(objections) else ""  # one silent watch is enough
 
 
 def explain_why_watch_not_silent(run: Run, watcher: ClientRecord, write: ClientRecord) -> str:
@@ -95,13 +97,13 @@ def explain_why_watch_not_silent(run: Run, watcher: ClientRecord, write: ClientR
 
 
 def check_cache_matches_store(run: Run, cache: object) -> str:
-    """The cache equals the keys under web/, and it was kept current by watching, not polling."""
+    """Check that the cache equals the keys under web/, and was kept current without polling."""
     answers = (record.answer for record in run.world.clients.values())
-    responses = [
+    response_types = [
         type(result.response) for result in answers if isinstance(result, V3MemberResponse)
     ]
-    list_count = responses.count(RangeResponse)
-    needed = 1 + responses.count(CompactionResponse)
+    list_count = response_types.count(RangeResponse)
+    needed = 1 + response_types.count(CompactionResponse)  # one at the start, one per compaction
     if list_count > needed:
         return (
             f"your program read the keys {list_count} times, but {needed} would do. After each "
@@ -124,7 +126,7 @@ def check_cache_matches_store(run: Run, cache: object) -> str:
 
 
 def check_all_values_returned(run: Run, result: object) -> str:
-    """Every value that x has had, once each and in order."""
+    """Check that the result lists every value that x has had, once each and in order."""
     expected = [node.value for node in v2_changes(run, "/x")]
     if result == expected:
         return ""
