@@ -45,6 +45,7 @@ def run_assign(args: argparse.Namespace) -> int:
         raise UserError(f"{out} is a file. Name a folder with --output.")
     assignment = handout.with_existing_names(assignment, out / "students")
     handouts = handout.write_handouts(assignment, out / "students")
+    # `handouts` is lazy: iterating over it writes the folders.
     written = len(list(with_progress("Writing", handouts, len(assignment.students))))
     services.write_autograder(assignment, args.file, out / "autograder.zip")
     print(describe_students(assignment, out / "students"), end="")
@@ -52,7 +53,8 @@ def run_assign(args: argparse.Namespace) -> int:
     print(f"{assignment.title}: {count(len(assignment.points), 'exercise')}, {total:g} points.")
     print(f"  {out}/students/        {count(written, 'folder')}: give each student their own")
     print(f"  {out}/autograder.zip   for Gradescope; it contains the seed")
-    if public := [id_ for id_ in assignment.points if id_ not in TOPICS and handout.is_sheet(id_)]:
+    public = [id_ for id_ in assignment.points if id_ not in TOPICS and handout.is_sheet(id_)]
+    if public:
         print(
             f"Warning: any other lessons folder reveals the answers to "
             f"{', '.join(map(exercise_label, public))}. "
@@ -108,12 +110,32 @@ def run_results(args: argparse.Namespace) -> int:
     if args.gradescope:
         text = json.dumps(results.gradescope_results(reports[0]), indent=1)
         folder.write(args.gradescope, f"{text}\n")
-    empty = scoring.ungraded(assignment, "no submission.")
-    rows = [*reports, *(scoring.Report("", name, empty, ("no submission",)) for name in absent)]
-    if args.totals:
-        results.write_totals(rows, sys.stdout)
+    _print_table(reports, assignment, absent, totals_only=args.totals)
+    _print_remarks(reports, assignment, absent)
+    has_errors = any(report.error for report in reports)
+    return 2 if has_errors and not args.gradescope else 0
+
+
+def _print_table(
+    reports: list[scoring.Report],
+    assignment: Assignment | None,
+    absent: list[str],
+    *,
+    totals_only: bool,
+) -> None:
+    """Print the grades as CSV, including the students who handed in nothing."""
+    no_grades = scoring.ungraded(assignment, "no submission.")
+    absent_reports = [scoring.Report("", name, no_grades, ("no submission",)) for name in absent]
+    if totals_only:
+        results.write_totals(reports + absent_reports, sys.stdout)
     else:
-        results.write_details(rows, sys.stdout)
+        results.write_details(reports + absent_reports, sys.stdout)
+
+
+def _print_remarks(
+    reports: list[scoring.Report], assignment: Assignment | None, absent: list[str]
+) -> None:
+    """Print the errors, the warnings and a summary to stderr, which keeps them out of the CSV."""
     errors = [f"{report.folder}: {report.error}" for report in reports if report.error]
     for error in errors:
         print(f"Not graded: {printable(error)}", file=sys.stderr)
@@ -122,7 +144,6 @@ def run_results(args: argparse.Namespace) -> int:
         for warning in [*assignment.roster.notes, *doubts]:
             print(f"Warning about the roster: {printable(warning)}", file=sys.stderr)
         print(summarize_class(reports, assignment, absent), file=sys.stderr)
-    return 2 if errors and not args.gradescope else 0
 
 
 def validate_options(args: argparse.Namespace, submission_count: int) -> None:
@@ -145,19 +166,20 @@ def select_sandbox(args: argparse.Namespace) -> Sandbox:
         except KeyError:
             raise UserError(f"There is no user {user!r}. Try --fallback-user nobody.") from None
     sandbox = find_sandbox(user)
-    if sandbox.problem and args.assignment and not (args.allow_no_sandbox or user):
+    if not sandbox.problem:
+        return sandbox
+    if args.assignment and not (args.allow_no_sandbox or user):
         raise UserError(
             f"Nothing was graded, because there is no sandbox: {sandbox.problem}. To run the "
             "submissions with your own privileges, as in a disposable virtual machine, add "
             "--allow-no-sandbox."
         )
-    if sandbox.problem and user and not can_run_checks(user):
+    if user and not can_run_checks(user):
         raise UserError(
             f"Nothing was graded, because {user} cannot read Python or learnetcd in {sys.prefix}. "
             "Install them in a folder that everyone can read, such as /opt."
         )
-    if sandbox.problem:
-        print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
+    print(f"Warning: {sandbox.warning()}", file=sys.stderr, flush=True)
     return sandbox
 
 
@@ -198,7 +220,7 @@ def absent_students(
     selected = {path.resolve() for path in args.folders}
     unselected = set[Path]()
     for parent in {path.parent for path in selected}:
-        unselected |= set(parent.glob("[!.]*")) - selected
+        unselected |= set(parent.glob("[!.]*")) - selected  # hidden files don't count
     is_one_of_many = len(selected) == 1 and any(map(os.path.isdir, unselected))
     if args.student or args.gradescope or is_one_of_many:
         return []

@@ -1,4 +1,7 @@
-"""The `learnetcd lesson test` and `learnetcd lesson report` commands."""
+"""The `learnetcd lesson test` and `learnetcd lesson report` commands.
+
+The test has two *forms*: `before` is taken before the course, and `after` at its end.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +25,12 @@ def run_test(args: Namespace) -> int:
         return review_question(args.form, args.number)
     answers = Answers.read(folder.find(Path()))
     form = args.form or answers.pending_test_form()
-    if form and answers.unanswered(form) and not take_test(answers, form, sys.stdin, sys.stdout):
-        answered = len(QUESTIONS) - len(answers.unanswered(form))
-        print(f"\n\nAnswered: {answered} of {len(QUESTIONS)}. To resume: learnetcd lesson test")
-        return 0
+    if form and answers.unanswered(form):
+        is_complete = take_test(answers, form, sys.stdin, sys.stdout)
+        if not is_complete:
+            answered = len(QUESTIONS) - len(answers.unanswered(form))
+            print(f"\n\nAnswered: {answered} of {len(QUESTIONS)}. To resume: learnetcd lesson test")
+            return 0
     print("\nRunning each question to grade your answers...", flush=True)
     print(findings.format_report([answers]))
     if answers.unanswered("after"):
@@ -35,7 +40,8 @@ def run_test(args: Namespace) -> int:
 
 def run_report(args: Namespace) -> int:
     """Print the report for a learner or a class, as text or CSV."""
-    people = [Answers.read(folder.validate(path)) for path in args.folders or [folder.find(Path())]]
+    folders = args.folders or [folder.find(Path())]
+    people = [Answers.read(folder.validate(path)) for path in folders]
     if args.csv:
         findings.write_answers_csv(findings.grade_answers(people), sys.stdout)
     else:
@@ -68,9 +74,8 @@ def review_question(form: str, number: int) -> int:
 
         text = f"{round_.question}\n\n{feedback} Press → to step through the run."
         guide = Guide([Page(f"Question {number}, {form} the course", text)])
-        return run_on_screen(
-            pages.played(answer_sheet.question_to_scene(round_)), light=False, guide=guide
-        )
+        session = pages.played(answer_sheet.question_to_scene(round_))
+        return run_on_screen(session, light=False, guide=guide)
     run, asked_at = answer_sheet.play_round(round_)
     narration = "\n".join(run.narrate(after=asked_at))
     print(f"{paper.text(number)}\n\n{wrap_feedback(feedback)}\n\nWhat happened:\n\n{narration}")

@@ -177,7 +177,7 @@ def run_assemble(args: argparse.Namespace) -> int:
 def run_reset(args: argparse.Namespace) -> int:
     """Reset one exercise, or all of them."""
     lessons_dir = folder.find(Path())
-    if args.all == (args.id is not None):
+    if args.all == (args.id is not None):  # both, or neither
         raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
     progress = Progress.read(lessons_dir)
     if args.all:

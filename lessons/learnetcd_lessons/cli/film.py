@@ -1,4 +1,8 @@
-"""`learnetcd lesson film`: step through a failing run of the Raft lab, or the guided walk."""
+"""`learnetcd lesson film`: step through a failing run of the Raft lab, or the guided walk.
+
+A *film* is a recorded run, and a *beat* is one of its steps, with a picture and a caption. The lab
+and the TUI are imported only when needed, so that the other commands start quickly.
+"""
 
 from __future__ import annotations
 
@@ -7,45 +11,28 @@ import sys
 from argparse import Namespace
 from contextlib import redirect_stdout
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.content import walk
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.chapter import chapters, label_of
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
+
+if TYPE_CHECKING:
+    from learnetcd.raft_lab.film import Film
 
 
 def run_film(args: Namespace) -> int:
     """Show the first failure of one stage, or of any. Without a terminal, print its beats."""
     if args.id == "walk":
         return play_walk(light=args.light)
-    from learnetcd_lessons.checks.lab import film_failure
-
-    lessons_dir = folder.find(Path())
-    stages = {
-        (chapter.label_of(exercise), chapter.id_of(exercise)): exercise
-        for chapter in chapters()
-        for exercise in chapter.exercises
-        if isinstance(exercise, LabStage) and not exercise.starts_servers
-    }
-    selected = {names: stage for names, stage in stages.items() if args.id in (None, *names)}
-    if not selected:
-        labels = ", ".join(label for label, _ in stages)
-        raise UserError(f"Expected a stage of the Raft lab ({labels}), but got {args.id!r}.")
-    found = None
-    for (_, id_), stage in selected.items():
-        if args.id is None and stage.has_own_file and folder.is_untouched(lessons_dir, id_):
-            continue
-        with redirect_stdout(io.StringIO()):  # the learner's code may print
-            found = film_failure(stage, folder.path_of(lessons_dir, id_))
-        if found:
-            break
-    if not found:
+    film = _film_first_failure(folder.find(Path()), args.id)
+    if film is None:
         print("The tests pass, so there is no failure to show.")
         return 0
-    _, film = found
     if not has_terminal():
         for number, beat in enumerate(film.beats):
             print(wrap_feedback(f"{number}. {beat.caption}\n    {beat.why}".rstrip()))
@@ -54,6 +41,38 @@ def run_film(args: Namespace) -> int:
 
     FilmApplication(film.title, film.beats, light=args.light).run()
     return 0
+
+
+def _film_first_failure(lessons_dir: Path, requested: str | None) -> Film | None:
+    """Test the requested stage, or each one in turn, and return the film of the first failure."""
+    from learnetcd_lessons.checks.lab import film_failure
+
+    for id_, stage in _select_stages(requested).items():
+        if requested is None and stage.has_own_file and folder.is_untouched(lessons_dir, id_):
+            continue  # the learner has not begun it
+        with redirect_stdout(io.StringIO()):  # the learner's code may print
+            filmed = film_failure(stage, folder.path_of(lessons_dir, id_))
+        if filmed:
+            _, film = filmed
+            return film
+    return None
+
+
+def _select_stages(requested: str | None) -> dict[str, LabStage]:
+    """Return the simulated stages by ID: all of them, or the one with this label or ID."""
+    stages = {
+        chapter.id_of(exercise): exercise
+        for chapter in chapters()
+        for exercise in chapter.exercises
+        if isinstance(exercise, LabStage) and not exercise.starts_servers
+    }
+    if requested is None:
+        return stages
+    for id_, stage in stages.items():
+        if requested in (id_, label_of(id_)):
+            return {id_: stage}
+    labels = ", ".join(map(label_of, stages))
+    raise UserError(f"Expected a stage of the Raft lab ({labels}), but got {requested!r}.")
 
 
 def play_walk(*, light: bool) -> int:

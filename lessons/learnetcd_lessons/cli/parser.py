@@ -22,6 +22,8 @@ from learnetcd_lessons.content import v2_appendix
 from learnetcd_lessons.content.course import PATHS
 
 Handler = Callable[[argparse.Namespace], int]
+_AddCommand = Callable[[str, str, Handler], Callable[..., object]]
+"""Takes a command's name, summary and handler, and returns its parser's `add_argument`."""
 
 DESCRIPTION = """\
 start here:
@@ -91,6 +93,15 @@ def build_parser() -> argparse.ArgumentParser:
         subparser.set_defaults(work=handler)
         return subparser.add_argument
 
+    _add_exercise_commands(command)
+    _add_reading_commands(command)
+    _add_assessment_commands(command)
+    _add_teacher_commands(command)
+    _add_author_commands(command)
+    return parser
+
+
+def _add_exercise_commands(command: _AddCommand) -> None:
     add = command("start", "create a folder with a file for each exercise", exercises.run_start)
     add("folder", metavar="DIR", type=Path)
 
@@ -122,6 +133,8 @@ def build_parser() -> argparse.ArgumentParser:
     add("id", nargs="?", metavar="N", help="such as 18.a, or walk (default: the first to fail)")
     add("--light", action="store_true", help="use a light color scheme")
 
+
+def _add_reading_commands(command: _AddCommand) -> None:
     add = command("search", "find a section, a scene or a glossary term", run_search)
     add("words", nargs="+", metavar="WORDS", help="everyday words, or an error message from etcd")
     add("--all", action="store_true", help="list all results, not only the best")
@@ -135,6 +148,8 @@ def build_parser() -> argparse.ArgumentParser:
     command("commands", "list what a scripted exercise can do and check", reading.run_list_commands)
     command("claims", "read the appendix of common claims about etcd", reading.run_print_claims)
 
+
+def _add_assessment_commands(command: _AddCommand) -> None:
     add = command("test", "take the pre- or post-test", belief_test.run_test)
     add("form", nargs="?", choices=FORMS, help="(default: the next one)")
     add("number", nargs="?", type=int, metavar="N", help="show the run of question N")
@@ -151,6 +166,8 @@ def build_parser() -> argparse.ArgumentParser:
     add("file", metavar="FILE", type=Path)
     add("--run-programs", action="store_true", help="also check solutions that are programs")
 
+
+def _add_teacher_commands(command: _AddCommand) -> None:
     add = command("assign", "write an assignment's folder for each student", assignments.run_assign)
     add("file", metavar="FILE", type=Path, help="the assignment, such as hw1.toml")
     add("--new", action="store_true", help="write an example with a new seed")
@@ -180,10 +197,11 @@ def build_parser() -> argparse.ArgumentParser:
         help="for root: without bubblewrap, run submissions as this user",
     )
 
+
+def _add_author_commands(command: _AddCommand) -> None:
     add = command("new", "create a chapter from a template", authoring.run_new_chapter)
     add("number", metavar="N", type=int)
     add("name", metavar="NAME", help="such as leader_election")
 
     add = command("lint", "check chapters for problems", authoring.run_lint)
     add("number", nargs="?", metavar="N", type=int, help="(default: all chapters)")
-    return parser

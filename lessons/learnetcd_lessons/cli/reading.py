@@ -16,7 +16,8 @@ from learnetcd_lessons.terminal import menu, messages, placement, sections
 
 def show_overview() -> int:
     """List all chapters and exercises."""
-    progress = Progress.read(lessons_dir) if (lessons_dir := folder.find_current()) else None
+    lessons_dir = folder.find_current()
+    progress = Progress.read(lessons_dir) if lessons_dir else None
     print(messages.format_overview(progress))
     # A small terminal still shows this summary when the list has scrolled away.
     print(f"\n{messages.format_compact_overview(progress)}\n")
@@ -29,14 +30,15 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
     chapter = None if name == v2_appendix.NAME else chapter_by_number(int(name))
     chapter, heading = sections.find_section(chapter, args.section)
     lessons_dir = folder.find_current()
-    if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
+    streams = (sys.stdin, sys.stdout, sys.stderr)
+    if args.text or not all(stream.isatty() for stream in streams):
         progress = None if lessons_dir is None else Progress.read(lessons_dir)
         text = messages.chapter_text(chapter, progress)
         if heading:
             text = sections.section_text(text, heading)
         print(text)
         return 0
-    from learnetcd_tui.main import run_on_screen
+    from learnetcd_tui.main import run_on_screen  # the TUI takes a while to import
 
     session, guide = sections.open_section(chapter, heading, lessons_dir)
     return run_on_screen(session, light=args.light, guide=guide, search=menu.search)
@@ -44,7 +46,8 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
 
 def run_path(args: argparse.Namespace) -> int:
     """Show the paths, or choose one of them."""
-    progress = Progress.read(lessons_dir) if (lessons_dir := folder.find_current()) else None
+    lessons_dir = folder.find_current()
+    progress = Progress.read(lessons_dir) if lessons_dir else None
     if args.path is None:
         print(
             f"{messages.format_compact_overview(progress)}\n\n{messages.next_step_text(progress)}"
@@ -55,7 +58,8 @@ def run_path(args: argparse.Namespace) -> int:
         with progress.updating():
             progress.path = path.name
     print(messages.format_course_path(path, progress))
-    print(f"\n{messages.next_step_text(progress, path.chapters()[0].number)}")
+    first_chapter = path.chapters()[0]
+    print(f"\n{messages.next_step_text(progress, first_chapter.number)}")
     return 0
 
 
@@ -72,6 +76,6 @@ def run_list_commands(args: argparse.Namespace) -> int:
 
 
 def run_print_claims(args: argparse.Namespace) -> int:
-    """Print the appendix."""
+    """Print the appendix of common claims about etcd."""
     print(messages.appendix_text())
     return 0

@@ -20,9 +20,10 @@ WIDTH = 80
 
 
 def with_literal_words(argv: Sequence[str]) -> list[str]:
-    """Mark the words that are not our options, so that a search for one of etcd's flags works."""
+    """Move the query behind `--`, so that a search for one of etcd's flags works."""
     options = [word for word in argv if word in ("--all", "--help", "-h")]
-    return [*options, "--", *(word for word in argv if word not in (*options, "--"))]
+    query = [word for word in argv if word not in options and word != "--"]
+    return [*options, "--", *query]
 
 
 def run_search(args: argparse.Namespace) -> int:

@@ -39,13 +39,20 @@ def parts(
         link.format(chapter, chapter=chapter): chapter.text("lesson.md") for chapter in chapters()
     }
     texts[v2_link] = "".join(chapter.appendix_text() for chapter in chapters())
-    marked = {name: lesson.find_markup_roles(text, "claim") for name, text in texts.items()}
+    claims_by_link = {
+        place: lesson.find_markup_roles(source, "claim") for place, source in texts.items()
+    }
 
-    def with_references(entry: re.Match[str]) -> str:
-        ids = {*lesson.find_markup_roles(entry[1], "claim")}
-        links = [name for name, claims in marked.items() if ids & {*claims}]
-        if links and entry[0].endswith(":"):  # a transcript follows
-            return f"{entry[0][:-1]} (see {' and '.join(links)}):"
-        return f"{entry[0]} See {' and '.join(links)}." if links else entry[0]
+    def with_references(match: re.Match[str]) -> str:
+        entry = match[0]
+        heading = match[1]
+        ids = set(lesson.find_markup_roles(heading, "claim"))
+        links = [place for place, claims in claims_by_link.items() if ids.intersection(claims)]
+        if not links:
+            return entry
+        references = " and ".join(links)
+        if entry.endswith(":"):  # a transcript follows
+            return f"{entry.removesuffix(':')} (see {references}):"
+        return f"{entry} See {references}."
 
     return lesson.parse(ENTRY.sub(with_references, text()))

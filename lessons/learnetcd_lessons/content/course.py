@@ -69,7 +69,11 @@ class CoursePath:
     def time(self) -> str:
         """How long it takes: `50 min`, `5.5 h`."""
         total = self.story_minutes or sum(map(self.minutes, self.chapters()))
-        return f"{round(total, -1)} min" if total < 100 else f"{round(total / 30) / 2:g} h"
+        if total < 100:
+            nearest_ten = round(total, -1)
+            return f"{nearest_ten} min"
+        hours = round(total / 30) / 2  # to the nearest half
+        return f"{hours:g} h"
 
 
 EVENING = CoursePath(
@@ -94,7 +98,7 @@ PATHS = {
     path.name: path
     for path in (
         EVENING,
-        CoursePath("lecture", (3, 5, 7), "for one lecture, without exercises", False),
+        CoursePath("lecture", (3, 5, 7), "for one lecture, without exercises", has_exercises=False),
         CoursePath(
             "operator",
             (1, 3, 4, 5, 6, 10, 11, 12, 13, 14, 16, 19, 20),
@@ -109,7 +113,7 @@ PATHS = {
 
 
 def estimate_minutes(chapter: Chapter, with_exercises: bool = True) -> int:
-    """The time for a chapter."""
+    """Estimate how long a chapter takes."""
     words = len(chapter.text("lesson.md").split())
     reading = words // WORDS_PER_MINUTE + len(chapter.referenced_scenes())
     if not with_exercises:

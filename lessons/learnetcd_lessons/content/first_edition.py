@@ -46,8 +46,11 @@ def is_builtin_chapter(package: str) -> bool:
 
 def first_edition_chapter(package: str) -> FirstEditionChapter:
     """Return the first edition of the chapter with this import path."""
-    by_name = _load_first_edition()["chapters"] if is_builtin_chapter(package) else {}
-    return FirstEditionChapter(**by_name.get(old_chapter_name(package.rpartition(".")[2]), {}))
+    if not is_builtin_chapter(package):
+        return FirstEditionChapter()
+    _, _, name = package.rpartition(".")
+    records = _load_first_edition()["chapters"]
+    return FirstEditionChapter(**records.get(old_chapter_name(name), {}))
 
 
 def option_texts(question: str, form: str) -> Sequence[str]:

@@ -38,7 +38,9 @@ from learnetcd.transcript_format import COMMAND
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
+"""The line that opens a directive. The groups are its kind and its arguments."""
 ROLE = re.compile(r"\{(claim|term)\}`([^`<]+?)(?: <([^`>]+)>)?`")
+"""An inline marker. The groups are its kind, the text to show, and the target if that differs."""
 CLAIM = re.compile(r"\s*\(\{claim\}`\w+`(?:,\s+\{claim\}`\w+`)*\)|[ ]*\{claim\}`\w+`")
 """A claim marker, with the space or the parentheses around it."""
 APIS = {
@@ -232,13 +234,16 @@ def parse(text: str) -> tuple[Part, ...]:
         except ValueError:
             raise UserError(f"Line {number + 1} opens a fence that is never closed.") from None
         _flush_prose(prose, parts)
-        parts.append(_parse_part(fence[1], fence[2].strip(), lines[number + 1 : end], number + 1))
+        kind, arguments = fence.groups()
+        body = lines[number + 1 : end]
+        parts.append(_parse_part(kind, arguments.strip(), body, number + 1))
         number = end + 1
     _flush_prose(prose, parts)
     return tuple(parts)
 
 
 def _flush_prose(prose: list[str], parts: list[Part]) -> None:
+    """Move the lines collected in `prose` to the end of `parts`."""
     text = "\n".join(prose).strip("\n")
     if text:
         parts.append(Prose(text))
@@ -259,15 +264,11 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
 
 
 def _parse_terminal_part(arguments: str, body: list[str], number: int) -> TerminalPart:
+    # Both names select the same cluster.
     server, *apis = arguments.replace("misconfigured", "article").split() or [""]
-    keys = ("goal:", "why: ") if body and body[0].startswith("goal:") else ()
-    goal_lines = list(takewhile(lambda line: line.startswith(keys), body))
-    body = body[len(goal_lines) :]
-    try:
-        goals = tuple(map(parse_goal, "\n".join(["", *goal_lines]).split("\ngoal:")[1:]))
-    except UserError as error:
-        raise UserError(f"Line {number}: {error}") from None
-    if server not in SERVER_COMMANDS or {*apis} - {*APIS} or not body or not COMMAND.match(body[0]):
+    goals, body = _split_goals(body, number)
+    has_valid_arguments = server in SERVER_COMMANDS and all(api in APIS for api in apis)
+    if not (has_valid_arguments and body and COMMAND.match(body[0])):
         raise UserError(
             f"Line {number}: {{terminal}} takes alone, three or misconfigured, optionally followed "
             "by v2 or v3. Its body must start with a command: `$ ...`."
@@ -275,6 +276,19 @@ def _parse_terminal_part(arguments: str, body: list[str], number: int) -> Termin
     commands = "\n".join(line for line in body if COMMAND.match(line))
     apis = apis or [api for api, pattern in APIS.items() if pattern.search(commands)]
     return TerminalPart(server, "\n".join(body), tuple(apis), goals)
+
+
+def _split_goals(body: list[str], number: int) -> tuple[tuple[Goal, ...], list[str]]:
+    """Parse the goals at the top of a terminal block. Return them, and the remaining lines."""
+    if not body or not body[0].startswith("goal:"):
+        return (), body
+    goal_lines = list(takewhile(lambda line: line.startswith(("goal:", "why: ")), body))
+    goal_texts = "\n".join(goal_lines).removeprefix("goal:").split("\ngoal:")
+    try:
+        goals = tuple(map(parse_goal, goal_texts))
+    except UserError as error:
+        raise UserError(f"Line {number}: {error}") from None
+    return goals, body[len(goal_lines) :]
 
 
 def scenes_that_answer_a_quiz(parts: Iterable[Part]) -> set[str]:
@@ -307,15 +321,15 @@ def format_for_terminal(text: str, width: int = 0) -> str:
 
     If the width is unknown, tables become lists.
     """
-    text = CODE.sub(
-        lambda match: re.sub("^", "    ", match[1], flags=re.M), strip_markup_roles(text)
-    )
+    text = strip_markup_roles(text)
+    text = CODE.sub(lambda match: re.sub("^", "    ", match[1], flags=re.M), text)
+    # In EMPHASIS and LINK, the first group is code, which stays as it is.
     text = EMPHASIS.sub(lambda match: match[1] or match[3], text)
     text = QUOTATION.sub(lambda match: _format_quotation(match[0]), text)
     text = LINK.sub(lambda match: match[1] or f"{match[2]} ({match[3]})", text)
-    return TABLE.sub(
-        lambda match: format_columns(match[0], width) if width else format_as_list(match[0]), text
-    )
+    if width:
+        return TABLE.sub(lambda match: format_columns(match[0], width), text)
+    return TABLE.sub(lambda match: format_as_list(match[0]), text)
 
 
 def _format_quotation(quotation: str) -> str:
@@ -326,4 +340,5 @@ def _format_quotation(quotation: str) -> str:
 
 def source_text(symbol: str) -> str:
     """Return a symbol's source code; raise `UserError` if the symbol does not exist."""
-    return "\n".join(source_of(symbol)[2])
+    _, _, lines = source_of(symbol)
+    return "\n".join(lines)

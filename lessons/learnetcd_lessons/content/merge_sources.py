@@ -96,15 +96,19 @@ def statement_line_numbers(statement: ast.stmt) -> range:
 def is_duplicate(
     definition: Definition, piece: PartSource, defined: dict[str, tuple[str, str]]
 ) -> bool:
-    """Whether another file has an identical definition; raise `UserError` if it conflicts."""
+    """Record a definition in `defined`, and return whether an earlier file has the same one.
+
+    `defined` maps each name to the exercise that first defined it, and the code that did so. Raise
+    `UserError` if that code differs.
+    """
     text = ast.unparse(definition)
     for name in defined_names(definition):
-        id_, other = defined.setdefault(name, (piece.id, text))
-        if id_ != piece.id:
-            if other == text:
+        first_id, first_text = defined.setdefault(name, (piece.id, text))
+        if first_id != piece.id:
+            if first_text == text:
                 return True
             raise UserError(
-                f"The files of {id_} and {piece.id} define {name!r} differently. Rename it in "
+                f"The files of {first_id} and {piece.id} define {name!r} differently. Rename it in "
                 "one of them."
             )
     return False

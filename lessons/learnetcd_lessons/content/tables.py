@@ -17,8 +17,14 @@ INDENT = "    "
 
 def parse_rows(table: str) -> list[list[str]]:
     """Return a table's rows, starting with its heading."""
-    heading, _, *rows = (re.split(r"(?<!\\)\|", row)[1:-1] for row in table.split("\n"))
-    return [[cell.strip().replace("\\|", "|") for cell in row] for row in (heading, *rows)]
+    heading, _rule, *rows = map(_parse_row, table.split("\n"))
+    return [heading, *rows]
+
+
+def _parse_row(line: str) -> list[str]:
+    """Split a line at its unescaped bars. Nothing is outside the first and the last one."""
+    cells = re.split(r"(?<!\\)\|", line)[1:-1]
+    return [cell.strip().replace("\\|", "|") for cell in cells]
 
 
 def format_columns(table: str, width: int) -> str:
@@ -26,7 +32,7 @@ def format_columns(table: str, width: int) -> str:
     rows = parse_rows(table)
     columns = [*zip_longest(*rows, fillvalue="")]
     widths = [max(1, *map(len, column)) for column in columns]
-    min_widths = [max(map(len, " ".join(column).split()), default=1) for column in columns]
+    min_widths = [_longest_word_length(column) for column in columns]
     room = width - len(INDENT) - len(GAP) * (len(widths) - 1)
     is_wrapped = sum(widths) > room
     while sum(widths) > room:
@@ -36,20 +42,26 @@ def format_columns(table: str, width: int) -> str:
         widest = max(shrinkable, key=lambda index: widths[index])
         widths[widest] -= 1
 
-    def format_row(row: list[str]) -> str:
-        cells = (
-            wrap(cell, size, break_on_hyphens=False)
-            for cell, size in zip(row, widths, strict=False)
-        )
-        lines = (
-            GAP.join(map(str.ljust, line, widths)) for line in zip_longest(*cells, fillvalue="")
-        )
-        return "\n".join(f"{INDENT}{line}".rstrip() for line in lines)
-
-    heading, *body = map(format_row, rows)
-    rule = format_row(["-" * size for size in widths])
+    heading, *body = (_format_row(row, widths) for row in rows)
+    rule = _format_row(["-" * size for size in widths], widths)
     separator = "\n\n" if is_wrapped else "\n"
     return "\n".join([heading, rule, separator.join(body)])
+
+
+def _longest_word_length(cells: tuple[str, ...]) -> int:
+    words = " ".join(cells).split()
+    return max(map(len, words), default=1)
+
+
+def _format_row(row: list[str], widths: list[int]) -> str:
+    """Wrap each cell to the width of its column, and put them side by side."""
+    sized_cells = zip(row, widths, strict=False)  # a row may lack its last cells
+    wrapped = [wrap(cell, width, break_on_hyphens=False) for cell, width in sized_cells]
+    lines = []
+    for fragments in zip_longest(*wrapped, fillvalue=""):
+        line = INDENT + GAP.join(map(str.ljust, fragments, widths))
+        lines.append(line.rstrip())
+    return "\n".join(lines)
 
 
 def format_as_list(table: str) -> str:

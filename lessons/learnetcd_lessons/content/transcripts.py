@@ -20,8 +20,12 @@ from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_r
 MEMBERS = {"alone": 1, "three": 3}
 """The size of each kind of cluster that can be simulated."""
 REAL_THINGS = re.compile(
-    r"\$(m\d|leader|followers)\b|^m\d\$|\.etcd\b|member/|8e9e05c52164694d|\bcurl "
-    r"|\b(member|endpoint|move-leader)\b(?s:.*)\b[0-9a-f]{15,16}\b",
+    r"\$(m\d|leader|followers)\b"  # a shell variable that refers to members
+    r"|^m\d\$"  # a member's own terminal
+    r"|\.etcd\b|member/"  # its data directory
+    r"|8e9e05c52164694d"  # the ID of a member with the default settings
+    r"|\bcurl "
+    r"|\b(member|endpoint|move-leader)\b(?s:.*)\b[0-9a-f]{15,16}\b",  # any other member ID
     re.M,
 )
 """The processes, terminals, files, IDs and HTTP responses of real members."""
@@ -44,7 +48,7 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
         before = earlier[part.server]
         steps = parse_steps(part.text, {step.terminal for step in before})
         if REAL_THINGS.search(part.text) or not _can_run_all([*before, *steps]):
-            del earlier[part.server]
+            del earlier[part.server]  # this also rules out the later blocks for that cluster
             continue
         runnable[part] = Transcript(
             title,

@@ -33,7 +33,9 @@ def sections() -> list[tuple[Chapter, tuple[lesson.Part, ...]]]:
     """Return each section with its chapter. The first begins with the title and introduction."""
     first, *others = owners()
     opening = lesson.Prose(f"# {TITLE}\n\n{INTRODUCTION}")
-    return [(first, (opening, *first.appendix())), *((each, each.appendix()) for each in others)]
+    first_parts = (opening, *first.appendix())
+    later_sections = [(chapter, chapter.appendix()) for chapter in others]
+    return [(first, first_parts), *later_sections]
 
 
 def parts() -> list[tuple[Chapter, lesson.Part]]:

@@ -24,7 +24,10 @@ def storyboard() -> dict[str, Any]:
 
 @cache
 def beats() -> list[Beat]:
-    """Run the walk. This needs trio, so it is impossible in a browser."""
+    """Run the walk, and return a beat (a captioned picture) for each step.
+
+    This needs trio, so it is impossible in a browser.
+    """
     from learnetcd.verification.tiny.walk import record
 
     return record(storyboard()["steps"], storyboard()["seed"])
@@ -55,9 +58,10 @@ def listing(beat: Beat) -> str:
     rows = [f"# {beat.code.member}, {beat.code.path}"]
     for line in beat.code.lines:
         indent = line.text.removesuffix(line.text.lstrip())
+        is_code = bool(line.text) and not line.text.lstrip().startswith("#")
         if line.ran:
             rows.append(line.text)
-        elif line.text and not line.text.lstrip().startswith("#") and rows[-1].strip() != "...":
+        elif is_code and rows[-1].strip() != "...":  # one ellipsis for each skipped stretch
             rows.append(f"{indent}...")
         if line.is_decisive:
             rows.append(f"{indent}# ^^^ {line.value or 'this line'}")

@@ -25,6 +25,7 @@ from learnetcd_lessons.content.lesson import WorkedPart
 from learnetcd_lessons.content.merge_sources import statement_line_numbers
 
 BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
+"""One of these fenced blocks. The groups are its kind, its arguments and its body."""
 WIDTH = 76
 
 

@@ -43,7 +43,9 @@ OptionType = TypeVar("OptionType")
 
 WIDTH = 96
 ANSWER = re.compile(
-    r"^[^\S\n]*answer[^\S\n]*(\d{1,9})[^\S\n]*(?:[:\uff1a.)=]|(?!\S))(.*)$",
+    r"^[^\S\n]*answer[^\S\n]*(\d{1,9})[^\S\n]*"  # [^\S\n] is any space but a newline
+    r"(?:[:\uff1a.)=]|(?!\S))"  # punctuation, even a full-width colon, or just the end of a word
+    r"(.*)$",
     re.MULTILINE | re.IGNORECASE,
 )
 """`answer 1: B`, in any case and with any spacing."""
@@ -102,7 +104,7 @@ def read_letter(typed: str, letters: str, subject: str) -> str:
     """The letter in `b`, `(B)` or `B  # a comment`; empty if nothing was typed."""
     cleaned = unicodedata.normalize("NFKC", typed).partition("#")[0].strip()
     letter = cleaned.strip("().").upper()
-    if not cleaned or letter in tuple(letters):
+    if not cleaned or letter in tuple(letters):  # as a string, it would also contain "AB"
         return letter
     message = f"{subject}: expected one of {', '.join(letters)}, but got {cleaned!r}."
     if foreign := next((char for char in cleaned if not char.isascii()), ""):
@@ -139,7 +141,7 @@ def with_answer(text: str, number: int, letter: str) -> str:
 
 
 def format_prediction_sheet(exercise: Predict) -> str:
-    """The sheet of an exercise."""
+    """Format all of an exercise's questions as a sheet."""
     return "\n".join(
         format_prediction(number, round_) for number, round_ in enumerate(exercise.rounds, 1)
     )
@@ -172,6 +174,7 @@ def describe_cluster(world: World) -> list[str]:
 
 def question_to_scene(round_: Round) -> Scene:
     """Convert a question to a scene."""
+    # A question has no claim, source or topic of its own, so these are placeholders.
     head = ["claim: What happens?.", "cites: Raft §5", "topic: elections"]
     fields = {"picture": round_.picture, "setup": round_.setup, "start": round_.start}
     head += [f"{key}: {value}" for key, value in fields.items() if value]
@@ -179,7 +182,7 @@ def question_to_scene(round_: Round) -> Scene:
 
 
 def run_to_question(round_: Round) -> SceneRunner:
-    """The cluster at the moment of the question."""
+    """Run the cluster up to the moment of the question."""
     runner, error = start_scene(question_to_scene(round_))
     if error:
         raise UserError(error)
@@ -187,13 +190,13 @@ def run_to_question(round_: Round) -> SceneRunner:
 
 
 def play_round(round_: Round) -> tuple[Run, int]:
-    """The whole run, and the step at which the question was asked."""
+    """Return the whole run, and the step at which the question was asked."""
     runner, asked_at = run_to_end(round_)
     return Run(runner.world.setup, runner.decisions), asked_at
 
 
 def run_to_end(round_: Round) -> tuple[SceneRunner, int]:
-    """The cluster at the end of the run, and the step at which the question was asked."""
+    """Run the cluster to the end. Return it, and the step at which the question was asked."""
     runner = run_to_question(round_)
     scene = question_to_scene(round_)
     asked_at = runner.world.step
@@ -227,18 +230,18 @@ def deciding_step(option: Option, run: Run, asked_at: int) -> int:
     """Return the step at which an option last became true, or the final step if it always was."""
     world = World(run.setup)
     step = 0
-    held = True
+    held_before = True
     for decision in run.decisions:
         world.decide(decision)
         if world.step < asked_at:
             continue
         try:
-            now = holds(option, world)
+            holds_now = holds(option, world)
         except UserError:  # it is about a member that is not there yet
-            now = False
-        if now and not held:
+            holds_now = False
+        if holds_now and not held_before:
             step = world.step
-        held = now
+        held_before = holds_now
     return step or world.step
 
 
@@ -272,7 +275,8 @@ def shuffle_by_name(options: Sequence[OptionType], name: str) -> tuple[OptionTyp
     remaining = list(options)
     shuffled = []
     while remaining:
-        index = draw(seed, 1, len(remaining), len(remaining))
+        # Raft's generator gives the same order in every version of Python. Any member will do.
+        index = draw(seed, member=1, counter=len(remaining), below=len(remaining))
         shuffled.append(remaining.pop(index))
     return tuple(shuffled)
 
@@ -289,7 +293,7 @@ def question_text(
         lines.append("")
         lines += [f"    {line}" for line in picture]
     lines.append("")
-    for letter, option in zip(ascii_uppercase, options, strict=False):
+    for letter, option in zip(ascii_uppercase, options, strict=False):  # letters are left over
         lines += textwrap.wrap(
             option, WIDTH, initial_indent=f"  {letter}   ", subsequent_indent=" " * 6
         )

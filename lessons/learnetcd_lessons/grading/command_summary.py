@@ -37,7 +37,7 @@ REQUEST = re.compile(r"(?P<v2>ETCDCTL_API=2 )?etcdctl --endpoints=(?P<member>S\d
 
 
 def summarize_commands(scene: Scene) -> str:
-    """What the picture cannot show: the commands that follow, and any slow links."""
+    """Describe what the picture cannot show: the commands that follow, and any slow links."""
     setup = scene.setup
     phrases = (
         describe_command(command.text, command.client, setup.api) for command in scene.commands
@@ -63,8 +63,9 @@ def describe_command(command: str, client: str = "", api: str = "v3") -> str:
             return clause
     text = reader_text(command, api)
     if request := REQUEST.fullmatch(text):
-        verb = f"{client} sends {request['member']}" if client else f"{request['member']} receives"
-        clause = f'{verb} "etcdctl {request["rest"]}"'
+        member = request["member"]
+        opening = f"{client} sends {member}" if client else f"{member} receives"
+        clause = f'{opening} "etcdctl {request["rest"]}"'
         return f"{clause} (v2)" if request["v2"] else clause
     if text.startswith("kubectl "):
         line, _, contents = text.partition("  # ")

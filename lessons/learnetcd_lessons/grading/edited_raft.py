@@ -66,7 +66,7 @@ def editable_walk() -> dict[str, Any]:
     """The walk's script, with the run that follows each suggested edit of one of its lines."""
     lines = "\n".join(step["line"] for step in walk.storyboard()["steps"])
     edits = [
-        edit._asdict() | run(ORIGINAL.replace(edit.old, edit.new), 0)
+        edit._asdict() | run(ORIGINAL.replace(edit.old, edit.new), number=0)
         for edit in EDITS
         if edit.old in lines
     ]
@@ -90,15 +90,19 @@ def run(text: str, number: int) -> dict[str, Any]:
             edited = [line.strip() for line in text.split("\n") if line.strip() not in ours]
             script = script_of(record(program, failure, suspects=edited))
             return {"outcome": "broken", "message": verdict(failure), "script": script}
-    if number + 1 == len(ROUNDS):
+    next_round = number + 1
+    if next_round == len(ROUNDS):
         return {"outcome": "passed", "message": HARMLESS}
-    progress = f"{[*STAGES][number]} ({number + 1} of {len(STAGES)})"
+    next_stage = list(STAGES)[number]  # round 1 tests the first stage
+    progress = f"{next_stage} ({next_round} of {len(STAGES)})"
     return {"outcome": "running", "message": f"No failure yet. Trying random runs of {progress}…"}
 
 
 def find_failure(program: Program, number: int) -> Failure | None:
     """Return a run that the edit breaks: the walk's if possible, or else one from this round."""
-    setup = Setup(3, 0, True, MAX_ENTRIES, "S", checks_completeness=False)
+    setup = Setup(
+        size=3, seed=0, has_log=True, max_entries=MAX_ENTRIES, prefix="S", checks_completeness=False
+    )
     events = [walk_event(id_, *words.split()) for id_, words in enumerate(WALK.split(";"))]
     with program.watchdog():
         error = replay(Cluster(program, setup), events, None)
@@ -124,7 +128,9 @@ def with_walk_names(program: Program, failure: Failure) -> Failure:
 def walk_event(id_: int, kind: Any, name: str, receiver: str = "") -> Event:  # noqa: ANN401
     """An input for a member, or the delivery of its latest message of some kind."""
     if receiver:
-        return Event(id_, "deliver", receiver, Packet(-1, name, receiver, kind, 0))
+        # No event has the ID -1, so the cluster looks for a message of this kind on this link.
+        packet = Packet(cause=-1, sender=name, receiver=receiver, kind=kind, number=0)
+        return Event(id_, "deliver", receiver, packet)
     return Event(id_, kind, name, command="x=1")
 
 
@@ -138,11 +144,16 @@ def renamed(event: Event) -> Event:
 
 
 def script_of(film: Film) -> dict[str, Any]:
-    """Open on the first mistake, or else on the code that the verdict blames."""
-    number = next(n for n, beat in enumerate(film.beats) if beat.code is film.beats[-1].code)
+    """Return the script from which a browser plays a film.
+
+    It opens on the first mistake, or else on the code that the verdict blames.
+    """
+    blamed_code = film.beats[-1].code
+    number = next(index for index, beat in enumerate(film.beats) if beat.code is blamed_code)
     beats = [replace(beat, why="") for beat in film.beats]
     if film.rule:
         beats[-1] = replace(beats[-1], why=f"The broken rule is in {film.rule}")
-    beats[number] = replace(beats[number], why=film.advice.partition("\nReread")[0])
+    advice, _, _ = film.advice.partition("\nReread")  # without the suggested reading
+    beats[number] = replace(beats[number], why=advice)
     layout = {"number": number, "is_guided": True, "layers": ["timers", "logs", "disks"]}
     return build_film_script("The edited code", beats) | layout

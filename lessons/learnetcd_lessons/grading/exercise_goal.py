@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from learnetcd.session.session import Session
 from learnetcd.session.views.run import GoalStatus
+from learnetcd.simulator.decisions import Decision
 from learnetcd.stage.frames import frame_from_world
 from learnetcd.text import count
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
@@ -35,13 +36,14 @@ class ExerciseGoal:
         self._status: GoalStatus | None = None
 
     def __call__(self) -> GoalStatus:
-        """The status of the goal, which stays reached when the learner goes back or plays on."""
+        """Grade the run, save it if it is the best so far, and return the goal's status.
+
+        A goal stays reached when the learner goes back or plays on.
+        """
         decisions = tuple(self._session.history.timeline.decisions())
         if self._status and decisions == self._run.decisions:
             return self._status
-        if decisions[: len(self._run.decisions)] != self._run.decisions:
-            self._run = Run(self._run.setup, ())
-        self._run.extend(decisions[len(self._run.decisions) :])
+        self._replay(decisions)
         result = grade_run(self._chapter, self._exercise, self._run)
         title = self._exercise.title
         if result.passed and self._is_shortest(result):
@@ -57,6 +59,12 @@ class ExerciseGoal:
         self._best = ExerciseResult(True, f"You solved this with {count(acts, 'command')}.", acts)
         self._status = GoalStatus(self._exercise.title, True, self._best.sentence)
 
+    def _replay(self, decisions: tuple[Decision, ...]) -> None:
+        """Bring our copy of the run up to date. It starts over if the learner has gone back."""
+        if decisions[: len(self._run.decisions)] != self._run.decisions:
+            self._run = Run(self._run.setup, ())
+        self._run.extend(decisions[len(self._run.decisions) :])
+
     def _is_shortest(self, result: ExerciseResult) -> bool:
         if self._best is None:
             return True
@@ -64,6 +72,7 @@ class ExerciseGoal:
 
     def _progress(self, result: ExerciseResult) -> str:
         """The grader's feedback, or plainer words while there is no violation to discuss."""
+        # `run_grader.check_invariant_violated` uses these words until the invariant is violated.
         if isinstance(self._exercise, BreakIt) and " still hold" in result.sentence:
             used = result.acts or 0
             limit = self._exercise.max_commands

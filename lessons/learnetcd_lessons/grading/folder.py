@@ -44,6 +44,7 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapters,
     exercise_by_id,
+    exercise_or_none,
     tiny_edition_files,
 )
 from learnetcd_lessons.grading import answer_sheet
@@ -54,6 +55,7 @@ EDITION = "edition"
 TITLED_FOLDERS = "titled_folders"
 """Another field. Folders without it name their subfolders by `Chapter.old_slug`."""
 NO_PROGRESS = f'{{"{EDITION}": 2, "{TITLED_FOLDERS}": true}}\n'
+"""The contents of a new progress file."""
 QUIZ_FILE = "quiz.txt"
 RECORDING_SUFFIX = ".recording"
 SCENE_INSTRUCTIONS = """\
@@ -61,7 +63,7 @@ Write one command per line below, such as: etcdctl put x 1, crash S1, partition 
 `learnetcd lesson commands` lists the commands. To work in the TUI instead: learnetcd lesson {place}
 """
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)
-"""The docstring of a function, with more than one paragraph."""
+"""A function's docstring with several paragraphs. The group is its first line."""
 
 
 def find(start: Path) -> Path:
@@ -124,7 +126,7 @@ def path_of(folder: Path, id_: str) -> Path:
     chapter = chapter_by_id(id_)
     if id_.endswith(QUIZ):
         return chapter_dir(folder, chapter) / QUIZ_FILE
-    exercise = exercise_by_id(id_)[1]
+    _, exercise = exercise_by_id(id_)
     directory = folder if isinstance(exercise, OwnMember) else chapter_dir(folder, chapter)
     return directory / file_name(folder, chapter, exercise)
 
@@ -192,7 +194,8 @@ def initial_files(chapter: Chapter) -> Mapping[str, str]:
 def initial_text(id_: str) -> str:
     """Return the initial contents of the file of an exercise or a quiz."""
     chapter = chapter_by_id(id_)
-    name = QUIZ_FILE if id_.endswith(QUIZ) else chapter.file_of(exercise_by_id(id_)[1])
+    exercise = exercise_or_none(id_)
+    name = QUIZ_FILE if exercise is None else chapter.file_of(exercise)
     return initial_files(chapter).get(name, "")
 
 
@@ -261,7 +264,8 @@ def stub(chapter: Chapter, exercise: Exercise) -> str:
     if isinstance(exercise, Code):
         return f"{heading(chapter, exercise)}\n\n{code_stub(chapter, exercise)}"
     if isinstance(exercise, Commands):
-        return f"{heading(chapter, exercise)}\n\n{chapter.text(f'{exercise.name}/stub.txt')}"
+        commands = chapter.text(f"{exercise.name}/stub.txt")
+        return f"{heading(chapter, exercise)}\n\n{commands}"
     return f"{chapter.stub_header(exercise)}{heading(chapter, exercise)}\n"
 
 
@@ -297,7 +301,7 @@ def strip_task_comment(text: str) -> str:
 
 
 def quiz_file_text(chapter: Chapter) -> str:
-    """All quizzes of a chapter."""
+    """Return the answer sheet for a chapter's quizzes."""
     top = f"# Chapter {chapter.number}: {chapter.title}\n"
     top += "# Write one letter after each `answer`, then run:\n"
     sheet = "\n".join(

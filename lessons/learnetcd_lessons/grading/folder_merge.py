@@ -30,31 +30,43 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
 def merge_files(source: Path, lessons_dir: Path) -> tuple[int, list[Path]]:
     """Copy the imported files. Return their number, and the backups of those they replaced."""
     ids = {folder.path_of(lessons_dir, id_): id_ for id_ in all_ids()}
+    written = 0
+    copies = []
+    for file, target in _target_paths(source, lessons_dir, ids).items():
+        data = file.read_bytes()
+        id_ = ids.get(target)
+        if target.is_file():
+            if target.read_bytes() == data or _is_stub(source, id_):
+                continue
+            if not _is_stub(lessons_dir, id_):
+                copies.append(folder.back_up(target))
+        folder.write(target, data)
+        written += 1
+    return written, copies
+
+
+def _is_stub(lessons_dir: Path, id_: str | None) -> bool:
+    """Whether an exercise was never begun. `id_` is None for a file that is no exercise."""
+    return id_ is not None and folder.is_untouched(lessons_dir, id_)
+
+
+def _target_paths(source: Path, lessons_dir: Path, ids: dict[Path, str]) -> dict[Path, Path]:
+    """Map each file to import to its path in `lessons_dir`, whose exercises' files are in `ids`."""
     subfolders = {
         folder.chapter_dir(source, chapter).name: folder.chapter_dir(lessons_dir, chapter).name
         for chapter in chapters()
     }
     # The same exercise may have a numbered file in one folder, and a lettered file in the other.
     stems = {folder.path_of(source, id_).with_suffix(""): path.stem for path, id_ in ids.items()}
-    written = 0
-    copies = []
+    targets = {}
     for file in sorted(source.rglob("*")):
         first, *rest = file.relative_to(source).parts
         target = lessons_dir.joinpath(subfolders.get(first, first), *rest)
         if stem := stems.get(file.with_suffix("")):
             target = target.with_stem(stem)
-        if not file.is_file() or file.name == folder.PROGRESS_FILE:
-            continue
-        data = file.read_bytes()
-        id_ = ids.get(target)
-        if target.is_file():
-            if target.read_bytes() == data or (id_ and folder.is_untouched(source, id_)):
-                continue
-            if not (id_ and folder.is_untouched(lessons_dir, id_)):
-                copies.append(folder.back_up(target))
-        folder.write(target, data)
-        written += 1
-    return written, copies
+        if file.is_file() and file.name != folder.PROGRESS_FILE:
+            targets[file] = target
+    return targets
 
 
 def merge_progress(imported: Progress, progress: Progress) -> None:

@@ -54,8 +54,8 @@ def grade(
         if id_.endswith(QUIZ):
             return grade_quizzes(chapter_by_id(id_), path)
         chapter, exercise = exercise_by_id(id_)
-        is_written = isinstance(exercise, Code | Commands)
-        if is_written and read_text(path, "answer") == stub(chapter, exercise):
+        is_program = isinstance(exercise, Code | Commands)
+        if is_program and read_text(path, "answer") == stub(chapter, exercise):
             advice = "Write your solution there, then check again."
             return ExerciseResult(False, f"{path.name} is unchanged. {advice}")
         return grade_exercise(chapter, exercise, path, grade_code)

@@ -62,11 +62,11 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
             return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
         return grade_in_process(exercise, path)
     path = path.resolve()
-    seconds = time_factor(exercise) * CPU_LIMIT_S
+    cpu_limit_s = time_factor(exercise) * CPU_LIMIT_S
     timeout_s = time_factor(exercise) * TIMEOUT_S
     with tempfile.TemporaryDirectory(prefix="learnetcd-lesson-") as folder:
         out = Path(folder) / "verdict.json"
-        args = [chapter.id_of(exercise), str(path), str(out), str(seconds)]
+        args = [chapter.id_of(exercise), str(path), str(out), str(cpu_limit_s)]
         process = run_isolated(
             [sys.executable, "-m", "learnetcd_lessons.grading.grader_process", *args],
             timeout_s,
@@ -74,12 +74,13 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
             environment=os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
         )
         if process.code == -signal.SIGXCPU:
-            stopped = f"{path.name} was stopped after {seconds} s. Is there an infinite loop?"
+            stopped = f"{path.name} was stopped after {cpu_limit_s} s. Is there an infinite loop?"
             return ExerciseResult(False, stopped, printed=process.printed[:MAX_OUTPUT_CHARS])
-        if process.code is None:
+        if process.code is None:  # it timed out
             waited = f"{path.name} was stopped after {timeout_s} s. Is it waiting for something?"
             return ExerciseResult(False, waited, printed=process.printed[:MAX_OUTPUT_CHARS])
         if not out.is_file():
+            # The reason, such as a traceback, is at the end of the output.
             ended_early = f"{path.name} exited before the check finished."
             return ExerciseResult(False, ended_early, printed=process.printed[-MAX_OUTPUT_CHARS:])
         result = ExerciseResult(**json.loads(out.read_text(encoding="utf-8")))
@@ -98,8 +99,8 @@ def time_factor(exercise: Code) -> int:
 
 def main(args: list[str]) -> None:
     """Limit this process, load the learner's file, check it, and write the result."""
-    id_, path, out, seconds = args
-    set_resource_limits(MEMORY_LIMIT_BYTES, int(seconds))
+    id_, path, out, cpu_limit_s = args
+    set_resource_limits(MEMORY_LIMIT_BYTES, int(cpu_limit_s))
     chapter, exercise = exercise_by_id(id_)
     assert isinstance(exercise, Code), f"{id_} of {chapter.title} is not a Code exercise"
     recording_path(exercise, Path(path)).unlink(missing_ok=True)  # left by the previous check
@@ -119,15 +120,7 @@ def grade_in_process(exercise: Code, path: Path) -> ExerciseResult:
             return grade_lab_stage(exercise, path)
         if exercise.check is not None:
             return result_from_mistake(exercise.check(load_module(path)))
-        divergence = first_divergence(
-            student_code.load(path, exercise.part),
-            without=exercise.deferred_cases,
-            extra_seeds=personal_seeds(),
-        )
-        if divergence is None:
-            return result_from_mistake("")
-        failure = MemberFailure(divergence.sentence, divergence.recording())
-        return replace(result_from_failure(exercise, failure, path), contrast=divergence.contrast)
+        return _grade_part(exercise, path)
     except UserError as error:
         return result_from_mistake(str(error))
     except MemoryError:
@@ -136,8 +129,21 @@ def grade_in_process(exercise: Code, path: Path) -> ExerciseResult:
         return result_from_mistake(describe_exception(error, path))
 
 
+def _grade_part(exercise: Code, path: Path) -> ExerciseResult:
+    """Report the first result in which a part of a member differs from the reference."""
+    divergence = first_divergence(
+        student_code.load(path, exercise.part),
+        without=exercise.deferred_cases,
+        extra_seeds=personal_seeds(),
+    )
+    if divergence is None:
+        return result_from_mistake("")
+    failure = MemberFailure(divergence.sentence, divergence.recording())
+    return replace(result_from_failure(exercise, failure, path), contrast=divergence.contrast)
+
+
 def result_from_mistake(mistake: str) -> ExerciseResult:
-    """Passed, if there is no complaint."""
+    """Return a failure that reports the mistake, or a success if it is ""."""
     return ExerciseResult(not mistake, mistake or "Your code passes all checks.")
 
 
@@ -177,11 +183,13 @@ def recording_path(exercise: Code, path: Path) -> Path:
 def failing_run(exercise: Code, path: Path, result: ExerciseResult) -> Session | None:
     """The run that a result offers to watch, at the step before the first wrong decision."""
     file = recording_path(exercise, path)
+    # The feedback ends with the command that opens the recording, if there is one.
     offer = re.search(rf"{re.escape(file.name)}(?: --step (\d+))?$", result.sentence)
     if offer is None or not file.is_file():
         return None
     session = Session.load(file)
-    session.seek(min(int(offer[1] or 0), session.view().length))
+    step = int(offer[1] or 0)
+    session.seek(min(step, session.view().length))
     return session
 
 
@@ -211,7 +219,8 @@ def describe_exception(error: BaseException, path: Path) -> str:
     description = f"{type(error).__name__}: {error}".removesuffix(": ")
     if isinstance(error, SyntaxError) and error.lineno:
         return f"Syntax error on line {error.lineno}: {error.msg}."
-    lines = [f.lineno for f in traceback.extract_tb(error.__traceback__) if f.filename == str(path)]
+    frames = traceback.extract_tb(error.__traceback__)
+    lines = [frame.lineno for frame in frames if frame.filename == str(path)]
     return f"Line {lines[-1]}: {description}." if lines else f"{description}."
 
 

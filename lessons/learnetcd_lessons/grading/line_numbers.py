@@ -23,12 +23,12 @@ def with_editor_lines(result: ExerciseResult, path: Path, shown: str) -> Exercis
     in_editor = {
         file_start + offset: editor_start + offset
         for file_start, editor_start, size in matcher.get_matching_blocks()
-        for offset in range(1, size + 1)
+        for offset in range(1, size + 1)  # line numbers count from 1
     }
 
     def convert(match: re.Match[str]) -> str:
-        number = int(match[match.lastindex or 0])
-        word = "line" if match.start() else "Line"
+        number = int(match[match.lastindex or 0])  # each of the forms below has one group
+        word = "Line" if match.start() == 0 else "line"
         if number in in_editor:
             return f"{word} {in_editor[number]}"
         return f"{word} {number} of {path.name}"

@@ -30,7 +30,10 @@ STUB_MARKER = "raise NotImplementedError"
 def find_part(
     lessons_dir: Path, progress: Progress, part: str, ids: Sequence[str]
 ) -> tuple[PartSource | None, str]:
-    """Return a part's source from the last of its exercises that is solved, and a remark."""
+    """Return a part's source from the last of its exercises that is solved, and a remark.
+
+    `ids` lists those exercises, latest first.
+    """
     solved = next((id_ for id_ in ids if is_solved(lessons_dir, progress, id_)), None)
     if solved is None:
         return None, f"reference{explain_reference_fallback(lessons_dir, ids)}"
@@ -50,7 +53,7 @@ def explain_reference_fallback(lessons_dir: Path, ids: Sequence[str]) -> str:
 
 
 def is_solved(lessons_dir: Path, progress: Progress, id_: str) -> bool:
-    """Whether an exercise is solved, according to the saved progress or a new check."""
+    """Whether an exercise is solved. Unless it is known to be, grade it and record the result."""
     if not path_of(lessons_dir, id_).is_file():
         return False
     if not progress.for_exercise(id_).done:
@@ -72,7 +75,8 @@ def gather(lessons_dir: Path, progress: Progress) -> Iterator[str]:
     text = merge_parts(pieces)
     path = lessons_dir / MEMBER_FILE
     old = read_text(path, "Python file") if path.is_file() else None
-    if old is not None and old != text and checksum(old) != progress.gathered:
+    is_edited = old is not None and checksum(old) != progress.gathered
+    if is_edited and old != text:
         yield write_to_new_file(lessons_dir / NEW_MEMBER_FILE, text)
         return
     write(path, text)

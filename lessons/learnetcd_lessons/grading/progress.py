@@ -70,7 +70,7 @@ class Progress:
     cells: dict[str, tuple[str, bool]] = field(default_factory=dict)
     """By exercise: the checksum of the code that a notebook saved last, and whether it passed."""
     later: dict[str, object] = field(default_factory=dict)
-    """Top-level fields written by a later version, which are preserved."""
+    """The other top-level fields, which are preserved: the edition, or those of a later version."""
 
     @staticmethod
     def read(folder: Path) -> Progress:
@@ -86,11 +86,12 @@ class Progress:
             stored = json.loads(read_text(path, "progress file"))
             cells = stored.pop("cells", {}).items()
             self.cells = {id_: (str(code), bool(passed)) for id_, (code, passed) in cells}
+            # Keys that start with a digit are exercise IDs, and only those remain in `stored`.
             self.later = {name: stored.pop(name) for name in [*stored] if not name[:1].isdigit()}
             self.path = str(self.later.pop("path", ""))
             self.gathered = str(self.later.pop("gathered", ""))
             self.by_id = {id_: parse_exercise_progress(data) for id_, data in stored.items()}
-        except (ValueError, TypeError, AttributeError):
+        except (ValueError, TypeError, AttributeError):  # not JSON, or JSON of the wrong shape
             raise UserError(
                 f"{path} is corrupt. Delete it and run `learnetcd lesson start {self.folder}`, "
                 "which keeps your files. Then `learnetcd lesson check --all` rebuilds progress."
@@ -120,7 +121,7 @@ class Progress:
         write(self.folder / PROGRESS_FILE, f"{text}\n")
 
     def for_exercise(self, id_: str) -> ExerciseProgress:
-        """The progress in one exercise."""
+        """Return the progress in one exercise, adding an empty record if there is none."""
         return self.by_id.setdefault(id_, ExerciseProgress())
 
     def add_result(self, id_: str, verdict: ExerciseResult) -> bool:
@@ -171,7 +172,9 @@ class Progress:
         A chapter that was completed in the first edition stays complete when it gains exercises.
         """
         ids = [id_ for id_ in ids_of(chapter) if not is_optional(id_)]
-        earlier = [] if EDITION in self.later else first_edition_ids(chapter)
+        if EDITION in self.later:  # the folder is newer than the first edition
+            return ids
+        earlier = first_edition_ids(chapter)
         if earlier and all(map(self.is_done_or_skipped, earlier)):
             return [id_ for id_ in ids if id_ in earlier]
         return ids
@@ -200,11 +203,13 @@ def parse_exercise_progress(data: dict[str, object]) -> ExerciseProgress:
     names = {field_.name for field_ in fields(ExerciseProgress)}
     later = {name: value for name, value in data.items() if name not in names}
     given = {name: value for name, value in data.items() if name in names}
-    state = ExerciseProgress(**given, later=later)  # type: ignore[arg-type]  # looked at below
-    new = ExerciseProgress()
+    state = ExerciseProgress(**given, later=later)  # type: ignore[arg-type]  # checked below
+    defaults = ExerciseProgress()
     for field_ in fields(ExerciseProgress):
         value = getattr(state, field_.name)
-        kinds = (int, NoneType) if field_.name == "acts" else (type(getattr(new, field_.name)),)
+        default = getattr(defaults, field_.name)
+        # A field has the type of its default, except `acts`, whose default is None.
+        kinds = (int, NoneType) if field_.name == "acts" else (type(default),)
         if not isinstance(value, kinds):
             raise TypeError(f"{field_.name} is {value!r}")
     return state

@@ -79,6 +79,11 @@ def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Exercis
     result = grade_final_state(exercise, run, start_run)
     if result.passed:
         return result
+    return _earlier_success(exercise, run, start_run) or result
+
+
+def _earlier_success(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> ExerciseResult | None:
+    """Return the first passing result among the places where the learner could have stopped."""
     so_far = Run(run.setup, start_run.decisions)
     so_far.scene = run.scene
     for stop in sorted(run.stops):
@@ -87,17 +92,17 @@ def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Exercis
             earlier = grade_final_state(exercise, so_far, start_run)
             if earlier.passed:
                 return earlier
-    return result
+    return None
 
 
 def grade_final_state(exercise: MakeIt | BreakIt, run: Run, start_run: Run) -> ExerciseResult:
     """Grade a run as it is at its end. `start_run` is the part that the exercise provided."""
-    run.start_step = start_run.world.step
+    run.start_step = start_run.world.step  # tells the goal which steps are the learner's
     command_count = run.command_count - start_run.command_count
     if any(map(is_from_log_table, run.decisions[len(start_run.decisions) :])):
         missing = "Finding the history is the exercise, so solve it without a table of logs."
     elif isinstance(exercise, MakeIt):
-        missing = check_disabled_rules(run, "") or exercise.goal(run)
+        missing = check_disabled_rules(run, allowed="") or exercise.goal(run)
     else:
         missing = check_disabled_rules(run, exercise.disabled_rule)
         if not missing:
@@ -143,7 +148,7 @@ def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run)
 
     The learner may change the seed, and a file from an earlier version may start with v2 requests.
     """
-    for api in ("", run.setup.api):
+    for api in ("", run.setup.api):  # "" keeps the stub's API
         with suppress(UserError):  # the start commands fail with this seed or API
             start_run = initial_run(chapter, exercise, run.setup.seed, api)
             if run.decisions[: len(start_run.decisions)] == start_run.decisions:
@@ -155,9 +160,8 @@ def describe_setup_change(actual: Run, expected: Run) -> str:
     """Describe how a run's start differs from the exercise's."""
     setup = actual.setup
     if HOLD_PROPOSALS not in expected.setup.knobs:  # the TUI adds it to the runs that it opens
-        setup = replace(
-            setup, knobs=tuple(setting for setting in setup.knobs if setting != HOLD_PROPOSALS)
-        )
+        knobs = tuple(setting for setting in setup.knobs if setting != HOLD_PROPOSALS)
+        setup = replace(setup, knobs=knobs)
     for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
         if getattr(setup, name) != getattr(expected.setup, name):
             return f"Keep the exercise's setup: you changed its {name.replace('_', ' ')}."

@@ -1,4 +1,8 @@
-"""Grade an answer sheet: the predictions of an exercise, or the quizzes of a chapter."""
+"""Grade an answer sheet: the predictions of an exercise, or the quizzes of a chapter.
+
+A learner's sheet may be older than the course. The questions that it lacks are *new*, and those
+that it can pass without are *omitted*.
+"""
 
 from __future__ import annotations
 
@@ -23,18 +27,18 @@ def grade_predictions(chapter: Chapter, exercise: Predict, path: Path) -> Exerci
     count = len(exercise.rounds)
     released = chapter.released.rounds.get(exercise.name, 0)
     new, omitted = new_questions(chapter.id_of(exercise), text, released, count)
-    sizes = [len(round_.options) for round_ in exercise.rounds]
-    answers = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
-    right = 0
-    wrong = []
+    option_counts = [len(round_.options) for round_ in exercise.rounds]
+    answers = answer_sheet.parse_answers(text, option_counts, {*omitted, *new})
+    right_count = 0
+    corrections = []
     for number, answer in enumerate(answers, 1):
         if answer is None:
             continue
         if feedback := check_prediction(exercise, number, answer, path):
-            wrong.append(feedback)
+            corrections.append(feedback)
         else:
-            right += 1
-    result = sheet_result(right, unanswered_questions(answers, omitted), wrong)
+            right_count += 1
+    result = sheet_result(right_count, unanswered_questions(answers, omitted), corrections)
     blocks = {
         number: answer_sheet.format_prediction(number, exercise.rounds[number - 1])
         for number in new
@@ -64,23 +68,23 @@ def grade_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
     quizzes = chapter.quizzes
     released = len(chapter.released.quizzes)
     new, omitted = new_questions(f"{chapter.number}.{QUIZ}", text, released, len(quizzes))
-    if not answer_sheet.is_first_edition(text):  # where every question counted
+    if not answer_sheet.is_first_edition(text):  # the first edition had no optional quizzes
         omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
-    sizes = [len(quiz.options) for quiz in quizzes]
-    answers = answer_sheet.parse_answers(text, sizes, {*omitted, *new})
-    right = 0
-    wrong = []
+    option_counts = [len(quiz.options) for quiz in quizzes]
+    answers = answer_sheet.parse_answers(text, option_counts, {*omitted, *new})
+    right_count = 0
+    corrections = []
     for number, (answer, quiz) in enumerate(zip(answers, quizzes, strict=True), 1):
         if answer is None:
             continue
         option = answer_sheet.shuffled_options(quiz)[answer]
         if isinstance(option, Right):
-            right += 1
+            right_count += 1
         else:
             explanation = explanations.explain_quiz(quiz, option)
             command = open_scene_command(chapter, option.refuted_by, path.parent.parent)
-            wrong.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
-    result = sheet_result(right, unanswered_questions(answers, omitted), wrong)
+            corrections.append(f"Question {number}: incorrect. {explanation}\nWatch it: {command}")
+    result = sheet_result(right_count, unanswered_questions(answers, omitted), corrections)
     blocks = {
         number: answer_sheet.quiz_text(number, quiz)
         for number, quiz in enumerate(quizzes, 1)
@@ -119,7 +123,7 @@ def append_new_questions(result: ExerciseResult, blocks: dict[int, str]) -> Exer
 
 
 def sheet_result(right: int, unanswered: list[str], wrong: list[str]) -> ExerciseResult:
-    """Return the result for a sheet of questions."""
+    """Return a sheet's result. `right` is a count, and `wrong` has the feedback on each mistake."""
     count = right + len(unanswered) + len(wrong)
     sentences = [*wrong]
     if unanswered:

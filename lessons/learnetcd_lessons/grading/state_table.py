@@ -44,21 +44,27 @@ def format_state(world: World, in_full: bool = False) -> list[str]:
         packet for packet in builder.packets() if in_full or not packet.kind.startswith("heartbeat")
     ]
     visible = packets if in_full else packets[:MAX_MESSAGES]
-    for packet in visible:
-        sender, receiver = map(member_name, packet.link)
-        message = world.packet((*packet.link, packet.number, packet.copy_number)).message
-        description = describe_message(message) if in_full else message_name(message)
-        lines.append(f"{sender} → {receiver}: {description}, {describe_arrival(packet)}")
-    if len(packets) > len(visible):
-        lines.append(f"and {len(packets) - len(visible)} more")
+    lines += [_describe_packet(world, packet, in_full) for packet in visible]
+    if hidden_count := len(packets) - len(visible):
+        lines.append(f"and {hidden_count} more")
     if world.cuts:
         lines.append(describe_partition(world))
     return lines
 
 
+def _describe_packet(world: World, packet: PacketView, in_full: bool) -> str:
+    """Return the line for a message in flight."""
+    sender, receiver = map(member_name, packet.link)
+    packet_id = (*packet.link, packet.number, packet.copy_number)
+    message = world.packet(packet_id).message
+    description = describe_message(message) if in_full else message_name(message)
+    return f"{sender} → {receiver}: {description}, {describe_arrival(packet)}"
+
+
 def describe_message(message: Message) -> str:
     """Describe a message, spelling out its term and the fields of an AppendEntries request."""
     if not isinstance(message, AppendEntries):
+        # "NAME t2 DETAILS" becomes "NAME (term 2, DETAILS)".
         return re.sub(r" t(\d+) (.+)", r" (term \1, \2)", message_text(message), count=1)
     return (
         f"{message_name(message)} (term {message.term}, previous index {message.previous_index}, "
@@ -92,7 +98,8 @@ def row_of(member: MemberView, width: int) -> str:
     time_left = f"{timer.fires_in_ms:,} ms" if timer and timer.kind == "election" else ""
     state = f"{member.term:>4}  {vote:<4}  {member.commit_index:>9}  {time_left:>8}"
     head = f"{member.name}  {role:<9} {state}  "
-    return f"{head}{log_text(member, width - len(head))}".rstrip()
+    log = log_text(member, room=width - len(head))
+    return f"{head}{log}".rstrip()
 
 
 def log_text(member: MemberView, room: int) -> str:

@@ -53,6 +53,7 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         self.buttons.on_msg(self._receive)
 
     def _receive(self, _widget: object, message: dict[str, Any], _buffers: object) -> None:
+        """Handle a message from the browser: a click, or a request to repeat the reply."""
         if message.get("resend"):
             self.buttons.send_state("reply")
         else:
@@ -63,11 +64,11 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         if letter not in self._options:
             return
         reply = self._on_answer(letter)
-        earlier = self.children[1:]
+        old_clusters = self.children[1:]
         self.buttons.reply = {"letter": letter, "text": repr(reply), "tone": self._tone(letter)}
-        run = [Cluster(session=reply.run)] if isinstance(reply, FailureOutput) else []
-        self.children = (self.buttons, *run)
-        for cluster in earlier:
+        clusters = [Cluster(session=reply.run)] if isinstance(reply, FailureOutput) else []
+        self.children = (self.buttons, *clusters)
+        for cluster in old_clusters:
             cluster.close()
         self.update_still()
 
@@ -77,7 +78,7 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         return "right" if letter == self._right else "wrong"
 
     def still(self) -> list[Markup]:
-        """The question, its options, and the reader's answer."""
+        """Return a static view of the question, its options, and the reader's answer."""
         question = self.buttons.question
         reply = self.buttons.reply
         state = element("pre", question["state"]) if question["state"] else Markup()

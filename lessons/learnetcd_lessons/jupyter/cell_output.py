@@ -23,11 +23,11 @@ class CellOutput:
     """A web page to embed below the text."""
 
     def __repr__(self) -> str:
-        """The text alone."""
+        """Return the text, followed by the text version of the picture."""
         return self.text if self.figure is None else f"{self.text}\n\n{self.figure.text}"
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
-        """Words and picture, for a notebook."""
+        """Return the text and the picture as HTML, for a notebook."""
         paragraph = f'<p style="white-space: pre-wrap">{html.escape(self.text)}</p>'
         picture = self.figure.svg if self.figure else ""
         if self.page:
@@ -42,9 +42,10 @@ class FailureOutput(CellOutput):
 
     run: Session | None = None
     contrast: dict[str, str] | None = None
+    """How the learner's result differs from the reference: `Divergence.contrast`."""
 
     def _ipython_display_(self) -> None:
-        """The explanation, and below it the stage, in place of the command that opens the run."""
+        """Display the explanation, with the run itself in place of the command that opens it."""
         from IPython.display import display
 
         assert self.run is not None
@@ -64,11 +65,11 @@ class Listing:
 
     @property
     def markdown(self) -> str:
-        """The same with its colors, below its name."""
+        """The symbol's name, followed by its source in a Markdown code block."""
         return f"`{self.symbol}`\n\n```python\n{self!r}\n```"
 
     def _repr_markdown_(self) -> str:
-        """For a notebook."""
+        """Return the Markdown that a notebook displays."""
         return self.markdown
 
 
@@ -84,5 +85,5 @@ class WorkedVersion:
         return messages.worked_text(self.chapter, self.stage)
 
     def _repr_markdown_(self) -> str:
-        """For a notebook."""
+        """Return the Markdown that a notebook displays."""
         return worked.markdown(self.chapter, self.stage)

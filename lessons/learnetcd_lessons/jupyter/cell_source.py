@@ -54,14 +54,27 @@ def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
         defined, needed = defined_and_used_names(text)
     except SyntaxError:  # the check reports it
         return cell, ""
+    definitions, missing = _collect_definitions(needed, defined, namespace)
+    program = insert_after_imports(text, definitions)
+    if not missing:
+        return program, ""
+    remark = f"The check runs outside the notebook. Define {', '.join(missing)} in the same cell."
+    return program, remark
+
+
+def _collect_definitions(
+    needed: set[str], defined: set[str], namespace: Namespace
+) -> tuple[list[str], list[str]]:
+    """Return the definitions of the needed names, dependencies first, and the names without one."""
+    visited = set(defined)
     definitions: list[str] = []
     missing: list[str] = []
 
     def include(names: set[str]) -> None:
         for name in sorted(names & namespace.keys()):
-            if name in defined:
+            if name in visited:
                 continue
-            defined.add(name)
+            visited.add(name)
             if source := build_variable_definition(name, namespace):
                 _, dependencies = defined_and_used_names(source)
                 include(dependencies)
@@ -71,11 +84,7 @@ def make_standalone(cell: str, namespace: Namespace) -> tuple[str, str]:
                 missing.append(name)
 
     include(needed)
-    program = insert_after_imports(text, definitions)
-    if not missing:
-        return program, ""
-    remark = f"The check runs outside the notebook. Define {', '.join(missing)} in the same cell."
-    return program, remark
+    return definitions, missing
 
 
 def insert_after_imports(text: str, definitions: list[str]) -> str:

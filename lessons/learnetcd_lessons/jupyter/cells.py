@@ -83,6 +83,7 @@ class Lesson(Checker):
 
     def scene(self, name: str) -> object:
         """A scene at its beginning, with its run ahead."""
+        # A poster, the picture on which a scene opens, would give away the answer to a quiz.
         has_poster = name not in lesson.scenes_that_answer_a_quiz(self.chapter.body())
         return show_cluster(pages.played(self.chapter.scene(name)), has_poster=has_poster)
 
@@ -207,12 +208,12 @@ class Lesson(Checker):
             return CellOutput("\n".join([round_.question, *situation, options]))
         id_ = self.chapter.id_of(exercise)
         numbers = range(1, len(exercise.rounds) + 1)
-        given = {
-            each: (letter, letter == pages.correct_letter(id_, each))
-            for each, letter in workspace.saved_answers(self.lessons_dir, id_).items()
-            if each in numbers
-        }
-        if number == 1:
+        given = {}
+        for question, letter in workspace.saved_answers(self.lessons_dir, id_).items():
+            if question in numbers:
+                is_correct = letter == pages.correct_letter(id_, question)
+                given[question] = (letter, is_correct)
+        if number == 1:  # the default
             unanswered = set(numbers) - set(given)
             number = min(unanswered, default=1)
         return widget(
@@ -229,7 +230,8 @@ class Lesson(Checker):
         options = round_.options
         index = pages.option_index(answer, len(options))
         if index is None:
-            return CellOutput(pages.invalid_option_reply(len(options))[0])
+            reply, _ = pages.invalid_option_reply(len(options))
+            return CellOutput(reply)
         warning = self.saver.save_answer(id_, number, answer.strip().upper())
         right = answer_sheet.correct_index(round_)
         feedback = explanations.prediction_feedback(round_, index, right)

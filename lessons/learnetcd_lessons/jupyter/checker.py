@@ -64,7 +64,7 @@ class Checker:
             case MakeIt() | BreakIt():
                 return self._check_cluster(exercise, mine)
             case Commands() if isinstance(mine, str):
-                verdict, note = self.check_cell(exercise, mine, mine)
+                verdict, note = self.check_cell(exercise, cell=mine, text=mine)
                 return self._report(exercise, verdict, note)
             case Commands():
                 return CellOutput(f"Pass your commands as a string: lesson.check({name!r}, {name})")
@@ -81,7 +81,7 @@ class Checker:
 
     def _check_cluster(self, exercise: MakeIt | BreakIt, cluster: object) -> CellOutput:
         name = exercise.name
-        session = getattr(cluster, "session", cluster)
+        session = getattr(cluster, "session", cluster)  # a widget, or the session itself
         if not isinstance(session, Session):
             return CellOutput(f"Pass the cluster: lesson.check({name!r}, {name})")
         scene = session.view().scene
@@ -108,6 +108,7 @@ class Checker:
         return self._report(exercise, verdict, note)
 
     def _report(self, exercise: Exercise, verdict: ExerciseResult, note: str = "") -> CellOutput:
+        """Mark the exercise as solved if it is, and return the output, with any `failing_run`."""
         if isinstance(exercise, Code) and self.failing_run is not None:
             explanation, label, command = verdict.sentence.partition("\nWatch it:")
             text = f"Not yet: {with_note(explanation, note)}{label}{command}"
@@ -118,7 +119,8 @@ class Checker:
 
     def check_code(self, exercise: Code | Commands, text: str) -> ExerciseResult:
         """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""
-        return self.check_cell(exercise, text, text)[0]
+        verdict, _ = self.check_cell(exercise, cell=text, text=text)
+        return verdict
 
     def check_cell(
         self, exercise: Code | Commands, cell: str, text: str
@@ -140,6 +142,7 @@ class Checker:
                 )
             except (OSError, UserError) as error:
                 warning = save_failure_warning(error)
+        # The code cannot be saved, but it is still graded.
         with TemporaryDirectory() as name:
             path = Path(name) / self.chapter.file_of(exercise)
             path.write_text(text, encoding="utf-8")
@@ -167,6 +170,7 @@ class Checker:
         """Assemble the learner's solved parts into a member, and grade it."""
         assert self.lessons_dir is not None, "the parts are files"
         try:
+            # `gather` writes the file as it is iterated. Its report is for a terminal.
             list(member_file.gather(self.lessons_dir, Progress.read(self.lessons_dir)))
         except UserError as error:
             self.failing_run = None
@@ -181,7 +185,7 @@ class Checker:
         return verdict
 
     def grade_file(self, exercise: Code | Commands, path: Path) -> ExerciseResult:
-        """Judge a file, and keep the run of its mistake, if it has one."""
+        """Grade a file, and set `failing_run` to the run that shows its mistake, if any."""
         verdict = grade_exercise(self.chapter, exercise, path)
         self.failing_run = None
         if isinstance(exercise, Code):
@@ -194,9 +198,8 @@ class Checker:
         levels = self.chapter.hints(exercise)
         if self.lessons_dir is None:
             return CellOutput("\n".join(levels))
-        return CellOutput(
-            Progress.read(self.lessons_dir).next_hint(self.chapter.id_of(exercise), levels)
-        )
+        progress = Progress.read(self.lessons_dir)
+        return CellOutput(progress.next_hint(self.chapter.id_of(exercise), levels))
 
 
 def result_text(verdict: ExerciseResult, feedback: str) -> str:

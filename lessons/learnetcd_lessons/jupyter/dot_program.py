@@ -21,6 +21,7 @@ def provide_dot() -> None:
         return
     from platformdirs import user_cache_path  # a browser has neither this nor the program
 
+    # Each installation has its own link, because several may share the cache.
     installation = hashlib.sha256(os.fsencode(program)).hexdigest()[:12]
     folder = user_cache_path("learnetcd") / "graphviz" / installation
     with suppress(OSError):  # the link exists, or `graphviz` will report the missing program

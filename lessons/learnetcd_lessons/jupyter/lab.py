@@ -47,23 +47,28 @@ def run(args: Namespace) -> int:
     lessons_dir = create_folder(args.folder)
     handle_outdated(lessons_dir, update=args.update)
     NotebookFile(lessons_dir, chapters()[0]).create()
-    sys.stdout.flush()
+    sys.stdout.flush()  # before the child inherits the buffer, and `execve` discards it
     if os.fork() == 0:  # the other notebooks take a minute, which the learner spends on the first
         os.nice(10)
         write_notebooks(lessons_dir)
         return 0
+    command = _jupyterlab_command(lessons_dir, args)
+    provide_dot()
+    os.execve(sys.executable, command, environment())
+
+
+def _jupyterlab_command(lessons_dir: Path, args: Namespace) -> list[str]:
+    """Return the command that starts JupyterLab on the first notebook."""
     command = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={lessons_dir}"]
-    command += [
-        f"--{app}.default_url={first_notebook_url(lessons_dir)}" for app in ("ServerApp", "LabApp")
-    ]
+    url = first_notebook_url(lessons_dir)
+    command += [f"--ServerApp.default_url={url}", f"--LabApp.default_url={url}"]
     if os.geteuid() == 0:  # usual in a container, but Jupyter refuses to run without this flag
         command.append("--allow-root")
     if args.no_browser:
         command.append("--no-browser")
     if args.port is not None:
         command.append(f"--port={args.port}")
-    provide_dot()
-    os.execve(sys.executable, command, environment())
+    return command
 
 
 def first_notebook_url(lessons_dir: Path) -> str:
@@ -78,14 +83,14 @@ def environment() -> dict[str, str]:
 
 
 def prepare_folder(name: str | None) -> Path:
-    """The learner's folder, with a notebook for each chapter."""
+    """Create the learner's folder with a notebook for each chapter, and return it."""
     lessons_dir = create_folder(name)
     write_notebooks(lessons_dir)
     return lessons_dir
 
 
 def create_folder(name: str | None) -> Path:
-    """The learner's folder, with the files of the exercises."""
+    """Find or create the learner's folder, add any missing exercise files, and return it."""
     try:
         lessons_dir = Path(name).resolve() if name else folder.find(Path())
     except UserError:

@@ -99,6 +99,7 @@ def appendix_text() -> str:
     all_cells = []
     for chapter, part in v2_appendix.parts():
         for cell in map(collapse_cell, part_cells(chapter, part)):
+            # `lesson.quiz(...)` becomes, for example, `lessons[11].quiz(...)`.
             own = f"lessons[{chapter.number}]."
             source = [re.sub(r"\blesson\.(?=\w+\()", own, line) for line in cell["source"]]
             all_cells.append(cell | {"source": source})
@@ -130,7 +131,7 @@ def collapse_cell(cell: dict[str, Any]) -> dict[str, Any]:
 
 
 def serialize_notebook(cells: Iterable[dict[str, Any]]) -> str:
-    """A notebook with these cells."""
+    """Return the JSON text of a notebook with these cells."""
     notebook = {
         "cells": [cell | {"id": f"cell-{number:03}"} for number, cell in enumerate(cells, 1)],
         "metadata": {
@@ -144,17 +145,15 @@ def serialize_notebook(cells: Iterable[dict[str, Any]]) -> str:
 
 
 def chapter_cells(chapter: Chapter) -> Iterator[dict[str, Any]]:
-    """All cells; the second one opens the chapter."""
-    is_open = False
-    for part in chapter.body():
+    """Yield a chapter's cells. The one that defines `lesson` follows the first part."""
+    for index, part in enumerate(chapter.body()):
         yield from part_cells(chapter, part)
-        if not is_open:
+        if index == 0:
             yield code_cell(f"{OPENING}lesson = Lesson({chapter.number})")
-            is_open = True
 
 
 def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
-    """The cells of one part."""
+    """Yield the cells for one part of a chapter's text."""
     match part:
         case lesson.Prose(text):
             yield markdown_cell(lesson.strip_markup_roles(text))
@@ -177,18 +176,8 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield code_cell(f'lesson.source("{symbol}")', placeholder)
         case lesson.Source(symbol):
             yield markdown_cell(cells.Listing(symbol).markdown)
-        case lesson.ScenePart(name) if (scene := chapter.scene(name)).incident:
-            yield code_cell(f'lesson.scene("{name}")', {"text/plain": scene.summary})
-        case lesson.ScenePart(name):
-            scene = chapter.scene(name)
-            figure = (
-                cells.picture_of_scene(chapter, part)
-                if part.in_strip
-                else static_scene_frames(scene)
-            )
-            output = {"image/svg+xml": figure.svg, "text/plain": figure.text}
-            yield markdown_cell(f"*{scene.claim}*")
-            yield code_cell(f'lesson.scene("{name}")', output)
+        case lesson.ScenePart():
+            yield from _scene_cells(chapter, part)
         case lesson.StatementPart(text, name):
             yield markdown_cell(text)
             yield code_cell(f'lesson.scene("{name}")')
@@ -203,12 +192,29 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield markdown_cell(f"**{worked.warning(chapter, name)}** {how}")
         case lesson.ExercisePart(name):
             exercise = chapter.exercise(name)
-            label = chapter.label_of(exercise)
-            title = messages.title_with_note(exercise)
-            hint = f'For a hint, run `lesson.hint("{name}")` in a new cell.'
-            task = exercise.task.strip()
-            yield markdown_cell(f"### Exercise {label}: {title}\n\n{task}\n\n*{hint}*")
+            yield _task_cell(chapter, exercise)
             yield from exercise_cells(chapter, exercise)
+
+
+def _scene_cells(chapter: Chapter, part: lesson.ScenePart) -> Iterator[dict[str, Any]]:
+    """Yield a scene's claim and the cell that opens it. An incident shows only its summary."""
+    scene = chapter.scene(part.scene)
+    call = f'lesson.scene("{part.scene}")'
+    if scene.incident:
+        yield code_cell(call, {"text/plain": scene.summary})
+        return
+    figure = cells.picture_of_scene(chapter, part) if part.in_strip else static_scene_frames(scene)
+    yield markdown_cell(f"*{scene.claim}*")
+    yield code_cell(call, {"image/svg+xml": figure.svg, "text/plain": figure.text})
+
+
+def _task_cell(chapter: Chapter, exercise: Exercise) -> dict[str, Any]:
+    """Return the cell with an exercise's heading and task."""
+    label = chapter.label_of(exercise)
+    title = messages.title_with_note(exercise)
+    task = exercise.task.strip()
+    hint = f'For a hint, run `lesson.hint("{exercise.name}")` in a new cell.'
+    return markdown_cell(f"### Exercise {label}: {title}\n\n{task}\n\n*{hint}*")
 
 
 def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, Any]]:

@@ -57,7 +57,7 @@ class NotebookFile:
             edition: object = json.loads(self.path.read_bytes())["metadata"][EDITION_KEY]
         except OSError:
             return False
-        except (ValueError, LookupError, TypeError):
+        except (ValueError, LookupError, TypeError):  # it is corrupt, or records no edition
             return True
         return edition != self._edition()
 
@@ -99,6 +99,7 @@ def notebook_files(lessons_dir: Path) -> list[NotebookFile]:
 def insert_solutions(cells: list[dict[str, Any]], lessons_dir: Path, chapter: Chapter) -> None:
     """Replace the stub of each exercise that the learner has begun by the code in its file."""
     for exercise in chapter.exercises:
+        # Only code and commands have a cell to edit. A lab stage or a member is edited as a file.
         if not isinstance(exercise, Code | Commands) or isinstance(exercise, LabStage | OwnMember):
             continue
         stub = next(notebook.exercise_cells(chapter, exercise))["source"]

@@ -28,7 +28,11 @@ def show_cluster(
     has_prompt: bool = False,
     has_poster: bool = False,
 ) -> object:
-    """Show an interactive cluster, or a picture of the run if the `lab` extra is missing."""
+    """Show an interactive cluster, or a picture of the run if the `lab` extra is missing.
+
+    `contrast` compares a learner's result with the reference. With `has_poster`, the cluster opens
+    on a preview of the run.
+    """
     try:
         widget = import_module("learnetcd.widgets").Cluster
     except ImportError:

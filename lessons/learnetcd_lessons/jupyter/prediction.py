@@ -1,6 +1,6 @@
 """Predictions on the stage: a question of a `Predict` exercise, with the run that answers it.
 
-    question(exercise, 2)       JSON values for `learnetcd/widgets/stage/prediction.js`
+    question_data(exercise, 2)  JSON values for `learnetcd/widgets/stage/prediction.js`
 
 Notebooks and the book show the same data. The picture replaces the state lines of an answer sheet.
 """
@@ -20,10 +20,11 @@ from learnetcd_lessons.grading.command_summary import summarize_commands
 from learnetcd_lessons.terminal import pages
 
 MAX_BEATS = 60
+"""The most beats (captioned steps) that are recorded after a question."""
 
 
 def question_data(exercise: Predict, number: int) -> dict[str, Any]:
-    """One question, the reply to each option, and the beats that follow."""
+    """Return a question, the reply to each option, and the script of the run that follows."""
     round_ = exercise.rounds[number - 1]
     session = pages.played(answer_sheet.question_to_scene(round_))
     view = session.view()
@@ -47,12 +48,12 @@ def question_data(exercise: Predict, number: int) -> dict[str, Any]:
 
 
 def question_picture(exercise: Predict, number: int) -> str:
-    """The cluster at the moment of a question, as SVG, above the commands that follow."""
+    """Draw the cluster at the moment of a question, as SVG, above the commands that follow."""
     round_ = exercise.rounds[number - 1]
     scene = answer_sheet.question_to_scene(round_)
     beat = Stage(pages.open_scene_session(scene)).view().beat
     commands = summarize_commands(scene)
-    if beat.board:
+    if beat.board:  # the question is about another picture than Raft's, such as the store
         return stage_still.board_strip([replace(beat, caption=commands)])
     world = answer_sheet.run_to_question(round_).world
     return stage_still.still_image(frame_from_world(world), commands)

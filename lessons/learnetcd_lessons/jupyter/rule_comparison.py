@@ -11,6 +11,7 @@ a panel for each moment at which a log gains or loses an entry, and one for the 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from learnetcd.figures.figure import Figure
 from learnetcd.figures.svg import draw_text, element, picture
@@ -29,12 +30,21 @@ RULE_COMMAND = "rule "
 """The prefix of the command that disables a rule."""
 
 
+class _MemberRow(NamedTuple):
+    """One member in a panel."""
+
+    name: str
+    """Followed by ◆ for a leader."""
+    log: str
+    is_committed: bool
+    """Whether the member knows that its whole log is committed."""
+
+
 @dataclass(frozen=True, slots=True)
 class LogFrame:
     """The contents of one panel: each member with its log."""
 
-    rows: tuple[tuple[str, str, bool], ...]
-    """For each member: its name and leader symbol, its log, and whether the log is committed."""
+    rows: tuple[_MemberRow, ...]
 
     @staticmethod
     def from_view(view: ClusterView) -> LogFrame:
@@ -58,13 +68,13 @@ def describe_frame(frame: LogFrame) -> str:
     return ", ".join(descriptions)
 
 
-def row_of(member: MemberView) -> tuple[str, str, bool]:
+def row_of(member: MemberView) -> _MemberRow:
     """Return a member's row in a panel."""
     entries = member.entries(member.first_index, member.last_index)
     log = " ".join(f"{entry.text}@{entry.term}" for entry in entries)
     symbol = "◆" if member.role == "leader" else " "
     is_committed = member.last_index > 0 and member.commit_index == member.last_index
-    return f"{member.name} {symbol}", log, is_committed
+    return _MemberRow(f"{member.name} {symbol}", log, is_committed)
 
 
 def log_frames(scene: Scene, with_rule: bool) -> list[LogFrame]:
@@ -77,40 +87,40 @@ def log_frames(scene: Scene, with_rule: bool) -> list[LogFrame]:
         now = LogFrame.from_view(session.view())
         if now.logs != frames[-1].logs:
             frames.append(now)
-    return [*frames[1:], now]
+    return [*frames[1:], now]  # the initial frame served only for comparison
 
 
 def strip(scene: Scene) -> Figure:
-    """Both rows as one figure."""
-    rule = next(
-        command.text.split()[1]
-        for command in scene.commands
-        if command.text.startswith(RULE_COMMAND)
-    )
-    rows = {
+    """Draw a scene's run without its rule, and below it the run with the rule."""
+    commands = (command.text for command in scene.commands)
+    rule_command = next(command for command in commands if command.startswith(RULE_COMMAND))
+    _, rule, *_ = rule_command.split()
+    runs = {
         f"Without the rule {rule}": log_frames(scene, with_rule=False),
         f"With the rule {rule}": log_frames(scene, with_rule=True),
     }
     parts: list[str] = []
     lines = []
     top = 18
-    for title, row in rows.items():
+    for title, frames in runs.items():
         parts.append(draw_text(LEFT, top, title, "strong"))
         lines.append(f"{title}:")
-        for number, frame in enumerate(row, 1):
+        for number, frame in enumerate(frames, 1):
             parts += panel(frame, LEFT + (number - 1) * PANEL, top + 16, number)
             lines.append(f"  {number}. {describe_frame(frame)}")
-        top += 64 + ROW * len(row[0].rows)
+        top += 64 + ROW * len(frames[0].rows)
     parts.append(draw_text(LEFT, top, LEGEND, "dim"))
     height = top + 16
     text = "\n".join([*lines, LEGEND])
-    width = LEFT + PANEL * max(map(len, rows.values()))
+    width = LEFT + PANEL * max(map(len, runs.values()))
     return Figure(picture(width, height, scene.claim, text, *parts), text)
 
 
 def panel(frame: LogFrame, left: float, top: float, number: int) -> list[str]:
     """Draw one panel. A log is green if its member knows that it is committed."""
     parts: list[str] = [draw_text(left, top + 10, f"{number}", "dim")]
+    box_left = left + 46
+    box_width, box_height = 74, 22
     for index, (name, log, is_committed) in enumerate(frame.rows):
         middle = top + 34 + ROW * index
         style = "commit" if is_committed else "ink"
@@ -119,10 +129,10 @@ def panel(frame: LogFrame, left: float, top: float, number: int) -> list[str]:
         stroke_width = 2 if is_committed else 1
         box = element(
             "rect",
-            x=left + 46,
-            y=middle - 11,
-            width=74,
-            height=22,
+            x=box_left,
+            y=middle - box_height // 2,
+            width=box_width,
+            height=box_height,
             rx=4,
             fill="none",
             stroke="currentColor",
@@ -131,5 +141,5 @@ def panel(frame: LogFrame, left: float, top: float, number: int) -> list[str]:
         )
         parts.append(draw_text(left, middle, name, name_style))
         parts.append(box)
-        parts.append(draw_text(left + 83, middle, log, style, at="middle"))
+        parts.append(draw_text(box_left + box_width // 2, middle, log, style, at="middle"))
     return parts

@@ -41,9 +41,10 @@ def find_folder(name: str | Path | None = None) -> Path | None:
     try:
         return folder.find(Path(notebook))
     except UserError:
-        current = folder.find_current()
-    candidates = [current] if current else folder.find_children(Path())
-    return candidates[0] if len(candidates) == 1 else None
+        if current := folder.find_current():
+            return current
+    children = folder.find_children(Path())
+    return children[0] if len(children) == 1 else None
 
 
 def no_folder_warning(chapter: int) -> str:
@@ -87,27 +88,28 @@ def save_and_grade(
 ) -> tuple[ExerciseResult, str]:
     """Grade and save `text`, the code made from `cell`, by the rules above.
 
-    Return the result, and a note if the file was kept or copied.
+    Return the result, and a note if the file was kept or copied. `is_resuming` is true for an
+    exercise's first check since the notebook was opened.
     """
     path = folder.path_of(lessons_dir, id_)
     progress = Progress.read(lessons_dir)
-    saved_checksum, has_passed = progress.cells.get(id_, ("", False))
+    saved_checksum, file_passes = progress.cells.get(id_, ("", False))
     stub = folder.strip_task_comment(folder.stub(*exercise_by_id(id_)))
-    is_blank = cell.strip() == stub.strip()
+    is_stub = cell.strip() == stub.strip()
     verdict = None
     note = ""
     if folder.is_untouched(lessons_dir, id_):
-        contents = folder.initial_text(id_) if is_blank else text
+        contents = folder.initial_text(id_) if is_stub else text
         folder.write(path, contents)
     elif has_code(path, text):
-        pass
-    elif is_blank or folder.checksum(text) == saved_checksum:
+        pass  # the file is up to date
+    elif is_stub or folder.checksum(text) == saved_checksum:
         note = f"{path.name} is newer than this cell, so the file was checked instead."
     else:
         is_edited = folder.checksum(path.read_bytes()) != saved_checksum
-        if is_edited or (is_resuming and not has_passed):
-            has_passed = grade(path).passed
-        if has_passed:
+        if is_edited or (is_resuming and not file_passes):
+            file_passes = grade(path).passed  # the recorded result may be out of date
+        if file_passes:
             verdict, note = replace_if_passing(path, text, grade)
         elif is_edited or is_resuming:
             note = copy_and_replace(path, text)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
@@ -107,16 +107,25 @@ class Chapter:
         """
         if not (package or folder):
             raise TypeError("Chapter() needs a package or a folder")
-        if folder or ("." not in package and find_spec(package) is None):
-            package = f"learnetcd_lessons.chapters.{folder or package}"
-        targets = (*targets, *(statement for statement in statements if isinstance(statement, str)))
-        statements = tuple(
-            statement for statement in statements if isinstance(statement, Statement)
-        )
-        values = (number, package, title, summary, exercises, quizzes, statements)
-        added_values = (targets or declared_targets, is_lettered)
-        for field, value in zip(fields(self), (*values, *added_values), strict=True):
-            object.__setattr__(self, field.name, value)
+        if folder:
+            package = f"learnetcd_lessons.chapters.{folder}"
+        elif "." not in package and find_spec(package) is None:  # a folder, passed by position
+            package = f"learnetcd_lessons.chapters.{package}"
+        targets_by_position = (item for item in statements if isinstance(item, str))
+        targets = (*targets, *targets_by_position)
+        values = {
+            "number": number,
+            "package": package,
+            "title": title,
+            "summary": summary,
+            "exercises": exercises,
+            "quizzes": quizzes,
+            "statements": tuple(item for item in statements if isinstance(item, Statement)),
+            "declared_targets": targets or declared_targets,
+            "is_lettered": is_lettered,
+        }
+        for name, value in values.items():
+            object.__setattr__(self, name, value)  # the class is frozen
 
     @property
     def folder(self) -> str:
@@ -145,7 +154,7 @@ class Chapter:
         return first_edition_chapter(self.package)
 
     def text(self, path: str) -> str:
-        """A file of its folder."""
+        """Read a file in the chapter's folder."""
         return self.directory.joinpath(*path.split("/")).read_text(encoding="utf-8")
 
     def has_file(self, path: str) -> bool:
@@ -172,11 +181,11 @@ class Chapter:
         return self.text(APPENDIX_FILE) if self.has_file(APPENDIX_FILE) else ""
 
     def appendix(self) -> tuple[lesson.Part, ...]:
-        """Return the parts of that section."""
+        """Return the parts of its section of the appendix."""
         return lesson.parse(self.appendix_text())
 
     def full_text(self) -> str:
-        """Return its own text, followed by that section."""
+        """Return its own text, followed by its section of the appendix."""
         return f"{self.text('lesson.md')}\n{self.appendix_text()}"
 
     def location_of(self, exercise: Exercise) -> str:
@@ -211,13 +220,15 @@ class Chapter:
 
     def id_of(self, exercise: Exercise) -> str:
         """Return the ID under which an exercise's progress is stored: `3.2`."""
-        return f"{self.number}.{self.exercises.index(exercise) + 1}"
+        position = self.exercises.index(exercise) + 1
+        return f"{self.number}.{position}"
 
     def label_of(self, exercise: Exercise) -> str:
         """Return the label that readers see: `3.2`, or `1.a` in a lettered chapter."""
         if not self.is_lettered:
             return self.id_of(exercise)
-        return f"{self.number}.{ascii_lowercase[self.exercises_in_reading_order().index(exercise)]}"
+        index = self.exercises_in_reading_order().index(exercise)
+        return f"{self.number}.{ascii_lowercase[index]}"
 
     def exercises_in_reading_order(self) -> list[Exercise]:
         """Return the exercises as the text presents them, followed by the retired ones."""
@@ -270,10 +281,12 @@ class Chapter:
         return self.stub_header(exercise) + text if is_scene_exercise(exercise) else text
 
     def has_attempt(self, exercise: Exercise, path: str) -> bool:
-        """Whether there is such a file."""
-        is_made = isinstance(exercise, OwnMember) and path in ASSEMBLED
-        is_made |= edits_raft(exercise) and path == SOLUTION
-        return is_made or self.has_file(f"{exercise.name}/{path}")
+        """Whether `attempt` can read or generate this file."""
+        if isinstance(exercise, OwnMember) and path in ASSEMBLED:
+            return True
+        if edits_raft(exercise) and path == SOLUTION:
+            return True
+        return self.has_file(f"{exercise.name}/{path}")
 
     def stub_header(self, exercise: Exercise) -> str:
         """Return the header of a scene exercise's file, up to the first blank line."""
@@ -336,7 +349,7 @@ class Chapter:
         return tuple(dict.fromkeys(named))
 
     def scene_text(self, name: str) -> str:
-        """The text of such a scene."""
+        """Return the text of a scene, from this chapter or from the library."""
         if name in self.scene_names():
             return self.text(f"scenes/{name}{library.SUFFIX}")
         if current_scene_name(name) in (*library.scene_names(), *library.INCIDENTS):

@@ -22,7 +22,7 @@ def chapter_by_id(id_: str) -> Chapter:
 
 
 def exercise_by_id(id_: str) -> tuple[Chapter, Exercise]:
-    """An exercise by its id, `3.2`."""
+    """Return the chapter and the exercise for an ID such as `3.2`."""
     number, dot, position = id_.partition(".")
     if not (dot and number.isdigit() and position.isdigit()):
         raise UserError(f"Expected an exercise ID such as 3.2, but got {id_!r}.")
@@ -50,12 +50,14 @@ def first_edition_ids(chapter: Chapter) -> list[str]:
 
 def is_optional(id_: str) -> bool:
     """Whether a chapter is complete without this exercise."""
-    return not id_.endswith(QUIZ) and exercise_by_id(id_)[1].optional
+    exercise = exercise_or_none(id_)
+    return exercise is not None and exercise.optional
 
 
 def title_of(id_: str) -> str:
     """Return the title of an exercise or quiz."""
-    return "Quiz" if id_.endswith(QUIZ) else exercise_by_id(id_)[1].title
+    exercise = exercise_or_none(id_)
+    return "Quiz" if exercise is None else exercise.title
 
 
 def label_of(id_: str) -> str:
