@@ -139,3 +139,9 @@ def test_curl_shows_the_metrics_of_a_slow_disk_and_reads_only_from_running_serve
         assert command.startswith("$ curl http://127.0.0.1:2379/metrics")
         assert int(fast.split()[-1]) == 0 < int(total.split()[-1])
         assert servers.error.startswith("Command 3 failed: expected a path on a running server")
+
+
+def test_a_dollar_sign_in_an_offline_command_needs_no_server():
+    with Servers("etcdutl snapshot status $BACKUP") as servers:
+        assert servers.error.startswith("Command 1 failed")
+        assert "$BACKUP" in servers.error

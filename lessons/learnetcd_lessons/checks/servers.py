@@ -352,7 +352,7 @@ class Servers:
 
     def _substitute_member_ids(self, args: Sequence[str]) -> list[str]:
         """Replace `$m3` by the id of the member m3."""
-        if not any("$" in arg for arg in args):
+        if not self.running or not any("$" in arg for arg in args):
             return list(args)
         ids = {}
         with suppress(OSError):
