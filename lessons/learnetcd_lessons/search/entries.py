@@ -21,6 +21,14 @@ HEADING = re.compile(r"^(?:```.*?^```|#+ ([^\n]+))$", re.M | re.S)
 """Matches either code, in which `#` begins a comment, or a heading."""
 
 MESSAGE_TABLE = re.compile(r"^\| message \|.*\n((?:\|.*\n?)+)", re.M)
+"""Captures the rows of a table whose first column is headed `message`."""
+
+CODE_FENCE = re.compile(r"^ *```.*\n?", re.M)
+LINK_OR_IMAGE = re.compile(r"!?\[([^]]*)\]\([^)]*\)")
+SOFT_LINE_BREAK = re.compile(r"(?<=\S)\n(?!\n|- |\d+\. |\|)(?:> )?")
+"""Matches a line break that starts no paragraph, list item or table row."""
+BLOCK_MARKUP = re.compile(r"^(?:[->|:] |\|[-|: ]+$)| \|$|<!--.*?-->", re.M)
+"""Matches the marker of a list item, quote or definition, a table's borders, or a comment."""
 
 REPEATED_SECTIONS = ("Key terms", "Further reading")
 """These only repeat the words of a chapter's other sections."""
@@ -34,12 +42,10 @@ def course_index() -> Index:
         Entry("glossary", term.name, term.name, term.meaning, ", ".join(term.keywords))
         for term in glossary.ENTRIES
     ]
-    scenes = [
-        Entry(
-            "scene", scene.name, scene.title, scene.claim, ", ".join([scene.name, *scene.keywords])
-        )
-        for scene in library.scenes()
-    ]
+    scenes = []
+    for scene in library.scenes():
+        keywords = ", ".join([scene.name, *scene.keywords])
+        scenes.append(Entry("scene", scene.name, scene.title, scene.claim, keywords))
     for name in library.INCIDENTS:
         scenes.append(Entry("scene", name, "On call", library.load_scene(name).summary, name))
     return Index([*sections, *terms, *scenes])
@@ -56,7 +62,13 @@ def section_entries(chapter: Chapter) -> Iterator[Entry]:
             title = name if number else chapter.title
             messages = tuple(table_messages(body))
             yield Entry(
-                "section", name, title, plain(body), chapter.title, chapter.number, messages
+                "section",
+                name,
+                title,
+                plain(body),
+                keywords=chapter.title,
+                chapter=chapter.number,
+                messages=messages,
             )
 
 
@@ -92,17 +104,17 @@ def split_sections(markdown: str) -> list[tuple[str, str]]:
     ends = [*(heading.start() for heading in headings[1:]), len(markdown)]
     return [
         (heading[1], markdown[heading.end() : end])
-        for heading, end in zip(headings, ends, strict=False)
+        for heading, end in zip(headings, ends, strict=False)  # there may be no heading
     ]
 
 
 def plain(markdown: str) -> str:
     """Remove the markup. Each paragraph, list item, table row and line of code becomes a line."""
-    pieces = re.split(r"^ *```.*\n?", lesson.strip_markup_roles(markdown), flags=re.M)
-    for number in range(0, len(pieces), 2):  # the others are code
-        text = re.sub(r"!?\[([^]]*)\]\([^)]*\)", r"\1", pieces[number])
-        text = re.sub(r"(?<=\S)\n(?!\n|- |\d+\. |\|)(?:> )?", " ", text)
-        text = re.sub(r"^(?:[->|:] |\|[-|: ]+$)| \|$|<!--.*?-->", "", text, flags=re.M)
+    pieces = CODE_FENCE.split(lesson.strip_markup_roles(markdown))
+    for number in range(0, len(pieces), 2):  # prose and code alternate
+        text = LINK_OR_IMAGE.sub(r"\1", pieces[number])
+        text = SOFT_LINE_BREAK.sub(" ", text)
+        text = BLOCK_MARKUP.sub("", text)
         text = lesson.EMPHASIS.sub(lambda match: match[1] or match[3], text)
         pieces[number] = text.replace("`", "")
     lines = (" ".join(line.split()) for line in "\n".join(pieces).split("\n"))

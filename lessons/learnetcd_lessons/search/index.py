@@ -78,9 +78,9 @@ class Index:
             (stem_line(entry.title), stem_line(entry.keywords), stem_line(entry.text))
             for entry in self.entries
         ]
-        self._vocabulary = {
-            stem for fields in self._fields for line in fields for stem in line.split()
-        }
+        self._vocabulary: set[str] = set()
+        for fields in self._fields:
+            self._vocabulary.update(" ".join(fields).split())
 
     def search(self, query: str) -> list[Entry]:
         """Return the matching entries, best first."""
@@ -94,6 +94,7 @@ class Index:
             quote_length, _ = longest_quote(entry, typed)
             if quote_length:
                 scores[number] = best + quote_length
+        # Without rounding, floating-point errors would decide between equal scores.
         ranked = sorted(range(len(scores)), key=lambda number: -round(scores[number] * 1e6))
         return [self.entries[number] for number in ranked if scores[number] > cutoff]
 
@@ -102,22 +103,22 @@ class Index:
         terms = self.terms(query)
         scores = [0.0] * len(self.entries)
         covered = [0.0] * len(self.entries)
-        total = 0.0
+        total_rarity = 0.0
         for term, weight in terms.items():
             matches = [match_strength(term, fields, terms) for fields in self._fields]
             count = sum(map(bool, matches))
-            rarity = log(1 + (len(matches) - count + 0.5) / (count + 0.5))
-            limited = min(rarity, WEIGHTS["max_word"])
-            if term.strip() in typed:
-                total += limited
+            rarity = log(1 + (len(matches) - count + 0.5) / (count + 0.5))  # BM25's IDF
+            capped_rarity = min(rarity, WEIGHTS["max_word"])
+            if term.strip() in typed:  # an entry need not cover the pairs and synonyms
+                total_rarity += capped_rarity
             for number, match in enumerate(matches):
                 if match:
                     scores[number] += weight * rarity * match
-                    covered[number] += weight * limited * max(1, match)
-        unknown = len(self.unknown_words(query)) / len(typed)
-        required = WEIGHTS["coverage"] + WEIGHTS["unknown"] * unknown
+                    covered[number] += weight * capped_rarity * max(1, match)
+        unknown_share = len(self.unknown_words(query)) / len(typed)
+        required = WEIGHTS["coverage"] + WEIGHTS["unknown"] * unknown_share
         for number, entry in enumerate(self.entries):
-            coverage = min(1, covered[number] / min(total, WEIGHTS["max_query"]))
+            coverage = min(1, covered[number] / min(total_rarity, WEIGHTS["max_query"]))
             if coverage >= required:
                 scores[number] *= KIND_WEIGHTS[entry.kind] * coverage
             else:
@@ -130,7 +131,7 @@ class Index:
         explained = stems(" ".join(synonym_phrases(typed)))
         unknown = (
             word
-            for word, word_stem in zip(query_words(query), typed, strict=False)
+            for word, word_stem in zip(query_words(query)[:MAX_STEMS], typed, strict=True)
             if word_stem not in self._vocabulary and word_stem not in explained
         )
         return list(dict.fromkeys(unknown))
@@ -153,10 +154,10 @@ class Index:
         own = stem(word)
         if own in self._vocabulary or own in SYNONYM_STEMS or not re.fullmatch("[a-z]{3,}", word):
             return own
+        # A partly typed ending leaves a letter or two after the stem, as in `compacti`.
+        shortened = [prefix for prefix in (own[:-1], own[:-2]) if len(prefix) > 3]
         similar = [
-            known
-            for known in self._vocabulary
-            if known.startswith(word) or (len(known) > 3 and known in (own[:-1], own[:-2]))
+            known for known in self._vocabulary if known.startswith(word) or known in shortened
         ]
         return min(similar, key=lambda known: (abs(len(known) - len(own)), known), default=own)
 
@@ -173,7 +174,10 @@ class Index:
         _, explanation = longest_quote(entry, self.typed_stems(query))
         if explanation:
             best = explanation
-        return best if len(best) <= width else best[: width - 1].rpartition(" ")[0] + "…"
+        if len(best) <= width:
+            return best
+        whole_words, _, _ = best[: width - 1].rpartition(" ")
+        return whole_words + "…"
 
 
 def stem_line(text: str) -> str:
@@ -210,6 +214,7 @@ def match_strength(term: str, fields: tuple[str, str, str], terms: dict[str, flo
     title, keywords, text = fields
     strength = 0.0
     if count := text.count(term):
+        # BM25: each repetition adds less than the one before, and a longer text needs more of them.
         strength = count / (count + 0.6 + 0.6 * text.count(" ") / WEIGHTS["typical_length"])
     if term in keywords:
         strength += WEIGHTS["keywords"]

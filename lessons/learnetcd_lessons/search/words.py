@@ -50,11 +50,11 @@ STOP_WORDS = frozenset(
 """Words that say nothing about the subject. The last line has those of etcd's log format."""
 
 ENDINGS = (
-    ("^(.{2,})ie[sd]$", r"\1y"),
-    ("^(.{2,}[^su])s$", r"\1"),
-    ("^(.{4,})at(?:e|ed|ing|ion)$", r"\1"),
-    ("^(.{3,}?)(?:ing|ed|ion|e)$", r"\1"),
-    (r"^(.+([b-df-hj-np-tv-z]))\2$", r"\1"),
+    ("^(.{2,})ie[sd]$", r"\1y"),  # entries: entry
+    ("^(.{2,}[^su])s$", r"\1"),  # logs: log
+    ("^(.{4,})at(?:e|ed|ing|ion)$", r"\1"),  # replication: replic
+    ("^(.{3,}?)(?:ing|ed|ion|e)$", r"\1"),  # stopped: stopp
+    (r"^(.+([b-df-hj-np-tv-z]))\2$", r"\1"),  # stopp: stop
 )
 """Patterns and their replacements, all applied in this order."""
 
@@ -62,7 +62,8 @@ ENDINGS = (
 def query_words(query: str) -> list[str]:
     """Return the words of a query. Of a pasted log line, only the message counts."""
     shortest, longest = LOG_LINE_LENGTHS
-    message = query = chinese.translate(query[:longest].lower())
+    query = chinese.translate(query[:longest].lower())
+    message = query
     if len(query) >= shortest:
         for pattern in LOG_NOISE:
             message = re.sub(pattern, " ", message, flags=re.ASCII)

@@ -34,8 +34,11 @@ class Output:
     @property
     def text(self) -> str:
         """The whole output, formatted for a terminal."""
-        value = "" if self.value is None else getattr(self.value, "text", repr(self.value))
-        return "\n".join(filter(None, (self.printed.rstrip(), value.rstrip())))
+        parts = [self.printed.rstrip()]
+        if self.value is not None:
+            value_text = getattr(self.value, "text", repr(self.value))  # a figure describes itself
+            parts.append(value_text.rstrip())
+        return "\n".join(part for part in parts if part)
 
 
 def run_cells(cells: Iterable[Cell]) -> dict[Cell, Output]:

@@ -32,7 +32,10 @@ def lessons() -> tuple[Lesson, ...]:
 
 
 def open_chapter(chapter: Chapter | None, heading: str = "") -> tuple[Session, Guide]:
-    """The first cluster of a chapter and its pages; answers go to the learner's folder, if any."""
+    """Return the cluster and the pages of a chapter, or for None of the v2 appendix.
+
+    Answers are saved in the learner's folder, if there is one.
+    """
     return open_section(*find_section(chapter, heading), folder.find_current())
 
 

@@ -67,6 +67,7 @@ KINDS = {
     BreakIt: "break it",
 }
 COLUMN = 28
+"""The column at which the meaning of a command starts."""
 READER_COMMANDS = {
     "Clients": [
         ("etcdctl put x 1", "any etcdctl command; --endpoints=S2 chooses the member"),
@@ -88,7 +89,7 @@ def format_overview(progress: Progress | None) -> str:
     """All chapters, with the learner's progress in each exercise."""
     lines = []
     lessons_dir = progress.folder if progress else None
-    progress = progress or Progress(Path())
+    progress = progress or Progress(Path())  # without a folder, nothing is done yet
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
         for id_ in progress.visible_ids(chapter):
@@ -102,15 +103,13 @@ def format_overview(progress: Progress | None) -> str:
 
 def format_compact_overview(progress: Progress | None) -> str:
     """The whole course on a small screen: progress in each chapter, and the four paths."""
-    cells = [
-        f"{chapter.number:>2} {shorten(chapter.title, 27):<27} "
-        f"{progress_symbols(chapter, progress):<8}"
-        for chapter in chapters()
-    ]
-    rows = ceil(len(cells) / 2)
-    lines = [
-        " ".join(pair).rstrip() for pair in zip_longest(cells[:rows], cells[rows:], fillvalue="")
-    ]
+    cells = []
+    for chapter in chapters():
+        title = shorten(chapter.title, 27)
+        cells.append(f"{chapter.number:>2} {title:<27} {progress_symbols(chapter, progress):<8}")
+    half = ceil(len(cells) / 2)
+    rows = zip_longest(cells[:half], cells[half:], fillvalue="")
+    lines = [f"{left} {right}".rstrip() for left, right in rows]
     symbols = "".join(progress_symbols(chapter, progress) for chapter in chapters())
     lines += [f"x done ({symbols.count('x')} of {len(symbols)})   - skipped   . to do", ""]
     for path in PATHS.values():
@@ -171,10 +170,8 @@ def format_course_path(path: CoursePath, progress: Progress | None) -> str:
         ]
     for chapter in path.chapters():
         time = f"{path.minutes(chapter)} min"
-        lines.append(
-            f"{chapter.number:>2}  {chapter.title:<44} {progress_symbols(chapter, progress):<10} "
-            f"{time:>7}"
-        )
+        symbols = progress_symbols(chapter, progress)
+        lines.append(f"{chapter.number:>2}  {chapter.title:<44} {symbols:<10} {time:>7}")
     if 8 in path.numbers:
         lines += ["", "To write all of Raft yourself, go to chapter 18 directly after chapter 8."]
     return "\n".join(lines)
@@ -190,7 +187,10 @@ def progress_symbols(chapter: Chapter, progress: Progress | None) -> str:
 
 def exercise_kind(id_: str) -> str:
     """The kind of an exercise, in a word or two."""
-    return "quiz" if id_.endswith("quiz") else KINDS[type(exercise_by_id(id_)[1])]
+    if id_.endswith("quiz"):
+        return "quiz"
+    _, exercise = exercise_by_id(id_)
+    return KINDS[type(exercise)]
 
 
 def progress_symbol(state: ExerciseProgress) -> str:
@@ -224,13 +224,20 @@ def format_result(id_: str, verdict: ExerciseResult, lessons_dir: Path | None = 
 
 def solution_tip(id_: str) -> str:
     """Suggest what to do after solving an exercise."""
-    if id_.endswith("quiz") or isinstance(exercise_by_id(id_)[1], OwnMember):
+    if id_.endswith("quiz"):
         return ""
     chapter, exercise = exercise_by_id(id_)
-    if isinstance(exercise, LabStage) and not (exercise.starts_servers or exercise.has_own_file):
+    if isinstance(exercise, OwnMember):
+        return ""
+    if _shares_solution(exercise):
         following = chapter.exercises[chapter.exercises.index(exercise) + 1]
         return f"Next: {following.title}, with learnetcd lesson check {chapter.label_of(following)}"
     return f"To compare with the reference solution: learnetcd lesson solution {label_of(id_)}"
+
+
+def _shares_solution(exercise: Exercise) -> bool:
+    """Whether this is a stage of the Raft lab whose solution would give away the later stages."""
+    return isinstance(exercise, LabStage) and not (exercise.starts_servers or exercise.has_own_file)
 
 
 def commands_text() -> str:
@@ -238,11 +245,11 @@ def commands_text() -> str:
     sections = {
         "AT THE PROMPT, AND IN THE FILE OF AN EXERCISE": READER_COMMANDS,
         "SCENE COMMANDS, for writing your own scenes": {
-            title: [(f.example, f.meaning) for f in forms]
+            title: [(form.example, form.meaning) for form in forms]
             for title, forms in scene_commands.GROUPS.items()
         },
         "CONDITIONS, for `run until`": {
-            title: [(f.example, f.meaning) for f in forms]
+            title: [(form.example, form.meaning) for form in forms]
             for title, forms in conditions.GROUPS.items()
         },
     }
@@ -275,7 +282,7 @@ def solution_text(folder: Path, id_: str) -> str:
         return "A prediction has no reference solution: the correct answers come from the runs."
     if isinstance(exercise, OwnMember):
         return "Each part has its own reference solution, such as `learnetcd lesson solution 3.3`."
-    if isinstance(exercise, LabStage) and not (exercise.starts_servers or exercise.has_own_file):
+    if _shares_solution(exercise):
         return "The stages of `raft.py` share one solution: `learnetcd lesson solution 18.e`."
     solution = chapter.attempt(exercise, f"solution{suffix(exercise)}")
     reference = strip_header(chapter, exercise, solution)
@@ -326,7 +333,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
         case lesson.Cell() if part.is_plot:
             return "    (The notebook draws these results here: learnetcd lab)"
         case lesson.Cell(code):
-            return f"{indent(code)}\n\n{format_cell_output(outputs(chapter).get(part))}".rstrip()
+            output = format_cell_output(outputs(chapter).get(part))
+            return f"{indent(code)}\n\n{output}".rstrip()
         case lesson.TerminalPart(_, text) if part.label:
             return indent(f"[{part.label}]\n{text}")
         case lesson.TerminalPart(_, text):
@@ -408,7 +416,8 @@ def optional_note(id_: str, lessons_dir: Path | None) -> str:
 
 def scene_text(claim: str, command: str) -> str:
     """Render a scene as its claim and the command that opens it."""
-    return f"{format_aside(f'Scene: {claim}')}\n    Watch it: {command}"
+    aside = format_aside(f"Scene: {claim}")
+    return f"{aside}\n    Watch it: {command}"
 
 
 def appendix_text() -> str:

@@ -6,7 +6,8 @@
 
 A page ends at each scene, question or exercise, and opens the corresponding cluster. If the command
 was started in a learner's folder, answers and runs are saved there. They go to the same files that
-the learner would otherwise edit, so `learnetcd lesson check` finds them.
+the learner would otherwise edit, so `learnetcd lesson check` finds them. The
+`WorkSaver` that writes them is passed around as the learner's `notebook` (not a Jupyter notebook).
 """
 
 from __future__ import annotations
@@ -52,7 +53,7 @@ NO_FOLDER = "Not saved: to keep your work, run `learnetcd lesson start DIR` and 
 
 
 def guide(chapter: Chapter, here: Path | None) -> Guide:
-    """The pages of a chapter, for a learner who works in a folder, or only reads."""
+    """Return the pages of a chapter. `here` is the learner's folder, or None to save nothing."""
     return Guide([*pages(chapter, WorkSaver(chapter, here))])
 
 
@@ -228,7 +229,7 @@ def add_goal(
 
 
 def played(scene: Scene) -> Session:
-    """A session at the beginning of a scene, with its whole run ahead."""
+    """Play a scene to its end, and return its session, rewound to the beginning."""
     session = open_scene_session(scene)
     start_step = session.view().step
     for command in scene.commands:
@@ -246,7 +247,9 @@ def options_text(options: tuple[str, ...]) -> str:
 def option_index(words: str, count: int) -> int | None:
     """Return the index of the option that a letter names, or None."""
     letter = words.strip().upper()
-    return ascii_uppercase.index(letter) if letter and letter in ascii_uppercase[:count] else None
+    if not letter or letter not in ascii_uppercase[:count]:
+        return None
+    return ascii_uppercase.index(letter)
 
 
 def invalid_option_reply(count: int) -> AnswerResult:
@@ -325,7 +328,7 @@ def make_run_grader(
 
 
 def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSaver) -> Page:
-    """Return a page with a question about a run, which can be stepped through once answered."""
+    """Return the page for one round of a prediction: a question, and then the run to check it."""
     options = one.options
     scene = answer_sheet.question_to_scene(one)
     selected: int | None = None
@@ -342,7 +345,7 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: WorkSave
 
     def explain_at_end(session: Session) -> str:
         view = session.view()
-        if selected is None or view.scene != "question" or view.step < view.length:
+        if selected is None or view.scene != scene.name or view.step < view.length:
             return ""
         return explanations.prediction_feedback(one, selected, answer_sheet.correct_index(one))
 

@@ -23,12 +23,12 @@ FIRST_EDITION_QUESTIONS = 17
 
 
 def questions() -> list[tuple[Chapter, Quiz]]:
-    """One question of each chapter."""
+    """Return the last quiz of each chapter that has any."""
     return [(chapter, quiz) for chapter in chapters() for quiz in chapter.current_quizzes()[-1:]]
 
 
 def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
-    """Ask, and name the chapter to begin with."""
+    """Grade `letters`, or else ask each question, and print the chapter to begin with."""
     all_questions = questions()
     if letters is not None and not FIRST_EDITION_QUESTIONS <= len(letters) <= len(all_questions):
         raise UserError(
@@ -37,10 +37,10 @@ def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
     start_chapter: Chapter | None = None
     for number, (chapter, quiz) in enumerate(all_questions, 1):
         if letters is None:
-            options = answer_sheet.option_texts(quiz)
-            text = answer_sheet.question_text(number, quiz.question, options).rsplit("answer", 1)[0]
-            print(f"{text}\nYour answer: ", end="", file=out, flush=True)
-        letter = answers.readline() if letters is None else letters[number - 1 : number]
+            _print_question(number, quiz, out)
+            letter = answers.readline()
+        else:
+            letter = letters[number - 1 : number]  # blank if the letters have run out
         if start_chapter is None and not is_correct(quiz, letter.strip()):
             start_chapter = chapter
     if start_chapter is None:
@@ -48,6 +48,13 @@ def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
         return
     where = f"chapter {start_chapter.number}, {start_chapter.title}"
     print(f"\nStart with {where}: learnetcd lesson {start_chapter.number}", file=out)
+
+
+def _print_question(number: int, quiz: Quiz, out: TextIO) -> None:
+    """Print a question, with a prompt in place of the answer sheet's `answer N:` line."""
+    sheet_text = answer_sheet.question_text(number, quiz.question, answer_sheet.option_texts(quiz))
+    question, _, _ = sheet_text.rpartition("answer")
+    print(f"{question}\nYour answer: ", end="", file=out, flush=True)
 
 
 def is_correct(quiz: Quiz, letter: str) -> bool:

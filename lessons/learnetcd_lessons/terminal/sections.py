@@ -42,10 +42,10 @@ def find_section(chapter: Chapter | None, typed: str) -> tuple[Chapter | None, s
     if not typed:
         return chapter, ""
     own = headings(chapter)
-    moved = headings_in(chapter.appendix_text()) if chapter else []
-    matches = [heading for heading in (*own, *moved) if typed.casefold() in heading.casefold()]
-    if not matches and re.search("(?i)optional|v2", typed):  # as they were called in the chapters
-        matches = moved[:1]
+    appendix = headings_in(chapter.appendix_text()) if chapter else []
+    matches = [heading for heading in (*own, *appendix) if typed.casefold() in heading.casefold()]
+    if not matches and re.search("(?i)optional|v2", typed):  # aliases for the v2 sections
+        matches = appendix[:1]
     if not matches:
         place = f"Chapter {chapter.number}" if chapter else "The appendix"
         sections = "; ".join(own[1:])
@@ -59,6 +59,7 @@ def find_section(chapter: Chapter | None, typed: str) -> tuple[Chapter | None, s
 
 def section_text(chapter_text: str, heading: str) -> str:
     """Cut one section out of a chapter that has been rendered as text."""
+    # In reverse, so that the first of two equal headings wins.
     sections = {plain(name): body for name, body in reversed(split_sections(chapter_text))}
     return f"## {heading}{sections[heading].rstrip()}"
 
@@ -71,11 +72,13 @@ def open_section(
     pages = whole_guide.pages
     position = find_page(pages, headings(chapter), heading)
     openers = [page.open_session for page in pages[: position + 1] if page.open_session]
-    if position and not (pages[position].open_session or pages[position].command):
-        page = replace(pages[position], text=f"{OTHER_SCENE}\n\n{pages[position].text}")
-        pages = (*pages[:position], page, *pages[position + 1 :])
-    if position and openers:
-        return openers[-1](), Guide(pages, position)
+    page = pages[position]
+    if position > 0 and not (page.open_session or page.command):
+        annotated = replace(page, text=f"{OTHER_SCENE}\n\n{page.text}")
+        pages = (*pages[:position], annotated, *pages[position + 1 :])
+    if position > 0 and openers:
+        open_latest_cluster = openers[-1]
+        return open_latest_cluster(), Guide(pages, position)
     scene = chapter.scene(chapter.referenced_scenes()[0]) if chapter else load_scene(V2_SCENE)
     return played(scene), Guide(pages, position)
 

@@ -19,13 +19,14 @@ VERBATIM = re.compile(r" {4}(?! *\d+ ms  )|#|$")
 
 def wrap_prose(text: str, width: int = WIDTH) -> str:
     """Rewrap a text's paragraphs and list items."""
-    rows = [""]
+    rows: list[str] = []
     for row in text.split("\n"):
-        if VERBATIM.match(rows[-1]) or VERBATIM.match(row) or ITEM.match(row):
+        starts_block = VERBATIM.match(row) or ITEM.match(row)
+        if starts_block or not rows or VERBATIM.match(rows[-1]):
             rows.append(row)
         else:
             rows[-1] += f" {row.strip()}"
-    return "\n".join(_wrap_paragraph(row, width) for row in rows[1:])
+    return "\n".join(_wrap_paragraph(row, width) for row in rows)
 
 
 def wrap_feedback(feedback: str) -> str:
