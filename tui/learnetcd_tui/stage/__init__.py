@@ -1,6 +1,7 @@
 """The stage in the terminal: one picture, one caption and a few keys.
 
-The beats come from `learnetcd.stage`. This package only draws and animates them.
+A *beat* is one step of the story, with one caption. The beats come from `learnetcd.stage`, and
+this package only draws and animates them.
 
 Modules, in reading order: `state`, `grid`, `geometry`, `members`, `partition`, `network`, `logs`,
 `board_layout`, `board_arrows`, `board`, `code`, `screen` (drawing);

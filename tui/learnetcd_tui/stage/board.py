@@ -6,6 +6,8 @@
 │ has web=a    │◀──╯               │
 │ stale        │──── put web=a,c ──╯
 ╰──────────────╯
+
+`learnetcd.stage.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
 """
 
 from __future__ import annotations
@@ -71,6 +73,7 @@ def draw_board(
     _draw_backdrop(grid, board, layout)
     _draw_lines(grid, board, layout)
     started = [arrow for arrow in paths if traveled.get(arrow, 1) >= 0]
+    # The most important arrows are drawn last, and so end up on top.
     started.sort(key=lambda arrow: (arrow.id in subjects, arrow.tone != "muted"))
     draw_arrows(
         (grid.of(arrow.id), paths[arrow], TONES[arrow.tone], traveled.get(arrow, 1))
@@ -99,7 +102,8 @@ def draw_cluster_badge(frame: Frame) -> Line:
     line = Line()
     target = Target("press", name="tab")
     for member in frame.members:
-        line.add(*BADGES.get(member.status, ("○", "link")), target)
+        symbol, style = BADGES.get(member.status, ("○", "link"))
+        line.add(symbol, style, target)
     return line
 
 
@@ -113,6 +117,7 @@ def _interpolate_arrows(
     for number, wave in enumerate(waves):
         for arrow in wave:
             traveled[arrow] = min(1, progress * len(waves) - number)
+    # Cards keep their old text until the end, and tiles until the requests have arrived.
     old_rows = {row.id: row for row in before.rows}
     rows = []
     for row in after.rows:
@@ -254,7 +259,7 @@ def _marker_x(marker: Marker, layout: BoardLayout) -> int:
 
 
 def _draw_marker(grid: Grid, marker: Marker, board: Board, layout: BoardLayout) -> None:
-    """On a tile, a dot or a cross is on the border or next to the text."""
+    """Draw a divider, a dot or a cross. On a tile, the last two keep clear of its text."""
     x = _marker_x(marker, layout)
     y = layout.rows[marker.row].y
     style = TONES[marker.tone] or "strong"
@@ -276,6 +281,46 @@ def _draw_marker(grid: Grid, marker: Marker, board: Board, layout: BoardLayout) 
     grid.put(x, y, symbol, style)
 
 
+class _LabelPlacer:
+    """Draws labels where they cover the least of the board and of each other."""
+
+    def __init__(
+        self, grid: Grid, board: Board, layout: BoardLayout, paths: Mapping[Arrow, Path]
+    ) -> None:
+        self.grid = grid
+        self.paths = paths
+        tiles = [layout.tile(tile) for tile in board.tiles]
+        notes = [row.notes for row in layout.rows.values() if row.notes.height]
+        heads = Box(0, 0, layout.head_width, grid.height)
+        axis = Box(0, layout.axis_y, grid.width, 1)
+        self.taken = [*tiles, *notes, heads, axis]
+
+    def place(self, part_id: str, text: str, style: str, places: Iterable[Box]) -> None:
+        """Draw a part's label in the best of these places, and reserve that place."""
+        other_arrows = set()
+        for arrow, path in self.paths.items():
+            if arrow.id != part_id:
+                other_arrows.update(path[1:-1])
+
+        def overlap_cost(box: Box) -> tuple[int, int]:
+            crossed = sum((x, box.y) in other_arrows for x in range(box.x, box.x + box.width))
+            cost = sum(map(box.overlaps, self.taken))
+            if box.x < 0 or box.right >= self.grid.width:
+                cost += 2  # being cut off is worse than covering something
+            return cost, crossed
+
+        if box := min(places, key=overlap_cost, default=None):
+            self.grid.of(part_id).put(box.x, box.y, text, style)
+            self.taken.append(box._replace(x=box.x - 1, width=box.width + 2))
+
+
+def _places_around(x: int, y: int, text: str) -> list[Box]:
+    """Return the places for a text on line `y`, starting with the one centered on `x`."""
+    width = width_of(text)
+    shifts = sorted(range(-30, 31), key=abs)
+    return [Box(x - width // 2 + shift, y, width, 1) for shift in shifts]
+
+
 def _draw_labels(
     grid: Grid,
     board: Board,
@@ -284,50 +329,24 @@ def _draw_labels(
     traveled: Mapping[Arrow, float],
 ) -> None:
     """Put each label where it hides the least. A moving arrow carries its label at its tip."""
-    taken = [layout.tile(tile) for tile in board.tiles]
-    taken += [row.notes for row in layout.rows.values() if row.notes.height]
-    taken += [Box(0, 0, layout.head_width, grid.height), Box(0, layout.axis_y, grid.width, 1)]
-
-    def place_label(part: str, text: str, style: str, places: Iterable[Box]) -> None:
-        strokes = set()
-        for arrow, path in paths.items():
-            if arrow.id != part:
-                strokes.update(path[1:-1])
-
-        def overlap_cost(box: Box) -> tuple[int, int]:
-            crossed = sum((x, box.y) in strokes for x in range(box.x, box.x + box.width))
-            cost = sum(map(box.overlaps, taken))
-            if box.x < 0 or box.right >= grid.width:
-                cost += 2
-            return cost, crossed
-
-        if box := min(places, key=overlap_cost, default=None):
-            grid.of(part).put(box.x, box.y, text, style)
-            taken.append(box._replace(x=box.x - 1, width=box.width + 2))
-
-    def horizontal_positions(x: int, y: int, text: str) -> list[Box]:
-        width = width_of(text)
-        return [
-            Box(x - width // 2 + shift, y, width, 1) for shift in sorted(range(-30, 31), key=abs)
-        ]
-
+    placer = _LabelPlacer(grid, board, layout, paths)
     for band in board.bands:
         cells = layout.span(band.first, band.last)
         label = clip_text(band.label, grid.width // 2)
         if label:
-            places = horizontal_positions(cells.start + len(cells) // 2, 0, label)
-            place_label(band.id, label, BAND_STYLES[band.style], places)
+            places = _places_around(cells.start + len(cells) // 2, 0, label)
+            placer.place(band.id, label, BAND_STYLES[band.style], places)
     for marker in board.markers:
         if label := clip_text(marker.label, grid.width // 2):
-            places = horizontal_positions(
+            places = _places_around(
                 _marker_x(marker, layout), layout.rows[marker.row].label_y, label
             )
-            place_label(marker.id, label, TONES[marker.tone] or "strong", places)
+            placer.place(marker.id, label, TONES[marker.tone] or "strong", places)
     for arrow, path in paths.items():
         label = f" {clip_text(arrow.label, grid.width // 2)} "
         progress = traveled.get(arrow, 1)
         if arrow.label and progress >= 1:
-            place_label(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
+            placer.place(arrow.id, label, TONES[arrow.tone], label_positions(path, label))
         elif arrow.label and progress >= 0:
             x, y = path[arrowhead_index(path, progress)]
             x = max(layout.head_width, min(x - width_of(label) // 2, grid.width - width_of(label)))

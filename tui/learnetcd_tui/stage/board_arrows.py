@@ -39,14 +39,14 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[Arrow, Path]:
     paths = {}
     for arrow in board.arrows:
         ends = (arrow.source, arrow.target)
-        if not set(ends) <= tiles.keys() | layout.rows.keys():
+        if not all(end in tiles or end in layout.rows for end in ends):
             continue
-        if set(ends) <= layout.rows.keys():
+        if all(end in layout.rows for end in ends):
             start, end = (layout.rows[row].lanes[arrow.id] for row in ends)
             near = layout.head_width - 1
             far = layout.head_width + 1
             corners = [(near, start), (far, start), (far, end), (near, end)]
-        elif set(ends) <= tiles.keys():
+        elif all(end in tiles for end in ends):
             source, target = (tiles[end] for end in ends)
             if arrow.starts_vertically:
                 corners = _route_between_tiles(target, source, tiles.values())[::-1]
@@ -61,6 +61,7 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[Arrow, Path]:
 
 
 def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path:
+    """Return the corners of a path: level, with one turn, vertical, or around the right side."""
     y = source.y + source.height // 2
     if target.x > source.x:
         side = (source.right, y)
@@ -70,14 +71,16 @@ def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path
         facing_side = (target.right, y)
     if source.y == target.y:
         return [side, facing_side]
-    if source.x >= target.x + target.width or target.x >= source.x + source.width:
-        return [side, *_route_out_of_tile(target, int(target.center[0]), y, tiles)[::-1]]
+    if source.x > target.right or target.x > source.right:  # they share no column
+        from_target = _route_out_of_tile(target, int(target.center[0]), y, tiles)
+        return [side, *reversed(from_target)]
     narrow = min(source, target, key=lambda box: box.width)
     edge = source.bottom if target.y > source.y else source.y
     others = [box for box in tiles if box != source]
     if abs(target.y - source.y) > source.height:
         corners = _route_out_of_tile(target, int(narrow.center[0]), edge, others)
-        if corners[-1][0] < source.x + source.width:
+        end_x, _ = corners[-1]
+        if end_x <= source.right:
             return corners[::-1]
     x = max(source.x + source.width, target.x + target.width)  # no room between them
     end = target.y + target.height // 2
@@ -87,10 +90,15 @@ def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path
 def _route_tile_to_row(
     board: Board, layout: BoardLayout, arrow: Arrow, tiles: Mapping[str, Box]
 ) -> Path:
-    tile_id, row_id = sorted((arrow.source, arrow.target), key=lambda end: end not in tiles)
+    """Return the corners of a path from the arrow's tile to its row's head or cursor."""
+    if arrow.source in tiles:
+        tile_id, row_id = arrow.source, arrow.target
+    else:
+        tile_id, row_id = arrow.target, arrow.source
     tile = tiles[tile_id]
     row = layout.rows[row_id]
     y = row.lanes.get(arrow.id, row.y)
+    # The arrows of one tile leave it side by side, around its middle.
     siblings = board.tile_arrows(tile_id)
     spacing = 2 if tile.width >= 2 * len(siblings) + 1 else 1
     x = tile.x + (tile.width - 1 - spacing * (len(siblings) - 1)) // 2
@@ -99,7 +107,8 @@ def _route_tile_to_row(
         return [*corners, (layout.head_width - 1, y)]
     last = max(line.last for line in board.lines if line.is_cursor and line.row == row_id)
     cursor = layout.span(0, last).stop
-    return [*corners, (cursor, y)] if corners[-1][0] > cursor + 1 else corners
+    end_x, _ = corners[-1]
+    return [*corners, (cursor, y)] if end_x > cursor + 1 else corners
 
 
 def _route_out_of_tile(tile: Box, x: int, y: int, tiles: Iterable[Box]) -> Path:
@@ -114,6 +123,7 @@ def _route_out_of_tile(tile: Box, x: int, y: int, tiles: Iterable[Box]) -> Path:
 
 
 def _path_cells(corners: Sequence[Position]) -> Path:
+    """Return every cell on the way from each corner to the next."""
     path = [corners[0]]
     for goal_x, goal_y in corners[1:]:
         while path[-1] != (goal_x, goal_y):

@@ -1,4 +1,8 @@
-"""Where the parts of a board go in a terminal: the roomiest arrangement that fits."""
+"""Where the parts of a board go in a terminal: the roomiest arrangement that fits.
+
+Each row starts with its *head*, a label or a card. A *gutter* separates the heads from the columns
+of tiles. An arrow that starts or ends at a head runs on a line of its own, its *lane*.
+"""
 
 from __future__ import annotations
 
@@ -104,7 +108,7 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
 
 
 def card_lines(row: Row, count: int) -> list[Text]:
-    """Some lines of a card. If they do not all fit, a warning is kept."""
+    """Return at most `count` lines of a row's card, preferring warnings and refusals."""
     lines = list(row.card.lines) if row.card else []
     if len(lines) > count:
         lines.sort(key=lambda line: line.tone != "bad" and line.style != "refusal")
@@ -112,11 +116,12 @@ def card_lines(row: Row, count: int) -> list[Text]:
 
 
 def fit_board(board: Board, width: int, height: int) -> Board:
-    """The board. If it is too tall, it keeps one arrow per row and loses its minor labels."""
+    """Return the board or, if it is too tall, a copy with one arrow per row and fewer labels."""
     if lay_out(board, width, height).height <= height:
         return board
     rows = {row.id for row in board.rows}
     latest = {}
+    # Muted arrows come first, so that any other arrow of the same row replaces them.
     for arrow in sorted(board.arrows, key=lambda arrow: arrow.tone != "muted"):
         owner = next((end for end in (arrow.source, arrow.target) if end in rows), arrow.id)
         latest[owner] = arrow
@@ -132,17 +137,8 @@ def _lay_out_columns(board: Board, width: int) -> tuple[int, tuple[int, ...]]:
     """The width of the heads and the edges of the columns. If need be, the widest give way."""
     head = min(MAX_HEAD, max([width_of(board.axis), *map(_row_header_width, board.rows)]))
     widths = _preferred_widths(board, width)
-    for column in sorted(range(len(widths)), key=lambda column: -widths[column]):
-        if head + MIN_GUTTER + sum(widths) > width and widths[column] > 5:
-            widths[column] -= 2  # its tiles lose their borders, but keep their text
-    while (spare := width - head - MIN_GUTTER - sum(widths)) < 0:
-        widest = max(widths, default=0)
-        if head > MIN_HEAD and head > 2.5 * widest:
-            head -= 1
-        elif widest > 1:
-            widths[widths.index(widest)] -= 1
-        else:
-            break
+    head, widths = _shrink_to_fit(head, widths, width - MIN_GUTTER)
+    spare = width - head - MIN_GUTTER - sum(widths)
     gutter = MIN_GUTTER + max(0, min(6, spare // 5))
     spare -= gutter - MIN_GUTTER
     # Notes need room on the right, so a row that has some keeps the columns narrower.
@@ -151,6 +147,23 @@ def _lay_out_columns(board: Board, width: int) -> tuple[int, tuple[int, ...]]:
         widths[widths.index(min(widths))] += 1
         spare -= 1
     return head, tuple(accumulate(widths, initial=head + gutter))
+
+
+def _shrink_to_fit(head: int, preferred: list[int], room: int) -> tuple[int, list[int]]:
+    """Return the widths of the heads and the columns, reduced to fit into `room` if possible."""
+    widths = list(preferred)
+    for column in sorted(range(len(widths)), key=lambda column: -widths[column]):
+        if head + sum(widths) > room and widths[column] > 5:
+            widths[column] -= 2  # its tiles lose their borders, but keep their text
+    while head + sum(widths) > room:
+        widest = max(widths, default=0)
+        if head > MIN_HEAD and head > 2.5 * widest:
+            head -= 1
+        elif widest > 1:
+            widths[widths.index(widest)] -= 1
+        else:
+            break
+    return head, widths
 
 
 def _preferred_widths(board: Board, width: int) -> list[int]:
@@ -180,6 +193,7 @@ def _row_header_width(row: Row) -> int:
 
 
 def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
+    """Complete a layout that has only its columns, by placing the rows from top to bottom."""
     rows: dict[str, RowLayout] = {}
     has_top_line = layout.density.has_boxed_cards or any(band.label for band in board.bands)
     axis_y = 1 if has_top_line else 0
@@ -189,7 +203,8 @@ def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
         previous_group = previous.group if previous else ""
         is_new_group = row.group != previous_group
         is_after_plain_row = previous is not None and previous.card is None
-        if is_after_plain_row and (row.card or is_new_group or not layout.density.has_boxed_tiles):
+        needs_gap = row.card or is_new_group or not layout.density.has_boxed_tiles
+        if is_after_plain_row and needs_gap:
             top += layout.density.gap
         if is_new_group and (row.group or layout.density.has_group_separator):
             top += 1

@@ -40,7 +40,9 @@ def draw_code(view: CodeView | None, width: int, height: int, scroll: int = 0) -
         if line in important:
             focus = len(rows)
     hidden = max(0, len(rows) - room)
-    start = 0 if focus < room else min(focus - room * 3 // 4, hidden)
+    start = 0
+    if focus >= room:  # put the last important line three quarters of the way down
+        start = min(focus - room * 3 // 4, hidden)
     first = max(0, min(start + scroll, hidden))
     arrows = []
     if first > 0:
@@ -71,7 +73,7 @@ def _draw_heading(view: CodeView, width: int) -> Line:
 
 
 def _draw_line(line: CodeLine, width: int) -> list[Line]:
-    """Indentation is halved, and a long line continues further in."""
+    """Draw a line of code, wrapped and with half its indentation, and then its value and notes."""
     code = line.text.lstrip()
     indent = " " * min((len(line.text) - len(code)) // 2, width // 4)
     room = max(10, width - GUTTER - len(indent))

@@ -35,6 +35,7 @@ class ConsoleState:
 
     lines: tuple[PromptLine, ...]
     ps1: str
+    """The prompt string. It is `PS1` whenever the shell waits for a new command."""
     before_cursor: str
     after_cursor: str
     suggestion: str
@@ -57,6 +58,7 @@ class Console:
         self._file_editor: FileEditor | None = None
 
     def _open_file_editor(self, prompt: Prompt) -> FileEditor | None:
+        """Keep the editor in step with the file that the shell has open, and return it if shown."""
         file = prompt.open_file
         if file is None:
             self._file_editor = None
@@ -105,7 +107,9 @@ class Console:
                 return SUSPEND
             case "ctrl+d" if not text and prompt.ps1 != PS1:
                 return END_OF_INPUT
-            case "escape" | "ctrl+d" if pressed == "escape" or not text:
+            case "ctrl+d" if not text:
+                self.is_open = False
+            case "escape":
                 self.is_open = False
             case "ctrl+l":
                 return "clear" if prompt.ps1 == PS1 else None
@@ -158,22 +162,30 @@ def draw_console(state: ConsoleState, width: int, usual_rows: int, max_rows: int
     """A rule, the transcript and the input line. A long output may take up to `max_rows`."""
     room = width - 2
     shown = state.lines[-(max_rows + state.scrolled_rows) :]
-    rows: list[Line] = []
-    latest_command = 0
-    for line in fit_tables(shown, room):
-        if line.ps1.endswith(PS1):
-            latest_command = len(rows)
-        first, *others = _break_line(line, room) or [""]
-        style = STYLES[line.kind]
-        rows.append(Line(f" {line.label}", "key").add(first.removeprefix(line.label), style))
-        rows += (Line(f" {text}", style) for text in others)
-    height = min(max_rows, max(usual_rows, len(rows) - latest_command + 2)) - 2
+    rows, latest_command = _draw_transcript(shown, room)
+    fixed_rows = 2  # the rule and the input line
+    needed_rows = len(rows) - latest_command + fixed_rows
+    height = min(max_rows, max(usual_rows, needed_rows)) - fixed_rows
     end = max(min(height, len(rows)), len(rows) - state.scrolled_rows)
     rows = [*rows[max(0, end - height) : end], _draw_input(state, room)]
     rule = Line("── ", "rule").add(clip_text(KEYS, width - 5), "dim")
     rule.add(" " + "─" * (width - rule.width - 1), "rule")
     padding = [Line()] * (height + 1 - len(rows))
     return [rule, *rows, *padding]
+
+
+def _draw_transcript(lines: tuple[PromptLine, ...], width: int) -> tuple[list[Line], int]:
+    """Return the rows of the transcript, and the index of the latest command's first row."""
+    rows: list[Line] = []
+    latest_command = 0
+    for line in fit_tables(lines, width):
+        if line.ps1.endswith(PS1):
+            latest_command = len(rows)
+        first, *others = _break_line(line, width) or [""]
+        style = STYLES[line.kind]
+        rows.append(Line(f" {line.label}", "key").add(first.removeprefix(line.label), style))
+        rows += (Line(f" {text}", style) for text in others)
+    return rows, latest_command
 
 
 def _break_line(line: PromptLine, width: int) -> list[str]:
@@ -186,7 +198,8 @@ def _break_line(line: PromptLine, width: int) -> list[str]:
 
 def _draw_input(state: ConsoleState, width: int) -> Line:
     before = state.before_cursor[-width:]
-    ps1 = state.ps1 if split_terminal(before)[0] is None else ""
+    terminal, _ = split_terminal(before)
+    ps1 = state.ps1 if terminal is None else ""  # a line that names a terminal has its own prompt
     while before and width_of(ps1 + before) >= width:
         before = before[1:]
     line = Line(f" {ps1}", "key").add(before, "strong").add(CURSOR, "focus")

@@ -43,6 +43,8 @@ MOVES = {
 }
 PAGE_MOVES = MOVES | {"down": 1, "up": -1, "pagedown": 15, "pageup": -15, " ": 15}
 """How many lines each key scrolls a page of text."""
+MAX_DIGITS = 20
+"""The length of the largest 64-bit index or revision."""
 TEXT_ROWS = 5
 """The rows for the caption and the note."""
 
@@ -131,7 +133,7 @@ class DataFilesScreen:
         if is_search:
             self.browser.find(self.typed)
         elif number := self.typed.strip().replace(",", ""):
-            if not number.isdecimal() or len(number) > 20:
+            if not number.isdecimal() or len(number) > MAX_DIGITS:
                 raise UserError(f"Expected a number, not {self.typed!r}.")
             self.browser.go_to(int(number))
 
@@ -179,6 +181,7 @@ class DataFilesScreen:
         return line.add(" (read-only)", "dim").pad_to(width - corner.width).append(corner)
 
     def _draw_page(self, width: int, height: int) -> list[Line]:
+        """Draw the open page, and limit the scroll position now that its length is known."""
         is_help = self.page[0] == KEYS[0]
         lines = []
         for text in map(printable, self.page):
@@ -204,12 +207,14 @@ class DataFilesScreen:
         return [*board, Line(), *text, self._draw_track(width)]
 
     def _draw_track(self, width: int) -> Line:
+        """Draw a progress bar with the number of the current step."""
         browser = self.browser
         total = len(browser.picture.steps)
         suffix = ""
         if browser.filter and browser.picture.name == "store":
             suffix = f" matching {clip_text(browser.filter, 20)!r}"
-        length = max(2, width - width_of(f"  {total:,} of {total:,}{suffix}"))
+        widest_label = f"  {total:,} of {total:,}{suffix}"
+        length = max(2, width - width_of(widest_label))
         done = browser.step * (length - 1) // (total - 1) if total > 1 else length - 1
         line = Line("━" * done, "link").add("◉", "key").add("─" * (length - 1 - done), "rule")
         return line.add(f"  {browser.step + 1:,} of {total:,}{suffix}", "dim")

@@ -1,4 +1,8 @@
-"""The prompt's editor, a small nano. Saving also closes it, because that types a command."""
+"""The prompt's editor, a small nano. Saving also closes it, because that types a command.
+
+The editor never writes the file. It returns a shell command that makes the change, which the prompt
+then runs like any other. For those who expect vi, Esc accepts `:wq`, `:q!` and `/text`.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +59,7 @@ class FileEditor:
             self._command = None
         elif pressed in ("ctrl+x", "ctrl+c"):
             self._execute("q")
-            self._asks_to_save = self.is_open
+            self._asks_to_save = self.is_open  # `q` does not close a modified file
         elif pressed == "escape":
             self._command = ""
         elif pressed == "ctrl+w":
@@ -99,7 +103,7 @@ class FileEditor:
         self._cut_lines += line + newline
 
     def _edit_command(self, command: str, pressed: str, character: str | None) -> str | None:
-        if pressed == "enter" or (not command and character == "i"):
+        if pressed == "enter" or (not command and character == "i"):  # vi's `i` resumes typing
             return self._execute(command.removeprefix(":"))
         if pressed == "backspace":
             self._command = command[:-1]
@@ -108,14 +112,15 @@ class FileEditor:
         return None
 
     def _execute(self, command: str) -> str | None:
-        text = self._text
+        """Run a vi command. If it saves a change, return the shell command that makes it."""
         self._command = None
-        is_saved = command in ("wq", "wq!", "x", "w")
-        line = self.file.command(text.text)
-        self.is_open = not (is_saved or command == "q!" or (command == "q" and not line))
+        change = self.file.command(self._text.text)
+        saves = command in ("wq", "wq!", "x", "w")
+        quits = command == "q!" or (command == "q" and not change)
+        self.is_open = not (saves or quits)
         if command.startswith("/"):
             self._search(command.removeprefix("/"))
-        return line if is_saved and line else None
+        return change if saves and change else None
 
     def _search(self, query: str) -> None:
         """Move to the next occurrence. Searching the text twice over wraps around at its end."""
@@ -153,8 +158,8 @@ class FileEditor:
             else:
                 line.add(clip_text(text, width - line.width))
             rows.append(line)
-        status = Line(f" {self._status()[1 - width :]}", "key")
-        return [title, *fill(rows, room), status]
+        status = self._status()[1 - width :]  # keep the end, where the user is typing
+        return [title, *fill(rows, room), Line(f" {status}", "key")]
 
     def _status(self) -> str:
         if self._asks_to_save:

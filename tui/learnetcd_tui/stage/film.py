@@ -31,6 +31,7 @@ class FilmApplication(SinglePaneApp):
         self.film_title = title
         self.beats = beats
         self.number = 0
+        """The index of the current beat."""
         self.elapsed_s = 0.0
         self.code_scroll = 0
         self.is_playing = False
@@ -95,7 +96,7 @@ class FilmApplication(SinglePaneApp):
             self.redraw()
 
     def draw(self, width: int, height: int) -> list[Line]:
-        """Draw the current beat. The last one always shows its reason."""
+        """Draw the current beat. The first and the last one always show their reason."""
         at_end = self.number == len(self.beats) - 1
         layers: tuple[Layer, ...] = ("votes", "logs")
         if any(beat.after.clients for beat in self.beats):

@@ -60,6 +60,7 @@ def client_path(boxes: Mapping[int, Box], member: int) -> list[Point]:
 
 
 def _is_clear(start: Point, end: Point, boxes: Sequence[Box]) -> bool:
+    """Whether a line keeps a cell away from all boxes, judging by evenly spaced points on it."""
     points = (interpolate(start, end, step / 20) for step in range(21))
     cells = [Box(int(x), int(y), 1, 1) for x, y in points]
     return not any(cell.overlaps(box, 1, 1) for cell in cells for box in boxes)
@@ -68,12 +69,13 @@ def _is_clear(start: Point, end: Point, boxes: Sequence[Box]) -> bool:
 def _lay_out_ring(
     members: Sequence[int], width: int, height: int, size: tuple[int, int]
 ) -> dict[int, Box]:
+    """Place boxes of one size clockwise from the top, and the client in the top left corner."""
     box_width, box_height = size
     ring_width = min(width, max(CELL_ASPECT * height, 50))
     left = (width - ring_width) // 2
     angles = [2 * pi * index / len(members) for index in range(len(members))]
     points = [(sin(angle), -cos(angle)) for angle in angles]
-    if len(members) == 2:
+    if len(members) == 2:  # side by side, instead of one above the other
         points = [(-1.0, 0.0), (1.0, 0.0)]
     xs = _scale_to_fit([x for x, _ in points], ring_width - box_width)
     ring_height = min(height, max(17, width // 2))
@@ -88,7 +90,7 @@ def _lay_out_ring(
 
 def _scale_to_fit(values: list[float], room: int) -> list[int]:
     """Scale values so that they fill the room; equal values go in its middle."""
-    values = [round(value, 6) for value in values]
+    values = [round(value, 6) for value in values]  # sines that should be equal differ slightly
     low = min(values)
     high = max(values)
     if low == high:
@@ -97,8 +99,10 @@ def _scale_to_fit(values: list[float], room: int) -> list[int]:
 
 
 def _border_point(box: Box, toward: Point) -> Point:
+    """Return where the line from a box's center to a point crosses the box's border."""
     x, y = box.center
     toward_x, toward_y = toward
+    # The distance in units of the box's size, in which the border is at 0.5.
     reach = max(abs(toward_x - x) / box.width, abs(toward_y - y) / box.height)
     if reach == 0:
         return box.center

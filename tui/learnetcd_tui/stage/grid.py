@@ -75,7 +75,7 @@ class Grid:
         self._emphasis = ""
 
     def of(self, element: str) -> Grid:
-        """The same cells, for drawing an element that stands out or recedes."""
+        """Return a view of the same cells that draws with the emphasis of this element."""
         grid = copy(self)
         grid._emphasis = emphasis(element, self._subjects)
         return grid
@@ -92,11 +92,13 @@ class Grid:
         end = min(self.width, x + len(cells))
         if 0 <= y < self.height and first < end:
             row = self._rows[y]
-            if not row[first].text:  # never leave half of a wide character
+            # Erase the other half of any wide character that is partly overwritten.
+            if not row[first].text:
                 row[first - 1] = BLANK
             if end < self.width and not row[end].text:
                 row[end] = BLANK
             row[first:end] = cells[first - x : end - x]
+            # Likewise for a new one that the edge of the grid has cut in two.
             if not row[first].text:
                 row[first] = BLANK
             if end - x < len(cells) and not cells[end - x].text:
@@ -169,7 +171,7 @@ def _text_to_cells(text: str, style: str, target: Target | None) -> tuple[Cell, 
 
 @lru_cache(maxsize=256)
 def _braille_dots(start: Point, end: Point) -> dict[tuple[int, int], int]:
-    """The braille dots of a line, by cell."""
+    """Return the dots of a line as a bit mask per cell. A cell is 2 dots wide and 4 high."""
     (x0, y0), (x1, y1) = start, end
     count = max(1, int(max(2 * abs(x1 - x0), 4 * abs(y1 - y0))))
     cells: dict[tuple[int, int], int] = {}
@@ -177,5 +179,7 @@ def _braille_dots(start: Point, end: Point) -> dict[tuple[int, int], int]:
         x = x0 + (x1 - x0) * at / count
         y = y0 + (y1 - y0) * at / count
         cell = int(x), int(y)
-        cells[cell] = cells.get(cell, 0) | DOTS[int(x * 2) % 2][int(y * 4) % 4]
+        dot_column = int(x * 2) % 2
+        dot_row = int(y * 4) % 4
+        cells[cell] = cells.get(cell, 0) | DOTS[dot_column][dot_row]
     return cells

@@ -50,33 +50,44 @@ def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
     return [Line()] * ((height - len(lines)) // 2) + lines
 
 
-def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
-    names = min(8, max(3, *(len(member.name) for member in frame.members))) + 1
+def _tile_width(frame: Frame, width: int, name_width: int) -> int:
+    """Return a width that suits the longest entry, but leaves room for at least two tiles."""
     longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
-    odd_fifth = width // 5 | 1
-    tile_width = min(max(7, odd_fifth, longest + 4), (width - names) // 2 - 1, 16)
-    count = min((width - names + 1) // (tile_width + 1), frame.last_index - frame.first_index + 4)
+    odd_fifth = (width // 5) | 1  # an odd width centers a text such as `x=1`
+    preferred = max(7, odd_fifth, longest + len("[ ✓]"))
+    return min(preferred, (width - name_width) // 2 - 1, 16)
+
+
+def _draw_logs(frame: Frame, subjects: Collection[str], width: int, height: int) -> list[Line]:
+    """Draw a header of indexes, and below it each member's log in one to three rows."""
+    longest_name = max(len(member.name) for member in frame.members)
+    name_width = min(8, max(3, longest_name)) + 1
+    tile_width = _tile_width(frame, width, name_width)
+    fitting = (width - name_width + 1) // (tile_width + 1)
+    count = min(fitting, frame.last_index - frame.first_index + 4)  # up to three empty places
     if frame.is_table and frame.last_index > count:
         return _draw_terms(frame, width)
     indexes = frame.columns(count)
     gaps = [_gap_after(index, indexes) for index in indexes]
     rows = min(3, max(1, (height - 1) // len(frame.members)))
-    header = Line(fit("log", names), "dim")
+    header = Line(fit("log", name_width), "dim")
     for index, gap in zip(indexes, gaps, strict=True):
         header.add(center_text(str(index), tile_width) + gap.replace("╎", "…"), "dim")
     lines = [header]
     for member in frame.members:
         style = _name_style(member) + emphasis(f"member-{member.id}", subjects)
-        own = [Line(fit(member.name, names - 1) + " ", style), Line(" " * names), Line(" " * names)]
+        member_lines = [Line(fit(member.name, name_width - 1) + " ", style)]
+        member_lines += [Line(" " * name_width) for _ in range(rows - 1)]
         for index, gap in zip(indexes, gaps, strict=True):
             cell = _log_cell(member, index, tile_width, shows_term=frame.shows_terms)
             if len(cell) > rows > 1:
                 del cell[1]  # the change matters more than the term
             target = Target("entry", member=member.id, index=index) if member.has_started else None
             weight = emphasis(f"entry-{member.id}-{index}", subjects)
-            for line, (text, style) in zip(own, [*cell, ("", ""), ("", "")], strict=False):
+            cell += [("", "")] * (rows - len(cell))
+            for line, (text, style) in zip(member_lines, cell[:rows], strict=True):
                 line.add(center_text(text, tile_width), style + weight, target).add(gap)
-        lines += own[:rows]
+        lines += member_lines
     return lines
 
 
@@ -95,10 +106,10 @@ def _draw_terms(frame: Frame, width: int) -> list[Line]:
     """The logs as the paper draws them, with only the term of each entry: `S1 1✓ 1✓ 4  5✗`."""
     digits = len(str(max(member.term for member in frame.members)))
     room = width - len("S1 ")
-    cell = max(digits + 1, min(digits + 3, room // frame.last_index))
+    cell_width = max(digits + 1, min(digits + 3, room // frame.last_index))
     count = frame.last_index - frame.first_index + 1
-    if count * cell > room or frame.first_index > 1:
-        count = min(count, (room - len("…")) // cell)
+    if count * cell_width > room or frame.first_index > 1:
+        count = min(count, (room - len("…")) // cell_width)
     header = Line("   ")
     rows = []
     for member in frame.members:
@@ -110,9 +121,9 @@ def _draw_terms(frame: Frame, width: int) -> list[Line]:
             for line in (header, *rows):
                 line.add("…", "dim")
         previous = index
-        has_room = len(str(index)) < cell or index % 2 == 0
+        has_room = len(str(index)) < cell_width or index % 2 == 0
         label = str(index) if has_room else ""
-        header.cell(label, cell, "dim")
+        header.cell(label, cell_width, "dim")
         for member, row in zip(frame.members, rows, strict=True):
             tile = next((tile for tile in member.log if tile.index == index), None)
             if tile is not None:
@@ -173,22 +184,22 @@ def _meter_slots(meter: Meter, frame: Frame) -> list[tuple[str, str]]:
 
 
 def _draw_meter(meter: Meter, frame: Frame, weight: str, width: int, room: int) -> list[Line]:
-    """A meter in at most `room` rows."""
+    """Draw a meter in at most `room` rows. `weight` is the suffix from `theme.emphasis`."""
     gap = " " if meter.slots * 5 + 2 <= width else ""
     padding = " " * min(2, max(0, (width // meter.slots - 9) // 2))
     line = Line()
-    mark = 0
+    majority_x = 0
     for position, (text, style) in enumerate(_meter_slots(meter, frame), 1):
         line.add(f"[{padding}{text}{padding}]", style + weight).add(gap)
         if position == meter.needed:
-            mark = line.width
+            majority_x = line.width
             line.add("┃", "strong" + weight).add(gap)
     heading = Line(meter.heading, "strong" + weight)
     result_style = ""
     if meter.reached:
         result_style = "vote" if meter.kind == "votes" else "committed"
     result = Line(meter.wording(width), result_style + weight)
-    majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
+    majority = Line(" " * max(0, majority_x - 4)).add("majority", "dim")
     brief = result if meter.kind == "commit" else heading  # only the result names the entry
     layouts = [[line], [brief, line], [heading, line, result], [heading, majority, line, result]]
     rows = layouts[max(0, min(room, len(layouts)) - 1)]

@@ -59,17 +59,17 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
         grid.put(box.x, box.y, label, style or "here", target)
         return
     grid.box(box, border, edge, fill, target)
+    name = clip_text(name, inner)
     middle = box.y + box.height // 2
     term = _term_label(member, frame)
-    if box.height == 3:
-        if len(term) + 4 >= inner:
+    if box.height == 3:  # only the role fits inside, so the term and the timer go on the border
+        if len(term) + len(" S1 ") >= inner:
             term = term.replace("term ", "t")
-        grid.put(box.x + 1 + inner - len(term), box.y, term, edge, target)
-        grid.put(box.x + 1, box.y, clip_text(name, inner), name_style, target)
+        grid.put(box.right - len(term), box.y, term, edge, target)
+        grid.put(box.x + 1, box.y, name, name_style, target)
         grid.put(box.x + 1, middle, center_text(role, inner), fill, target)
         _draw_timer(grid, Box(box.x + 1, box.bottom, inner, 1), member, frame, target)
         return
-    name = clip_text(name, inner)
     grid.put(box.x + (box.width - len(name)) // 2, box.y, name, name_style, target)
     grid.put(box.x + 1, middle - 1, center_text(role, inner), fill, target)
     grid.put(box.x + 1, middle, center_text(term, inner), fill, target)
@@ -77,10 +77,17 @@ def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected:
     margin = 1 if inner > 12 else 0
     bar = Box(box.x + 1 + margin, timer_y, inner - 2 * margin, 1)
     _draw_timer(grid, bar, member, frame, target)
-    if member.was_leader or member.voted_for not in (0, member.id):
-        tag = "was leader" if member.was_leader else f"voted {frame.name(member.voted_for)}"
-        *_, horizontal, _ = tuple(border)
+    if tag := _bottom_tag(member, frame):
+        *_corners, horizontal, _vertical = tuple(border)
         grid.put(box.x + 1, box.bottom, center_text(f" {tag} ", inner, horizontal), edge, target)
+
+
+def _bottom_tag(member: Member, frame: Frame) -> str:
+    if member.was_leader:
+        return "was leader"
+    if member.voted_for and member.voted_for != member.id:
+        return f"voted {frame.name(member.voted_for)}"
+    return ""
 
 
 def _look_of(member: Member) -> _Look:
@@ -131,17 +138,17 @@ def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Targ
     """The time left, and a bar whose whole length is proportional to the election timeout."""
     if member.timer is None:
         return
-    longest = max(1, *(other.timeout_ms for other in frame.members))
+    longest_ms = max(1, *(other.timeout_ms for other in frame.members))
     left_ms = round(member.timer * member.timeout_ms)
-    label = f"{left_ms:>4}ms" if longest < 1000 else f" {left_ms / 1000:.1f}s"
+    label = f"{left_ms:>4}ms" if longest_ms < 1000 else f" {left_ms / 1000:.1f}s"
     if not member.timeout_ms:
         label = ""
     room = bar.width - len(label)
-    length = max(1, round(room * member.timeout_ms / longest))
-    left = ceil(member.timer * length)
+    length = max(1, round(room * member.timeout_ms / longest_ms))
+    filled = ceil(member.timer * length)
     style = "vote" if member.timer < URGENT else "timer"
     if member.role == "candidate":
         style = "vote-fill"
-    x = grid.put(bar.x, bar.y, "▇" * left, style, target)
-    grid.put(x, bar.y, "▁" * (length - left), style, target)
+    x = grid.put(bar.x, bar.y, "▇" * filled, style, target)
+    grid.put(x, bar.y, "▁" * (length - filled), style, target)
     grid.put(bar.x + room, bar.y, label, style, target)

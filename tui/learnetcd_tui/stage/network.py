@@ -38,6 +38,7 @@ NUDGES = sorted(product(range(-10, 11), range(-3, 4)), key=lambda d: abs(d[0]) +
 """Offsets at which a message may rest if its own place is taken, the nearest first."""
 
 Boxes = Mapping[int, Box]
+"""The boxes of the client and the members, by ID. A member's notes have its negated ID."""
 
 
 def draw_network(state: StageState, width: int, height: int) -> list[Line]:
@@ -51,7 +52,8 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
     for flight in state.view.beat.flights:
         if flight.message.sender == CLIENT and flight.message.receiver in boxes:
             _draw_client_line(grid, boxes, flight.message.receiver)
-    if client and client.member in boxes and CLIENT in boxes and client.member != CLIENT:
+    member_ids = boxes.keys() - {CLIENT}
+    if client and CLIENT in boxes and client.member in member_ids:
         _draw_client_line(grid, boxes, client.member)
     _draw_links(grid, frame, boxes)
     draw_sides(grid, frame, boxes)
@@ -84,13 +86,16 @@ def _draw_notes(grid: Grid, member: Member, boxes: Boxes) -> Box | None:
         return None
     own = boxes[member.id]
     places = {}
-    for length in (30, 14):
-        rows = [row for note in member.notes for row in wrap(note, length)] or [""]
+    for wrap_width in (30, 14):
+        rows = [row for note in member.notes for row in wrap(note, wrap_width)] or [""]
         width = max(map(width_of, rows))
         height = len(rows)
         x = max(0, min(own.x + (own.width - width) // 2, grid.width - width))
-        beside = (own.x + own.width + 1, own.y), (own.x - width - 1, own.y)
-        for left, top in ((x, own.y + own.height), (x, own.y - height), *beside):
+        below = (x, own.y + own.height)
+        above = (x, own.y - height)
+        on_right = (own.x + own.width + 1, own.y)
+        on_left = (own.x - width - 1, own.y)
+        for left, top in (below, above, on_right, on_left):
             if 0 <= left <= grid.width - width and 0 <= top <= grid.height - height:
                 places[Box(left, top, width, height)] = rows
     free = (box for box in places if not any(map(box.overlaps, boxes.values())))
@@ -133,15 +138,23 @@ def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
             pen.line(interpolate(near, far, 0.75), end, "cut", target)
     for link in links:
         if not (link.a_to_b and link.b_to_a):
-            a = boxes[link.a]
-            b = boxes[link.b]
-            x, y = interpolate(*route(a, b), 0.5)
-            arrow = " "
-            if link.a_to_b or link.b_to_a:
-                arrow = _direction_arrow(b, a) if link.a_to_b else _direction_arrow(a, b)
-            target = Target("link", link=(link.a, link.b))
-            pen = grid.of(f"link-{link.a}-{link.b}")
-            pen.put(int(x) - 1, int(y), f" ✕{arrow}", "wall", target)
+            _draw_cut_mark(grid, link, boxes)
+
+
+def _draw_cut_mark(grid: Grid, link: Link, boxes: Boxes) -> None:
+    """Cross out a link. If only one direction is cut, an arrow shows which."""
+    a = boxes[link.a]
+    b = boxes[link.b]
+    if link.a_to_b:
+        arrow = _direction_arrow(b, a)
+    elif link.b_to_a:
+        arrow = _direction_arrow(a, b)
+    else:
+        arrow = " "
+    x, y = interpolate(*route(a, b), 0.5)
+    target = Target("link", link=(link.a, link.b))
+    pen = grid.of(f"link-{link.a}-{link.b}")
+    pen.put(int(x) - 1, int(y), f" ✕{arrow}", "wall", target)
 
 
 def _should_draw_link(link: Link, frame: Frame) -> bool:
@@ -170,7 +183,7 @@ def _message_positions(
     flights = [flight for flight in beat.flights if _is_drawable(flight.message, boxes)]
     lost = [flight.message for flight in flights if flight.fate == "lost" and flight.message.label]
     ends = _find_free_positions([*beat.after.drawn_messages, *lost], beat.after, boxes, grid)
-    if time is None:
+    if time is None:  # the animation is over
         for message in beat.after.drawn_messages:
             if message.id in ends:
                 yield ends[message.id], message, message in beat.after.lost
@@ -181,10 +194,13 @@ def _message_positions(
         path = route(boxes[message.sender], boxes[message.receiver])
         done = _message_progress(flight, time)
         is_waiting = time < flight.departs and message.id not in starts
-        if not is_waiting and not (done == 1 and flight.fate == "arrives"):
-            start = starts.get(message.id, path[0])
-            end = ends.get(message.id, interpolate(*path, flight.end))
-            yield interpolate(start, end, done), message, flight.fate == "lost" and done > 0.8
+        has_arrived = done == 1 and flight.fate == "arrives"
+        if is_waiting or has_arrived:
+            continue
+        start = starts.get(message.id, path[0])
+        end = ends.get(message.id, interpolate(*path, flight.end))
+        is_lost = flight.fate == "lost" and done > 0.8  # revealed only near the end of its way
+        yield interpolate(start, end, done), message, is_lost
 
 
 def _message_progress(flight: Flight, time: float) -> float:

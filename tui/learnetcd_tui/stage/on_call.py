@@ -5,6 +5,9 @@
  ▁▁▁▁▁▁▁▁▁▁××××××××××××××××××     ○ Writes succeed again
 ── Tab completes ───────────────────────────────────────────────────────────
  $ etcdctl alarm list▏
+
+F4 opens the *film*, a replay of what happened inside the cluster. Once the incident is solved, a
+*debrief* lists what helped and what did harm.
 """
 
 from __future__ import annotations
@@ -30,6 +33,7 @@ SLOW_MS = 100
 NOTE_STYLES = {"helped": "good", "harmed": "wall", "price": "wall", "needless": "warn"}
 LEAST_IMPORTANT = ("helped", "", "cause", "needless", "harmed")
 """The order in which the notes of a debrief make room. The film has all of them."""
+TALL_SCREEN_ROWS = 36
 MIN_CONSOLE_ROWS = 5
 MAX_GRAPH_COLUMNS = 40
 
@@ -52,7 +56,7 @@ def draw_on_call(picture: Picture, state: StageState, width: int, height: int) -
     top += _draw_symptoms(view, room, height)
     if view.is_solved:
         top += _draw_debrief(view.notes, room, height - MIN_CONSOLE_ROWS - len(top))
-    elif height >= 36:
+    elif height >= TALL_SCREEN_ROWS:
         top += _draw_notes(view.notes, room)
     else:
         top += _draw_notes(view.notes[-1:], room)
@@ -98,7 +102,7 @@ def _draw_symptoms(view: OnCallView, width: int, screen_height: int) -> list[Lin
     lines = []
     if screen_height >= 20:
         lines.append(Line())
-    if screen_height >= 36 or not view.is_solved:
+    if screen_height >= TALL_SCREEN_ROWS or not view.is_solved:
         graph_rows = 2 if screen_height < 30 else 4
         lines += _draw_graph_beside_goals(view, width, graph_rows)
     for goal in view.goals:
@@ -131,6 +135,7 @@ def _draw_notes(notes: Sequence[Note], width: int) -> list[Line]:
 
 
 def _draw_debrief(notes: Sequence[Note], width: int, height: int) -> list[Line]:
+    """Draw the notes, leaving out the least important ones until the rest fit."""
     kept = list(notes)
     more: list[Line] = []
     for kind in LEAST_IMPORTANT:
@@ -176,18 +181,27 @@ def _draw_graph(graph: ClientGraph, width: int, rows: int) -> list[Line]:
             for write in graph.writes
             if (write.sent_ms - start) * width // (graph.span_ms + 1) == column
         ]
-        slowest = max((write.latency_ms for write in writes), default=0)
-        level = round(log10(min(slowest, SLOWEST_MS) + 1) / log10(SLOWEST_MS) * rows * len(BARS))
-        style = "warn" if slowest > SLOW_MS else "good"
-        for row, line in enumerate(reversed(lines)):
-            filled = min(len(BARS), max(1, level) - row * len(BARS)) if writes else 0
-            if any(write.outcome == "failed" for write in writes):
-                line.add("×", "wall")
-            elif filled > 0:
-                line.add(BARS[filled - 1], style)
-            else:
-                line.add(" ", style)
+        if any(write.outcome == "failed" for write in writes):
+            glyphs = "×" * rows
+            style = "wall"
+        else:
+            slowest_ms = max((write.latency_ms for write in writes), default=0)
+            glyphs = _latency_bar(slowest_ms, rows) if writes else " " * rows
+            style = "warn" if slowest_ms > SLOW_MS else "good"
+        for line, glyph in zip(reversed(lines), glyphs, strict=True):
+            line.add(glyph, style)
     return [Line("What clients see: ", "dim").add(_latest_outcome(graph)), *lines]
+
+
+def _latency_bar(latency_ms: float, rows: int) -> str:
+    """Return the glyphs of a vertical bar from the bottom up. It is never empty."""
+    fraction = log10(min(latency_ms, SLOWEST_MS) + 1) / log10(SLOWEST_MS)
+    level = max(1, round(fraction * rows * len(BARS)))
+    glyphs = ""
+    for row in range(rows):
+        filled = min(len(BARS), level - row * len(BARS))
+        glyphs += BARS[filled - 1] if filled > 0 else " "
+    return glyphs
 
 
 def _latest_outcome(graph: ClientGraph) -> str:

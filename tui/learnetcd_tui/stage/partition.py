@@ -30,6 +30,7 @@ def draw_sides(grid: Grid, frame: Frame, boxes: Mapping[int, Box]) -> None:
     placed = tuple((member, boxes[member]) for member in sides)
     nearest = _nearest_members(placed, grid.width, grid.height)
     for (x, y), member in nearest.items():
+        # Looking both ways across but only one way down makes a wall two columns or one row thick.
         neighbors = (nearest.get(cell, member) for cell in ((x - 1, y), (x + 1, y), (x, y + 1)))
         across = [other for other in neighbors if sides[other] != sides[member]]
         if across and not grid.count_filled(Box(x, y, 1, 1)):
@@ -56,6 +57,7 @@ def is_beyond_wall(message: Message, place: Box, frame: Frame, boxes: Mapping[in
 def _nearest_members(
     placed: tuple[tuple[int, Box], ...], width: int, height: int
 ) -> dict[tuple[int, int], int]:
+    """Return the ID of the nearest member for each cell."""
     nearest = {}
     for y in range(height):
         for x in range(width):

@@ -59,6 +59,7 @@ class Player:
         self.selected: Target | None = None
         """The member or message whose actions are listed, until the next move."""
         self._speed = SPEEDS.index(1.0)
+        """An index into `SPEEDS`."""
         self._stage: Stage | None = None
         self._last_view: StageView | None = None
         self._elapsed_s = 0.0
@@ -91,7 +92,7 @@ class Player:
 
     @property
     def stage(self) -> Stage:
-        """The stage of the controller's current session."""
+        """The stage of the current session. After a switch, the old one's view is forgotten."""
         if self._stage is not self.controller.stage:
             self._stage = self.controller.stage
             self._last_view = None
@@ -101,7 +102,7 @@ class Player:
     # --- drawing --------------------------------------------------------------------------------
 
     def state(self, *, is_guided: bool = False) -> StageState:
-        """Catch up with the session. A beat that directly follows the last one is animated.
+        """Catch up with the session, and return what to draw. Only a step forward is animated.
 
         `is_guided`: a lesson or a lecture gives the instructions, and may ask what comes next.
         """
@@ -162,7 +163,7 @@ class Player:
             controller.member = self._default_member().id
 
     def _on_call_state(self, on_call: OnCall, *, is_guided: bool) -> StageState:
-        """An incident starts at the prompt, unless that would take the keys from a lesson."""
+        """Return an incident's state. A new one opens the prompt, unless a lesson has the keys."""
         from learnetcd_tui.stage.console import Console  # lazy: it needs `ctl`
 
         if self.console is None or on_call is not self._on_call:
@@ -273,6 +274,7 @@ class Player:
         return ""
 
     def _default_member(self) -> Member:
+        """Return the member that keys act on: the latest leader, or else preferably a live one."""
         members = self._members()
         return max(members, key=lambda member: (member.role == "leader", member.up, member.term))
 
@@ -368,6 +370,7 @@ class Player:
         return True
 
     def _play_beat(self) -> None:
+        """Go to the next beat. Play stops at a question, and at the end of the recorded steps."""
         was_recorded = not self.stage.view().at_end
         self.next()
         has_moved = not self.controller.was_rejected
@@ -402,6 +405,7 @@ class Player:
         targets = [Target("member", member=member.id) for member in started]
         if beat.board is None:
             targets += [Target("flight", name=message.id) for message in frame.messages]
+        # With nothing selected, forward starts at the first target, and backward at the last.
         index = targets.index(self.selected) + by if self.selected in targets else min(0, by)
         self.select(targets[index % len(targets)])
 

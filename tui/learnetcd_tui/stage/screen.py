@@ -65,7 +65,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         from learnetcd_tui.stage.console import draw_console  # lazy: it needs `ctl`
 
         text = _rows(picture.notice, room, "warn") or draw_sentence(state, room)
-        text = [*text, Line()][:2]
+        text = [*text, Line()][:2]  # two rows, so that the picture does not jump
         free = max(3, height - len(top) - len(text) - MIN_PICTURE_ROWS)
         bottom = draw_console(state.console, width, height * 3 // 10, free)
     else:
@@ -140,8 +140,10 @@ def _draw_goals(state: StageState, width: int) -> list[Line]:
         label = "Goal"
     else:
         label = "Try it"
-    if sum(width_of(goal.text) + 5 for goal in goals) + len(label) + 1 > width and len(goals) > 1:
-        label += f" ({len(goals) - len(open_goals)} of {len(goals)})"
+    full_width = len(f" {label}") + sum(len("   ✓ ") + width_of(goal.text) for goal in goals)
+    if full_width > width and len(goals) > 1:
+        reached = len(goals) - len(open_goals)
+        label += f" ({reached} of {len(goals)})"
         current = open_goals[0] if open_goals else goals[-1]
         goals = (current,)
     label_style = "dim" if open_goals else "good"
@@ -188,7 +190,9 @@ def _draw_cluster(state: StageState, width: int, height: int) -> list[Line]:
     beat = state.view.beat
     if beat.board:
         room = min(width - 2, MAX_TEXT_WIDTH)
-        progress = 1 if state.elapsed_s is None else state.elapsed_s / (duration_s(beat) or 1)
+        progress = 1.0
+        if state.elapsed_s is not None:
+            progress = state.elapsed_s / (duration_s(beat) or 1)
         lines = draw_board(beat.board, room, height, beat.board_before, progress, beat.subjects)
         return _centered(lines, room, width)
     panel_width = max(20, min(width * 3 // 8 - 1, 64))
@@ -246,7 +250,7 @@ def draw_sentence(state: StageState, width: int) -> list[Line]:
     caption = Sentence(state.view.beat.caption)
     selected = state.selected
     lines = []
-    chosen = (f"member-{selected.member}",) if selected else None
+    selected_elements = (f"member-{selected.member}",) if selected else None
     rows = (row for part in caption.split("\n") for row in wrap(part, width))
     prose_style = "" if caption.elements else "strong"
     for parts in caption.split_into(rows):
@@ -254,7 +258,7 @@ def draw_sentence(state: StageState, width: int) -> list[Line]:
         for part in parts:
             if not isinstance(part, Noun):
                 line.add(part, prose_style)
-            elif part.elements == chosen:
+            elif part.elements == selected_elements:
                 line.add(part.text, "focus")
             else:
                 line.add(part.text, NOUN_STYLES[part.look])
@@ -283,7 +287,7 @@ def _draw_question(picture: Picture, width: int) -> list[Line]:
 
 
 def _draw_progress_track(view: StageView, width: int, *, hides_future: bool) -> list[Line]:
-    """A track with a mark for each labeled beat. The labels nearest to the current beat win."""
+    """Draw the scrubber: a clickable track of all beats, with their labels below it."""
     last = len(view.stops) - 1
     if last == 0:
         return [Line(), Line()]
@@ -297,8 +301,17 @@ def _draw_progress_track(view: StageView, width: int, *, hides_future: bool) -> 
             grid.put(x, 0, "━", "link", target)
         else:
             grid.put(x, 0, "─", "rule", target)
+    _draw_stops(grid, view, columns, hides_future=hides_future)
+    grid.put(columns[view.number], 0, "◉", "key")
+    grid.put(length, 0, count, "dim")
+    return grid.lines()
+
+
+def _draw_stops(grid: Grid, view: StageView, columns: list[int], *, hides_future: bool) -> None:
+    """Mark each labeled beat. Where labels collide, the one nearest to the current beat wins."""
+    width = grid.width
     taken: list[range] = []
-    for number in sorted(range(last + 1), key=lambda number: abs(number - view.number)):
+    for number in sorted(range(len(view.stops)), key=lambda number: abs(number - view.number)):
         label = view.stops[number].label
         target = Target("beat", index=number)
         if not label or (hides_future and number > view.number):
@@ -314,9 +327,6 @@ def _draw_progress_track(view: StageView, width: int, *, hides_future: bool) -> 
             label = f"({label})"
             x = max(0, min(cells.start, width - len(cells)))
         grid.put(x, 1, label, "dim", target)
-    grid.put(columns[view.number], 0, "◉", "key")
-    grid.put(length, 0, count, "dim")
-    return grid.lines()
 
 
 def _draw_footer(picture: Picture, state: StageState, width: int, indent: int) -> Line:

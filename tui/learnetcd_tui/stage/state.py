@@ -43,6 +43,7 @@ class StageState:
     selected: Target | None = None
     """The member or message whose actions are listed."""
     offers_loss: bool = False
+    """Whether the footer offers to show a run that loses an entry."""
     shows_why: bool = False
     shows_code: bool = False
     """Whether the code pane is open even for a beat that has no code."""
@@ -85,7 +86,7 @@ class StageState:
         time = self.message_travel_fraction
         if time is None or self.elapsed_s is None:
             return beat.after
-        if time < 0:
+        if time < 0:  # the timers are still draining
             done = self.elapsed_s / timer_animation_seconds(beat)
             pairs = zip(beat.before.members, beat.ready.members, strict=True)
             members = tuple(_interpolate_timer(before, ready, done) for before, ready in pairs)
@@ -106,7 +107,11 @@ def timer_animation_seconds(beat: Beat) -> float:
 def message_travel_seconds(beat: Beat) -> float:
     """How long the messages of a beat fly."""
     moving = [flight for flight in beat.flights if flight.start != flight.end]
-    return WAVE_S / (moving[0].arrives - moving[0].departs) if moving else 0.0
+    if not moving:
+        return 0.0
+    # A flight's times are fractions of the whole, and one flight takes `WAVE_S`.
+    share_of_one_wave = moving[0].arrives - moving[0].departs
+    return WAVE_S / share_of_one_wave
 
 
 def duration_s(beat: Beat) -> float:
