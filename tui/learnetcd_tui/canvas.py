@@ -95,10 +95,10 @@ class Line:
 
     def target_at(self, column: int) -> Target | None:
         """Return the click target at a column."""
-        start = 0
+        end = 0
         for span in self.spans:
-            start += width_of(span.text)
-            if column < start:
+            end += width_of(span.text)
+            if column < end:
                 return span.target
         return None
 
@@ -161,6 +161,7 @@ def last_lines(
 def _lines_around(
     selected: int, count: int, draw: Callable[[int], list[Line]], height: int
 ) -> list[Line]:
+    """Return `height` lines, with the selected item near their middle."""
     below: list[Line] = []
     index = selected
     while index < count and len(below) <= height // 2:  # reserve half for what follows

@@ -30,6 +30,7 @@ from learnetcd_tui.panes import (
 from learnetcd_tui.panes import next as next_things
 from learnetcd_tui.stage import screen
 
+# A pane with an empty title has no title line, and one with an empty letter cannot be focused.
 CONTENTS = {
     content.name: content
     for content in (

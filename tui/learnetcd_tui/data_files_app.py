@@ -51,6 +51,7 @@ def run_data_files(paths: DataPaths, args: argparse.Namespace) -> int:
     application = DataFilesApplication(screen, light=args.light, ascii_only=is_ascii_only())
     if code := application.run():
         return code
+    # Textual sets `return_code` after an unhandled exception.
     return os.EX_SOFTWARE if application.return_code else 0
 
 
@@ -112,8 +113,8 @@ def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:
         key, _, argument = line.strip().partition(" ")
         if not screen.browser.pictures:
             return
-        screen.page = []
-        if len(key) > 1:
+        screen.page = []  # it has been printed, and would otherwise receive the key
+        if len(key) > 1:  # a key's name, such as `Enter`
             key = key.lower()
         screen.press(key or "right")
         if screen.prompt:
@@ -125,8 +126,11 @@ def narrate_data_files(screen: DataFilesScreen, lines: Iterable[str]) -> None:
 
 
 def _print_state(screen: DataFilesScreen) -> None:
+    """Print the open page, or else the notice, or else the current step's caption."""
     browser = screen.browser
     lines = screen.page or [screen.notice]
     if not any(lines):
-        lines = [f"{browser.picture.caption(browser.item)} {browser.picture.note(browser.item)}"]
+        caption = browser.picture.caption(browser.item)
+        note = browser.picture.note(browser.item)
+        lines = [f"{caption} {note}"]
     print("\n".join(printable(line.rstrip()) for line in lines), flush=True)

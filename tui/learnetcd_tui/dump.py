@@ -49,7 +49,10 @@ def hex_dump(pieces: Sequence[PieceView], width: int, target: Target | None = No
 
 
 def hex_dump_rows(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str, bool]]:
-    """Yield each row's bytes, name and text, merging long runs of default-valued fields."""
+    """Yield each row's bytes, name and text, and whether it holds only default values.
+
+    A long run of default-valued fields within one message becomes a single row.
+    """
 
     def kind(piece: PieceView) -> tuple[bool, str]:
         if not piece.says_nothing:

@@ -22,6 +22,7 @@ CAST = "cast"
 HTML = "html"
 ANIMATION = "animation"
 STAGES = {HTML: render_stage_page, ANIMATION: animation}
+"""The renderer of each format that shows the stage."""
 
 
 def run(args: argparse.Namespace) -> int:

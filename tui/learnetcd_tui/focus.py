@@ -33,6 +33,7 @@ class FocusState:
     def focus_pane(self, name: str) -> None:
         """Bring a pane to the front and focus it; an empty name restores the initial layout."""
         is_tab = any(name in group for group in self.plan.groups)
+        # In the narrow layout, the story is not a tab of its own, but shares that of `next`.
         name_of_tab = "next" if name == "story" and not is_tab else name
         others = tuple(other for other in self.recent if other != name_of_tab)
         self.recent = (name_of_tab, *others) if name else ()
@@ -67,5 +68,6 @@ class FocusState:
     def scroll_pane(self, name: str, lines: int) -> None:
         """Scroll a pane."""
         lines = -lines if name in BOTTOM_ANCHORED else lines
+        # The start pane's scroll position is the index of its selected row.
         last = len(start.ROWS) - 1 if name == "start" else MAX_SCROLL
         self.scroll[name] = max(0, min(last, self.scroll.get(name, 0) + lines))

@@ -20,16 +20,27 @@ AnswerResult = tuple[str, Session | None]
 """The verdict on an answer, and the run that shows why, if there is one."""
 
 NEXT_PAGE = Key(
-    "pagedown,right_parenthesis",
-    ")",
-    "page_after",
-    "open",
-    "scroll down, then go to the next page",
+    keys="pagedown,right_parenthesis",
+    label=")",
+    action="page_after",
+    group="open",
+    help="scroll down, then go to the next page",
 )
 PREVIOUS_PAGE = Key(
-    "pageup,left_parenthesis", "(", "page_before", "open", "go to the previous page"
+    keys="pageup,left_parenthesis",
+    label="(",
+    action="page_before",
+    group="open",
+    help="go to the previous page",
 )
-ANSWER = Key("a", "a", "answer", "open", "answer this page's question", "", "your answer: A")
+ANSWER = Key(
+    keys="a",
+    label="a",
+    action="answer",
+    group="open",
+    help="answer this page's question",
+    prompt="your answer: A",
+)
 GUIDE_KEYS = {
     name: key for key in (NEXT_PAGE, PREVIOUS_PAGE, ANSWER) for name in key.keys.split(",")
 }

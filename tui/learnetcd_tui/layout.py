@@ -22,6 +22,8 @@ MIN_SIZE = (60, 16)
 TWO_COLUMN_WIDTH = 110
 THREE_COLUMN_WIDTH = 170
 MAX_GUIDE_WIDTH = 64
+MIN_STAGE_WIDTH = 76
+"""The columns that a side pane leaves for the stage."""
 
 NARROW_TABS = (
     (
@@ -88,7 +90,7 @@ def lay_out(
     if guided and width >= TWO_COLUMN_WIDTH:
         left = min(MAX_GUIDE_WIDTH, width * 2 // 5)
         return lay_out_with_guide(left, width, height, members, recent)
-    bottom = {
+    bars = {
         "header": Rect(0, 0, width, 1),
         "timeline": Rect(0, height - 3, width, 1),
         "status": Rect(0, height - 2, width, 1),
@@ -98,19 +100,14 @@ def lay_out(
     if width < TWO_COLUMN_WIDTH:
         groups = ((*NARROW_TABS[0], "guide"),) if guided else NARROW_TABS
         rects = narrow_layout(body, members, front_tab(groups[0], recent))
-        return PaneLayout(bottom | rects, groups)
+        return PaneLayout(bars | rects, groups)
     if width < THREE_COLUMN_WIDTH:
         side = 34 if width < 140 else 44
         rects = two_column_layout(body, members, side)
         bring_tabs_to_front(rects, MEDIUM_TABS, recent)
-        return PaneLayout(bottom | rects, MEDIUM_TABS)
-    third = min(76, width // 3)
-    rects = two_column_layout(Rect(0, 1, width - third, body.height), members, 34)
-    bring_tabs_to_front(rects, WIDE_TABS, recent)
-    source = body.height * 3 // 5
-    rects["source"] = Rect(width - third, 1, third, source)
-    rects["disk"] = Rect(width - third, 1 + source, third, body.height - source)
-    return PaneLayout(bottom | rects, WIDE_TABS)
+        return PaneLayout(bars | rects, MEDIUM_TABS)
+    rects = _three_column_layout(body, members, recent)
+    return PaneLayout(bars | rects, WIDE_TABS)
 
 
 def lay_out_stage(width: int, height: int, side: str = "") -> PaneLayout:
@@ -120,7 +117,7 @@ def lay_out_stage(width: int, height: int, side: str = "") -> PaneLayout:
     if not side:
         return PaneLayout({"stage": Rect(0, 0, width, height)}, ((),))
     if width >= TWO_COLUMN_WIDTH:
-        left = min(MAX_GUIDE_WIDTH, width - 76)
+        left = min(MAX_GUIDE_WIDTH, width - MIN_STAGE_WIDTH)
         rects = {side: Rect(0, 0, left, height), "stage": Rect(left, 0, width - left, height)}
     else:
         top = max(12, height * 3 // 5)
@@ -184,19 +181,31 @@ def two_column_layout(body: Rect, members: Heights, side: int) -> dict[str, Rect
     """Members, flight and story on the left; next, clients and a tab on the right."""
     left = body.width - side
     above = members_height(body, members, min_below=10)
-    flight = min(8, max(5, (body.height - above) // 2))
-    narration = body.height - above - flight
+    flight_height = min(8, max(5, (body.height - above) // 2))
+    story_height = body.height - above - flight_height
     next_height = min(12, max(6, body.height // 3))
-    clients = max(5, body.height // 4)
+    clients_height = max(5, body.height // 4)
     rects = {
         "members": Rect(0, body.y, left, above),
-        "flight": Rect(0, body.y + above, left, flight),
-        "story": Rect(0, body.y + above + flight, left, narration),
+        "flight": Rect(0, body.y + above, left, flight_height),
+        "story": Rect(0, body.y + above + flight_height, left, story_height),
         "next": Rect(left, body.y, side, next_height),
-        "clients": Rect(left, body.y + next_height, side, clients),
+        "clients": Rect(left, body.y + next_height, side, clients_height),
     }
-    used = next_height + clients
+    used = next_height + clients_height
     rects["explain"] = Rect(left, body.y + used, side, body.height - used)
+    return rects
+
+
+def _three_column_layout(body: Rect, members: Heights, recent: tuple[str, ...]) -> dict[str, Rect]:
+    """Add a column for the source and the disk to the right of the two-column layout."""
+    width = min(76, body.width // 3)
+    x = body.width - width
+    rects = two_column_layout(Rect(0, body.y, x, body.height), members, side=34)
+    bring_tabs_to_front(rects, WIDE_TABS, recent)
+    source_height = body.height * 3 // 5
+    rects["source"] = Rect(x, body.y, width, source_height)
+    rects["disk"] = Rect(x, body.y + source_height, width, body.height - source_height)
     return rects
 
 

@@ -70,7 +70,7 @@ def run_kubernetes(args: argparse.Namespace) -> int:
     from learnetcd.server.local.control_plane import find_programs
     from learnetcd.session.real.kubernetes import KubernetesSession
 
-    find_programs()
+    find_programs()  # fails early if one is missing
     if not args.narrate and not has_screen():
         raise UserError("This command needs a terminal. For text only, add --narrate.")
     for number, code in recovery.EXIT_CODES.items():  # until the TUI handles them
@@ -132,7 +132,8 @@ def run_on_screen(
 
     controller = create_controller(session)
     stage = starts_on_stage(view)
-    if not stage and view is None and not (controller.notice or controller.on_call):
+    remembers_inspect = not stage and view is None
+    if remembers_inspect and not (controller.notice or controller.on_call):
         controller.notice = BACK_TO_STAGE
     application = Application(
         controller,
@@ -151,9 +152,9 @@ def run_on_screen(
 
 def run_application(application: Application) -> int:
     """Run until the user quits or a signal arrives, preserving any unsaved run."""
-    first = application.controller.session
+    original_session = application.controller.session
     recovery.install_signal_handlers(
-        lambda: application.controller.session, application.schedule_exit, first.close
+        lambda: application.controller.session, application.schedule_exit, original_session.close
     )
     with recovery.drop_lost_output():
         code = application.run()

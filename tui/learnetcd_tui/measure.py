@@ -29,6 +29,7 @@ from textual.pilot import Pilot
 from learnetcd.controller.controller import Controller
 from learnetcd.controller.keys import key_of_label
 from learnetcd.session.session import Session, StepSize
+from learnetcd.simulator.timeline import FRAME_INTERVAL
 from learnetcd_tui.app import Application
 
 SIZE = (120, 40)
@@ -67,30 +68,32 @@ class LatencyRow(NamedTuple):
     name: str
     milliseconds: float
     how: str
+    """What was measured, or under which conditions."""
     at_most: int
+    """The target, in milliseconds."""
 
 
 def figures() -> Sequence[LatencyRow]:
     """Measure all latencies."""
     measured = json.loads(output_of([sys.executable, "-m", __name__]))
-    *waits, played = [KeyLatency(*wait) for wait in measured]
-    longest = max(waits, key=lambda wait: wait.milliseconds)
-    median_ms = median(wait.milliseconds for wait in waits)
-    median_cpu = median(wait.cpu_milliseconds for wait in waits)
-    max_cpu = max(wait.cpu_milliseconds for wait in waits)
-    where = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
+    *latencies, whole_scene = [KeyLatency(*latency) for latency in measured]
+    longest = max(latencies, key=lambda latency: latency.milliseconds)
+    median_ms = median(latency.milliseconds for latency in latencies)
+    median_cpu = median(latency.cpu_milliseconds for latency in latencies)
+    max_cpu = max(latency.cpu_milliseconds for latency in latencies)
+    setup = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
         LatencyRow("Time to first frame, warm start", time_first_frame(), "CPU time", 1_000),
-        LatencyRow("Key press to frame, median", median_ms, f"{where}; {len(waits)} keys", 50),
+        LatencyRow("Key press to frame, median", median_ms, f"{setup}; {len(latencies)} keys", 50),
         LatencyRow("... maximum", longest.milliseconds, f"the key {longest.key}", 50),
         LatencyRow("Cost of a key press, median", median_cpu, "CPU time", 50),
         LatencyRow("... maximum", max_cpu, "CPU time", 50),
-        LatencyRow("Playing and drawing a 300-step scene", played.milliseconds, "r", 1_000),
+        LatencyRow("Playing and drawing a 300-step scene", whole_scene.milliseconds, "r", 1_000),
     )
 
 
 def output_of(command: Sequence[str], variables: Mapping[str, str] = os.environ) -> bytes:
-    """Measure in a new process, where nothing has been imported or cached yet."""
+    """Return the output of a new process, in which nothing has been imported or cached yet."""
     return subprocess.check_output(
         command, env=variables, stdin=subprocess.DEVNULL, timeout=TIMEOUT_S
     )
@@ -118,7 +121,7 @@ def build_long_run() -> Session:
     for number in range(ENTRIES):
         session.put(1, f"k{number % 50}", str(number))
         session.advance(20)
-    while session.view().step % 250 != 245:
+    while session.view().step % FRAME_INTERVAL != FRAME_INTERVAL - 5:
         session.forward(StepSize.EFFECT)
     return session
 
@@ -140,7 +143,7 @@ async def press(pilot: Pilot[int], key: str) -> KeyLatency:
     cpu_began = process_time()
     terminal.send_message(key_event(key))
     await pilot.pause()
-    seconds = max(terminal.drawn_at, began) - began
+    seconds = max(terminal.drawn_at, began) - began  # zero if the key drew nothing
     cpu_seconds = process_time() - cpu_began
     return KeyLatency(key, 1000 * seconds, 1000 * cpu_seconds)
 

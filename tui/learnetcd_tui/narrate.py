@@ -84,12 +84,12 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
     if key.action == "help":
         print_keys(emit)
     elif key.action in LISTS:
-        choosable = LISTS[key.action]
+        selection_list = LISTS[key.action]
         if not args:
-            for row in choosable.rows(controller):
+            for row in selection_list.rows(controller):
                 emit(str(row))
             return
-        controller.do(choosable.action, args)
+        controller.do(selection_list.action, args)
     elif key.action == "safety":
         print_invariants(controller, emit)
     elif key.action == "show":
@@ -103,7 +103,12 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
         emit(f"{key.label} ({key.help}) is not available with --narrate.")
         return
     print_changes(controller, before, emit)
-    if key.action in ("why", "compare_reads") and controller.explanation is not None:
+    if key.action in ("why", "compare_reads"):
+        _print_explanation(controller, emit)
+
+
+def _print_explanation(controller: Controller, emit: Callable[[str], None]) -> None:
+    if controller.explanation is not None:
         emit(controller.explanation.title)
         for symbol, sentence, citation in controller.explanation.lines:
             source = f" [{citation}]" if citation else ""

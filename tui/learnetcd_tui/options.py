@@ -13,6 +13,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from pkgutil import resolve_name
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from learnetcd.core.raft.config import PROFILES
@@ -25,6 +26,9 @@ from learnetcd.simulator.defaults import default_setup
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import printable
 from learnetcd_tui.preferences import starts_on_stage
+
+if TYPE_CHECKING:
+    from learnetcd.student_code.file import StudentCode
 
 LARGE_RECORDING_BYTES = 2_000_000
 """The size at which a recording takes about a second to read."""
@@ -59,16 +63,30 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         student_code = load_after_trial(Path(args.own))
     own_at = parse_members(args.own_at)
     if args.recording is not None:
-        announce_large_recording(args.recording)
-        try:
-            session = Session.load(args.recording, student_code, own_at, replay_all=args.narrate)
-        except OSError as error:
-            raise UserError(f"Cannot read {args.recording}: {error.strerror}.") from error
-        if not args.narrate and (lookup := getattr(args, "exercise_picture", None)):
-            use_exercise_picture(session, lookup)
-        if args.step is not None:
-            session.seek(args.step)
-        return session
+        return _open_recording(args, student_code, own_at)
+    return _open_simulation(args, student_code, own_at)
+
+
+def _open_recording(
+    args: argparse.Namespace, student_code: StudentCode | None, own_at: list[int]
+) -> Session:
+    """Load a recording, and go to the requested step."""
+    announce_large_recording(args.recording)
+    try:
+        session = Session.load(args.recording, student_code, own_at, replay_all=args.narrate)
+    except OSError as error:
+        raise UserError(f"Cannot read {args.recording}: {error.strerror}.") from error
+    if not args.narrate and (lookup := getattr(args, "exercise_picture", None)):
+        use_exercise_picture(session, lookup)
+    if args.step is not None:
+        session.seek(args.step)
+    return session
+
+
+def _open_simulation(
+    args: argparse.Namespace, student_code: StudentCode | None, own_at: list[int]
+) -> ReadableSession:
+    """Open a scene or a new cluster, with any student code on the members in `own_at`."""
     options = {name: getattr(args, name, None) for name in ("members", "profile", "seed")}
     given = {name: value for name, value in options.items() if value is not None}
     is_plain_scene = args.scene and not (given or student_code or args.narrate)
@@ -129,10 +147,13 @@ def open_live_session(args: argparse.Namespace) -> Session:
     if profile not in PROFILES:
         raise unknown_name_error("profile", profile, PROFILES)
     seed = wall_ms if args.seed is None else args.seed
-    size = args.size if scene is None or args.size else len(scene.setup.members)
-    api = None
+    api: str | None
     if scene is None:
+        size = args.size
         api = V2 if args.proxy else V3  # the proxy forwards only v2
+    else:
+        size = args.size or len(scene.setup.members)
+        api = None
     start: Callable[..., LiveSession] = LiveSession
     if stop_at := getattr(args, "stop_at", None):
         start = partial(FilteredSession, stop_at=stop_at)
@@ -172,7 +193,7 @@ def is_server_url(url: str) -> bool:
     try:
         parts = urlsplit(url)
         return parts.scheme in {"http", "https"} and bool(parts.hostname) and parts.port != 0
-    except ValueError:
+    except ValueError:  # a malformed host or port
         return False
 
 

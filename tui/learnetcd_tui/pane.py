@@ -43,7 +43,7 @@ class PaneSpec:
 
 
 class Pane(Widget):
-    """One pane."""
+    """A widget that shows the pane `content`. `contents` has all panes, for the titles of tabs."""
 
     virtual_size = reactive(Size(0, 0), repaint=False)
     """The widget never scrolls itself; a repaint here would lay out and draw every pane twice."""
@@ -152,18 +152,20 @@ def title_line(
     for name in tab_names(content.name, contents, layout):
         length = len(contents[name].title) + 1
         if name == content.name:
-            add_title(line, contents[name], True, picture)
+            add_title(line, contents[name], is_visible=True, picture=picture)
         elif length <= room:
-            add_title(line, contents[name], False, picture)
+            add_title(line, contents[name], is_visible=False, picture=picture)
             room -= length
     return line.add(" ").add("─" * (width - line.width - 1), "rule")
 
 
 def tab_names(name: str, contents: dict[str, PaneSpec], layout: PaneLayout) -> tuple[str, ...]:
     """Return the tabs in a pane's title; two side-by-side panes split their tabs between them."""
-    if "next" not in layout.groups[0] or name not in ("story", *layout.groups[0]):
+    first_group = layout.groups[0]
+    is_narrow_layout = "next" in first_group
+    if not is_narrow_layout or name not in ("story", *first_group):
         return next((group for group in layout.groups if name in group), (name,))
-    others = layout.groups[0][1:]  # the first tab holds two panes, story and next
+    others = first_group[1:]  # the first tab holds two panes, story and next
     if name not in ("story", "next"):
         return ("story", *others)
     room = layout.rects["story"].width - len(" story ─")

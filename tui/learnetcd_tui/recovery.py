@@ -42,6 +42,7 @@ def install_signal_handlers(
     """End the application on these signals, forcing an exit if it doesn't finish in time.
 
     A stuck terminal accepts no output, so a program that writes to it would block forever.
+    `end` starts the clean shutdown. A forced exit only saves `session()` and calls `release`.
     """
 
     def force_exit(number: int) -> None:
@@ -61,7 +62,9 @@ def install_signal_handlers(
 
     for number in EXIT_CODES:
         signal.signal(number, on_signal)
-    if "TEXTUAL_DRIVER" not in os.environ:  # `isatty` is false if the terminal is already gone
+    # Only another driver, such as the browser's, means that there is no terminal to watch.
+    # `isatty` cannot tell, because it is also false for a terminal that has already closed.
+    if "TEXTUAL_DRIVER" not in os.environ:
         threading.Thread(target=wait_for_hang_up, args=(sys.stdin.fileno(),), daemon=True).start()
 
 
@@ -90,15 +93,15 @@ def drop_lost_output() -> Iterator[None]:
     Such an error would kill Textual's writer thread. The application would then wait for that
     thread until the shutdown timeout, and real members would hold their ports and files until then.
     """
-    plain = sys.__stderr__  # Textual draws on this stream
-    assert plain is not None, "a screen has a terminal"
-    terminal = io.BufferedWriter(Terminal(plain.fileno(), "w", closefd=False))
-    with io.TextIOWrapper(terminal, plain.encoding, plain.errors, line_buffering=True) as stream:
-        vars(sys)["__stderr__"] = stream
+    stderr = sys.__stderr__  # Textual draws on this stream
+    assert stderr is not None, "a screen has a terminal"
+    terminal = io.BufferedWriter(Terminal(stderr.fileno(), "w", closefd=False))
+    with io.TextIOWrapper(terminal, stderr.encoding, stderr.errors, line_buffering=True) as stream:
+        vars(sys)["__stderr__"] = stream  # type checkers treat the attribute as final
         try:
             yield
         finally:
-            vars(sys)["__stderr__"] = plain
+            vars(sys)["__stderr__"] = stderr
 
 
 class Terminal(io.FileIO):

@@ -34,7 +34,9 @@ from learnetcd_tui.theme import style_of
 SIZE = (120, 40)
 """The smallest size, in columns and rows, at which everything important is visible."""
 
-FIRST_S, NEXT_S, LANDMARK_S = 2.0, 0.8, 2.0
+FIRST_S = 2.0
+NEXT_S = 0.8
+LANDMARK_S = 2.0
 """How long a frame is shown: the first frame, an ordinary one, and one that passes a landmark."""
 
 MAX_STEPS = 1000
@@ -43,10 +45,9 @@ MAX_STEPS = 1000
 
 def record_screencast(session: Session, first: int, last: int, *, light: bool = False) -> str:
     """Record steps `first` through `last` of a session, leaving it at `last`."""
-    if last - first >= MAX_STEPS:
-        raise UserError(
-            f"A screencast of {last - first + 1} steps is too long; choose at most {MAX_STEPS}."
-        )
+    steps = last - first + 1
+    if steps > MAX_STEPS:
+        raise UserError(f"A screencast of {steps} steps is too long; choose at most {MAX_STEPS}.")
     title = session.view().scene or "A run"
     width, height = SIZE
     header = {"version": 2, "width": width, "height": height, "title": f"learnetcd: {title}"}
@@ -72,7 +73,7 @@ def redraw_sequence(previous: list[str], current: list[str]) -> str:
     output = "" if any(previous) else CLEAR
     for y, (old, row) in enumerate(zip(previous, current, strict=True), start=1):
         if old != row:
-            output += f"\x1b[{y};1H{row}"
+            output += f"\x1b[{y};1H{row}"  # moves the cursor to the start of row y
     return output
 
 
@@ -96,7 +97,7 @@ def render_screen(controller: Controller) -> list[Line]:
     """Lay out all panes as the application would, and return one line per row."""
     width, height = SIZE
     picture = replace(Picture.of(controller.view_state()), focus="story")
-    layout = lay_out(width, height, preferred_heights(len(picture.view.members)), ())
+    layout = lay_out(width, height, preferred_heights(len(picture.view.members)), recent=())
     layout = layout.for_api(picture.view.api)
     rows = [Line() for _ in range(height)]
     for name, rect in sorted(layout.rects.items(), key=lambda item: item[1].x):

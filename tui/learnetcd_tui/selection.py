@@ -54,7 +54,8 @@ def adjacent_target(targets: Sequence[Target], picture: Picture, by: int) -> Tar
         return None
     if picture.selected not in targets:
         return targets[-1] if by < 0 else targets[0]
-    return targets[max(0, min(len(targets) - 1, targets.index(picture.selected) + by))]
+    index = targets.index(picture.selected) + by
+    return targets[max(0, min(len(targets) - 1, index))]
 
 
 def adjacent_member(picture: Picture, by: int) -> Target:

@@ -5,7 +5,8 @@ import os
 import sys
 from select import select
 
-TERMINAL, BROWSER = 2, 1
+TERMINAL = 2
+BROWSER = 1
 """The file descriptors that Textual draws on: stderr for a terminal, stdout for a browser."""
 
 
@@ -21,7 +22,7 @@ def has_screen() -> bool:
 
 
 def is_ascii_only() -> bool:
-    """Whether the terminal is limited to ASCII."""
+    """Whether the locale limits the terminal to ASCII, or the user has set `LEARNETCD_ASCII`."""
     if os.environ.get("LEARNETCD_ASCII"):
         return True
     # Not the preferred encoding: with LC_ALL=C, Python switches that to UTF-8 (PEP 540).
@@ -29,7 +30,7 @@ def is_ascii_only() -> bool:
 
 
 def is_animation_enabled() -> bool:
-    """Textual's own variable turns the animation off, also for lessons and lectures."""
+    """Whether to animate. Textual's `TEXTUAL_ANIMATIONS=none` turns off our animations too."""
     return os.environ.get("TEXTUAL_ANIMATIONS", "").lower() != "none"
 
 

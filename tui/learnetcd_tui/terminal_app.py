@@ -40,7 +40,9 @@ class SinglePaneApp(TerminalApp[int]):
 
     def __init__(self, *, light: bool, ascii_only: bool) -> None:
         super().__init__()
-        self.pane = Pane(PaneSpec("stage", "", "", lambda *_: []), {})
+        # `redraw` sets the lines, so the pane's own drawing function is never used.
+        spec = PaneSpec("stage", title="", letter="", draw=lambda *_: [])
+        self.pane = Pane(spec, contents={})
         self.pane.light = light
         self.pane.ascii = ascii_only
 
@@ -49,7 +51,7 @@ class SinglePaneApp(TerminalApp[int]):
         yield self.pane
 
     def draw(self, width: int, height: int) -> list[Line]:
-        """All rows."""
+        """Return all rows of the screen. Subclasses implement this."""
         raise NotImplementedError
 
     def redraw(self) -> None:

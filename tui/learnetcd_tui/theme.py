@@ -108,7 +108,7 @@ RECEDED = {
 
 
 def emphasis(element: str, subjects: Collection[str]) -> str:
-    """The name to append to each style of an element of the stage."""
+    """Return the style suffix that makes a beat's subjects stand out, and the rest recede."""
     if not subjects:
         return ""
     return " subject" if element in subjects else " receded"
@@ -118,6 +118,7 @@ def emphasis(element: str, subjects: Collection[str]) -> str:
 def style_of(names: str, light: bool) -> Style:
     """Combine the styles for one or more names, with later names taking precedence."""
     if "receded" in names.split():
+        # In reverse, so that the element's own style overrides the plain gray of "receded".
         definitions = [RECEDED.get(name, STYLES["dim"]) for name in reversed(names.split())]
     else:
         definitions = [STYLES[name] for name in names.split()]

@@ -220,7 +220,7 @@ class Application(TerminalApp[int]):
         elif key := KEYS_BY_NAME.get(pressed):
             if key.action:
                 self.commands.press_key(key)
-            else:
+            else:  # an arrow key
                 self.commands.move(pressed)
         elif character and character.isprintable():
             self.controller.notice = f"{character!r} does nothing here. F1 lists all keys."
@@ -244,21 +244,25 @@ class Application(TerminalApp[int]):
         ui = self.ui
         text = " ".join(event.text.split())
         if ui.is_console_shown:
-            for number, line in enumerate(re.split(r"\r\n?|\n", event.text)):
-                if number:
-                    self.stage_input.handle_console_key("enter", None)
-                self.stage_input.handle_console_key("", line.replace("\t", " "))
+            self._paste_into_console(event.text)
         elif ui.overlay is self.commands.table_editor:
             self.commands.table_editor.paste(event.text)
         elif ui.overlay is not None:
-            ui.overlay.handle_key("", text)
+            ui.overlay.handle_key(pressed="", character=text)
         elif ui.prompt.key is not None:
-            ui.prompt.handle_key("", text)
+            ui.prompt.handle_key(pressed="", character=text)
         elif is_table(event.text):
             ui.overlay = self.commands.table_editor
             self.commands.table_editor.clear()
             self.commands.table_editor.paste(event.text)
         self.draw()
+
+    def _paste_into_console(self, text: str) -> None:
+        """Type each line at the prompt, and press Enter for each line break."""
+        for number, line in enumerate(re.split(r"\r\n?|\n", text)):
+            if number > 0:
+                self.stage_input.handle_console_key("enter", None)
+            self.stage_input.handle_console_key(pressed="", character=line.replace("\t", " "))
 
     def on_pane_clicked(self, event: Pane.Clicked) -> None:
         """Pick the clicked row of an overlay, or select the clicked target in a pane."""

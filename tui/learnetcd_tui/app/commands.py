@@ -161,9 +161,10 @@ class Commands:
     def click(self, target: Target) -> None:
         """Select a target, or activate it if it is already selected."""
         assert self.ui.picture is not None
-        again = target in (self.ui.picture.selected, Target("choice", index=self.ui.picture.cursor))
+        picture = self.ui.picture
+        was_selected = target in (picture.selected, Target("choice", index=picture.cursor))
         self.select_target(target)
-        if again:
+        if was_selected:
             self.do_enter()
 
     def do_enter(self) -> None:
@@ -171,7 +172,8 @@ class Commands:
         if self.focus_state.focus == "next":
             self.controller.do("take")
         elif self.focus_state.focus == "start":
-            self.open_start_item(list(start.ROWS)[self.focus_state.scroll.get("start", 0)])
+            selected_row = self.focus_state.scroll.get("start", 0)
+            self.open_start_item(list(start.ROWS)[selected_row])
         else:
             self.do_why()
 
@@ -237,6 +239,7 @@ class Commands:
 
     def show(self, names: str) -> None:
         """Bring a pane to the front; repeating the key cycles through `names` and then back."""
+        # An empty name stands for the initial layout, where the cycle starts and ends.
         panes = ["", *panes_of(names, self.controller.session.view().api), ""]
         focus = self.focus_state.focus
         position = panes.index(focus) if focus in panes else 0
@@ -285,8 +288,8 @@ class Commands:
     def save_and_quit(self, text: str) -> None:
         """Quit, first saving the run if a name was given."""
         name = text.strip()
-        if name not in ("", "q"):
+        if name not in ("", "q"):  # a second q is not meant as a file name
             self.controller.do("save", name)
-            if self.controller.session.unsaved:
+            if self.controller.session.unsaved:  # saving failed
                 return
         self.exit(0)

@@ -50,8 +50,9 @@ class PaneScreen(Screen[None]):
         if self.needs_redraw:
             return
         rects = dict(plan.rects)
-        if "status" in rects and (more := extra_notice_rows(picture, width)):
-            rects["status"] = Rect(0, height - 2 - more, width, 1 + more)
+        if "status" in rects and (extra_rows := extra_notice_rows(picture, width)):
+            # A long notice grows upward, over the other panes.
+            rects["status"] = Rect(0, height - 2 - extra_rows, width, 1 + extra_rows)
         is_covered = ui.overlay is not None and "slide" not in rects
         if is_covered:
             rects["over"] = Rect(0, 0, width, height)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.controller.keys import KEYS_BY_NAME
+from learnetcd.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.controller.lists import Row, scene_rows
 from learnetcd.controller.on_call import OnCall
 from learnetcd.controller.start_here import START_HERE
@@ -38,7 +38,11 @@ PICTURE_SCENES = {
 ON_CALL_KEYS = {"f2": "hint", "f3": "undo", "f4": "reveal"}
 """The keys of an incident, which also work while the user is typing."""
 
+UNCHANGED_ON_CALL = ("f1", "q", "s", "w", "x")
+"""The keys that keep their usual meaning during an incident."""
+
 FILM_MOVES = {"left": -1, "right": 1, "space": 1, "enter": 1}
+"""How far each key moves in an incident's film, the replay of what happened in the cluster."""
 
 
 class StageInput:
@@ -60,7 +64,7 @@ class StageInput:
     def handle_key(self, pressed: str) -> None:
         """Handle a key while the stage is shown."""
         on_call = self.controller.on_call
-        if on_call and pressed not in ("f1", "q", "s", "w", "x"):
+        if on_call and pressed not in UNCHANGED_ON_CALL:
             self._handle_on_call_key(on_call, pressed)
             return
         player = self.ui.player
@@ -74,25 +78,45 @@ class StageInput:
             player.scroll_code(pressed)
         elif pressed in moves:
             moves[pressed]()
-        elif pressed == "question_mark" and player.shows_why and not player.shows_code:
-            player.shows_why = False
-            player.shows_code = True
-        elif pressed in ("question_mark", "escape") and (is_explaining or player.shows_why):
-            player.shows_why = False
-        elif pressed == "question_mark" and player.selected is None:
-            player.shows_why = True
-            player.is_playing = False
-        elif pressed == "escape" and player.shows_code and player.selected is None:
-            player.shows_code = False
+        elif pressed == "question_mark":
+            self._cycle_explanation(is_explaining=is_explaining)
         elif pressed == "escape":
-            self._handle_escape()
+            self._close_explanation_or_escape(is_explaining=is_explaining)
         elif key := KEYS_BY_NAME.get(pressed):
-            player.is_playing = False
-            self.commands.press_key(player.prepare_key_defaults(key))
-            if key.action == "choose_member" and not self.controller.was_rejected:
-                player.select(Target("member", member=self.controller.member))
+            self._press_inspect_key(key)
         elif len(pressed) == 1:
             self.controller.notice = f"{pressed!r} does nothing here. F1 lists all keys."
+
+    def _cycle_explanation(self, *, is_explaining: bool) -> None:
+        """Handle `?`: explain the beat, and then show its code. Inspect explains a selection."""
+        player = self.ui.player
+        if player.shows_why and not player.shows_code:
+            player.shows_why = False
+            player.shows_code = True
+        elif is_explaining or player.shows_why:
+            player.shows_why = False
+        elif player.selected is None:
+            player.shows_why = True
+            player.is_playing = False
+        else:
+            self._press_inspect_key(KEYS_BY_NAME["question_mark"])
+
+    def _close_explanation_or_escape(self, *, is_explaining: bool) -> None:
+        """Handle Esc, which closes one thing at a time: the reason, the selection, the code."""
+        player = self.ui.player
+        if is_explaining or player.shows_why:
+            player.shows_why = False
+        elif player.shows_code and player.selected is None:
+            player.shows_code = False
+        else:
+            self._handle_escape()
+
+    def _press_inspect_key(self, key: Key) -> None:
+        player = self.ui.player
+        player.is_playing = False
+        self.commands.press_key(player.prepare_key_defaults(key))
+        if key.action == "choose_member" and not self.controller.was_rejected:
+            player.select(Target("member", member=self.controller.member))
 
     def _moves(self) -> dict[str, Callable[[], None]]:
         player = self.ui.player
@@ -147,7 +171,8 @@ class StageInput:
         elif pressed in ON_CALL_KEYS or (pressed == "escape" and view.is_revealed):
             self.ui.prefers_stage = True
             self.ui.is_peeking = False
-            player.move(lambda: on_call.do(ON_CALL_KEYS.get(pressed, "reveal")))
+            action = ON_CALL_KEYS.get(pressed, "reveal")  # like F4, Esc hides the film again
+            player.move(lambda: on_call.do(action))
             player.film_position = 0 if view.is_solved else len(on_call.film())
         elif view.is_revealed and pressed == "I":
             self.ui.switch_view()
@@ -157,7 +182,7 @@ class StageInput:
             self.commands.open_console()
 
     def _normalize_key_case(self, pressed: str) -> str:
-        """An offered letter works without Shift, except in lessons, which use both cases."""
+        """Capitalize a letter that the stage offers, except in lessons, which use both cases."""
         state = self.ui.picture.stage if self.ui.picture else None
         if state is None or self.ui.is_guided:
             return pressed
@@ -173,6 +198,7 @@ class StageInput:
         return pressed.upper() if pressed.upper() in offered else pressed
 
     def _handle_escape(self) -> None:
+        """Clear the selection, the question and the notice. If there are none, end the tour."""
         player = self.ui.player
         has_other_use = player.selected or self.controller.card or self.controller.notice
         player.selected = None

@@ -1,4 +1,7 @@
-"""The state of the user interface. The cluster's state is in the controller's session."""
+"""The state of the user interface. The cluster's state is in the controller's session.
+
+There are two views: the *stage*, with one picture and a caption, and *Inspect*, with all the panes.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from learnetcd.controller.controller import Controller
+from learnetcd.controller.view_state import ViewState
 from learnetcd_tui.focus import FocusState
 from learnetcd_tui.guide import Guide
 from learnetcd_tui.overlays.overlay import Overlay
@@ -102,18 +106,10 @@ class UiState:
         prompt = None
         if key := self.prompt.key:
             prompt = (key.label, self.prompt.editor.with_cursor, key.prompt)
-        if self.is_stage_shown and (focus_state.jumping or focus_state.focus not in STAGE_FOCUS):
-            self.is_peeking = True
-            self.player.is_playing = False
-            self.controller.notice = self.controller.notice or "Esc returns to the stage."
+        self._peek_if_pane_is_focused()
         stage = self.player.state(is_guided=self.is_guided) if self.is_stage_shown else None
         state = self.controller.view_state()
-        previous_card = self.picture.card if self.picture else None
-        if state.card != previous_card:
-            pane = "quiz" if state.card else ""
-            focus_state.focus_pane(pane)
-        if self.picture is not None and state.view != self.picture.view:
-            focus_state.send_to_back("start")  # the user has begun
+        self._update_focus(state)
         self.picture = replace(
             Picture.of(state),
             focus=focus_state.focus,
@@ -125,3 +121,20 @@ class UiState:
             stage=stage,
         )
         return self.picture
+
+    def _peek_if_pane_is_focused(self) -> None:
+        """Leave the stage for now if the user has asked for a pane that only Inspect has."""
+        needs_inspect = self.focus_state.jumping or self.focus_state.focus not in STAGE_FOCUS
+        if self.is_stage_shown and needs_inspect:
+            self.is_peeking = True
+            self.player.is_playing = False
+            self.controller.notice = self.controller.notice or "Esc returns to the stage."
+
+    def _update_focus(self, state: ViewState) -> None:
+        """Follow a question as it opens or closes, and hide the start pane once the run moves."""
+        previous_card = self.picture.card if self.picture else None
+        if state.card != previous_card:
+            pane = "quiz" if state.card else ""
+            self.focus_state.focus_pane(pane)
+        if self.picture is not None and state.view != self.picture.view:
+            self.focus_state.send_to_back("start")

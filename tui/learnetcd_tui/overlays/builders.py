@@ -38,23 +38,26 @@ def list_overlay(choosable: SelectionList, controller: Controller) -> ListOverla
     def handle_selection(picked: str) -> Overlay | None:
         if choosable is LISTS["exports"] and picked.endswith(".txt"):
             return export_preview(picked, controller)
-        if choosable is not LISTS["branches"]:
-            controller.do(choosable.action, picked)
-            if picked == membership.TWO_AT_ONCE:
-                _, safe_branch = membership.branch_names(controller)
-                return comparison_overlay(safe_branch, controller)
-        elif picked != controller.session.view().branch:
-            return comparison_overlay(picked, controller)
-        else:
-            controller.notice = (
-                f"You are on {picked}. To start another branch, step back and take a different "
-                "action."
-            )
+        if choosable is LISTS["branches"]:
+            return _branch_preview(picked, controller)
+        controller.do(choosable.action, picked)
+        if picked == membership.TWO_AT_ONCE:  # this also records the safe way, as another branch
+            _, safe_branch = membership.branch_names(controller)
+            return comparison_overlay(safe_branch, controller)
         return None
 
     return ListOverlay(
         choosable.title, choosable.rows(controller), handle_selection, choosable.allows_free_text
     )
+
+
+def _branch_preview(branch: str, controller: Controller) -> Overlay | None:
+    if branch != controller.session.view().branch:
+        return comparison_overlay(branch, controller)
+    controller.notice = (
+        f"You are on {branch}. To start another branch, step back and take a different action."
+    )
+    return None
 
 
 def export_preview(name: str, controller: Controller) -> Overlay | None:
@@ -75,8 +78,8 @@ def export_preview(name: str, controller: Controller) -> Overlay | None:
 def wrap_lines(text: str, width: int) -> Iterator[str]:
     """Yield the lines of a text, wrapping long ones with a hanging indent."""
     for row in text.splitlines():
-        inner = len(row) - len(row.lstrip()) + 4
-        yield from textwrap.wrap(row, width, subsequent_indent=" " * inner) or [""]
+        indent = len(row) - len(row.lstrip()) + 4
+        yield from textwrap.wrap(row, width, subsequent_indent=" " * indent) or [""]
 
 
 def comparison_overlay(branch: str, controller: Controller) -> TextOverlay:

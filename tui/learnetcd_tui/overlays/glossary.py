@@ -12,6 +12,7 @@ Enter jumps to that example, so users learn each term in the context of their ow
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from functools import partial
 from typing import NamedTuple
 
 from learnetcd.controller.glossary import ALIASES, ENTRIES, Entry
@@ -83,18 +84,24 @@ def term_locations(picture: Picture) -> Iterator[tuple[str, TermLocation]]:
 
 def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, TermLocation]]:
     """Yield the terms that a member's rows illustrate."""
-    name = member.name
+    yield from _role_terms(picture, member)
+    yield from _log_terms(picture, member)
+    yield from _store_terms(member)
 
-    def make_location(
-        description: str, kind: str = "member", pane: str = "members", index: int = 0
-    ) -> TermLocation:
-        return TermLocation(
-            pane, Target(kind, member=member.id, index=index), f"{name}, {description}"
-        )
 
-    def at_entry(description: str, index: int) -> TermLocation:
-        return make_location(description, "entry", index=index)
+def _locate(
+    member: MemberView,
+    description: str,
+    kind: str = "member",
+    pane: str = "members",
+    index: int = 0,
+) -> TermLocation:
+    target = Target(kind, member=member.id, index=index)
+    return TermLocation(pane, target, f"{member.name}, {description}")
 
+
+def _role_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, TermLocation]]:
+    make_location = partial(_locate, member)
     yield "member", make_location("with its own row, disk and store")
     yield "term", make_location(f"term {member.term}", "term", index=member.term)
     yield member.role, make_location(f"{member.role} of term {member.term}")
@@ -116,6 +123,14 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
         progress = f"match→next {picture.name_of(peer.member)}:{peer.match_index}→{peer.next_index}"
         for term in ("match index", "next index", "peer"):
             yield term, make_location(progress)
+
+
+def _log_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, TermLocation]]:
+    make_location = partial(_locate, member)
+
+    def at_entry(description: str, index: int) -> TermLocation:
+        return make_location(description, "entry", index=index)
+
     if last := member.last_index:
         yield "log", at_entry(f"entries {member.first_index} to {last}", last)
         yield "entry", at_entry(f"entry {last}", last)
@@ -134,7 +149,11 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
             yield "etcd index", make_location("the first line of its v2 keys", pane="keys")
         else:
             yield "store", make_location("its keys", pane="v3")
-    v3_store = member.v3_store(1)
+
+
+def _store_terms(member: MemberView) -> Iterator[tuple[str, TermLocation]]:
+    make_location = partial(_locate, member)
+    v3_store = member.v3_store(1)  # limited to one key, since no term needs the keys
     if (revision := v3_store.revision) > 1:
         yield "revision", make_location(f"revision {revision}", "revision", "v3", revision)
     for term, is_visible in (

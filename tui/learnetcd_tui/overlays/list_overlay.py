@@ -55,6 +55,7 @@ class ListOverlay:
         self.cursor = 0
         """The index of the highlighted row among the matching rows."""
         self.has_moved = False
+        """Whether the user has moved the highlight since the text last changed."""
 
     @property
     def typed(self) -> str:
@@ -114,13 +115,13 @@ class ListOverlay:
         visible += [Line()] * (room - len(visible))  # keep the frame's size constant while typing
         below = max(0, len(lines) - top - room)
         title = f"{self.title} ({self.count(len(matches))})"
-        return draw_frame(
-            title, HINT, [self.draw_search_field(), Line(), *visible], below, inner, (width, height)
-        )
+        body = [self.draw_search_field(), Line(), *visible]
+        return draw_frame(title, HINT, body, below, inner, (width, height))
 
     def full_height(self, width: int) -> int:
         """Return the number of lines to reserve for the rows."""
-        return len(self.row_lines(self.rows, width)[0])
+        lines, _ = self.row_lines(self.rows, width)
+        return len(lines)
 
     def name_width(self, width: int) -> int:
         """Return the width of the column of names."""
@@ -146,7 +147,7 @@ class ListOverlay:
     def row_lines(self, rows: Sequence[Row], width: int) -> tuple[list[Line], int]:
         """Return the rows under their group headings, and the highlighted row's first line."""
         symbol_width = max((len(row.status) for row in self.rows), default=0)
-        names = self.name_width(width)
+        name_width = self.name_width(width)
         lines: list[Line] = []
         group = ""
         highlighted = 0
@@ -161,7 +162,7 @@ class ListOverlay:
             head = f" {pointer} {row.status:<{symbol_width}}"
             if symbol_width:
                 head += " "
-            lines += draw_row(row, f"{head}{fit(row.name, names)}  ", width, is_highlighted)
+            lines += draw_row(row, f"{head}{fit(row.name, name_width)}  ", width, is_highlighted)
         return lines, highlighted
 
 

@@ -55,7 +55,10 @@ class Overlay(Protocol):
 def draw_frame(
     title: str, hint: str, lines: Sequence[Line], below: int, inner: int, size: tuple[int, int]
 ) -> list[Line]:
-    """Center equal-width lines in a frame; `below` is the number of lines hidden below them."""
+    """Frame lines of `inner` columns, and center them in a terminal of this size.
+
+    `below` is the number of lines that are hidden below them.
+    """
     width, height = size
     left = (width - inner - 4) // 2
     above = (height - len(lines) - 2) // 2

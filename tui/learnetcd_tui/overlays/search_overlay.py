@@ -49,11 +49,7 @@ class SearchOverlay(ListOverlay):
 
     def matching_rows(self) -> list[Row]:
         """Return the list's own matches and the course's, without duplicates."""
-        if self.query != self.typed:
-            self.query = self.typed
-            self.results = {}
-            if len(self.query.strip()) >= MIN_QUERY_LENGTH:
-                self.results = {result.name: result for result in self.search(self.query)}
+        self._refresh_results()
         own = super().matching_rows()
         prefix = normalize(self.typed)
         first = [row for row in own if self.is_list_first or normalize(row.name).startswith(prefix)]
@@ -62,6 +58,15 @@ class SearchOverlay(ListOverlay):
         for row in (*first, *results, *own):
             rows.setdefault(row.name, row)
         return list(rows.values())
+
+    def _refresh_results(self) -> None:
+        """Search the course, unless the cached results are those for the typed text."""
+        if self.query == self.typed:
+            return
+        self.query = self.typed
+        self.results = {}
+        if len(self.query.strip()) >= MIN_QUERY_LENGTH:
+            self.results = {result.name: result for result in self.search(self.query)}
 
     def full_height(self, width: int) -> int:
         """Reserve room for some results, even in a short list."""

@@ -113,10 +113,13 @@ class TableOverlay:
         return line.add(CURSOR, "focus").add(row.after, "strong")
 
     def _is_complete(self) -> bool:
-        """Whether Enter submits: on an empty row, or if a single line holds all rows."""
+        """Whether Enter submits the table, instead of adding a row."""
+        # A single line may hold the whole table, with slashes between the logs.
         if len(self.rows) == 1 and ("/" in self.text[:-1] or is_table(self.text)):
             return True
-        return not self.rows[self.current].text.strip() or self.current < len(self.rows) - 1
+        is_on_blank_row = not self.rows[self.current].text.strip()
+        is_on_last_row = self.current == len(self.rows) - 1
+        return is_on_blank_row or not is_on_last_row
 
     def _add_row(self) -> None:
         self.current += 1

@@ -39,10 +39,13 @@ class TextOverlay:
     def handle_key(self, pressed: str, character: str | None) -> OverlayClosed | None:
         """Handle a key by closing or scrolling."""
         if pressed == "enter":
-            return OverlayClosed("")
+            return OverlayClosed(picked="")  # unlike None, this leads to `handle_selection`
         if pressed in CLOSE_KEYS:
             return OverlayClosed()
-        self.top += LINES.get(pressed, 0) + PAGES.get(pressed, 0) * self.page
+        if pressed in LINES:
+            self.top += LINES[pressed]
+        elif pressed in PAGES:
+            self.top += PAGES[pressed] * self.page
         return None
 
     def handle_selection(self, picked: str) -> Overlay | None:
@@ -51,10 +54,10 @@ class TextOverlay:
         return None
 
     def draw(self, width: int, height: int) -> list[Line]:
-        """The frame, and as much of the text as fits."""
+        """Draw the visible text, and limit the scroll position now that the size is known."""
         inner = min(MAX_WIDTH, width - 4)
         lines = self.text(inner)
-        if not self.page:  # open at the highlighted line, if there is one
+        if not self.page:  # the first time, scroll to the highlighted line, if there is one
             marked = next((y for y, line in enumerate(lines) if is_highlighted(line)), 0)
             self.top = marked - height // 3 if marked > height * 2 // 3 else 0
         self.page = min(len(lines), height - 2)

@@ -46,18 +46,18 @@ def draw_records(
     """Return the lines for the records and the fsync marker, and the selected line's index."""
     lines: list[Line] = []
     selected_line = None
-    is_below = False
+    has_drawn_boundary = False
     for record in member.records(MAX_RECORDS):
-        if not record.synced and not is_below:
+        if not record.synced and not has_drawn_boundary:
             lines.append(draw_fsync_boundary(width))
-            is_below = True
+            has_drawn_boundary = True
         target = click_target(member, record)
         if target == selected:
             selected_line = len(lines)
         lines.append(draw_record(record, target, target == selected, width))
         if target == selected:
             lines += hex_dump(record.pieces(), width, target)
-    if not is_below:
+    if not has_drawn_boundary:
         lines.append(draw_fsync_boundary(width))
     return lines, selected_line
 
@@ -85,7 +85,7 @@ def draw_record(record: RecordView, target: Target, is_selected: bool, width: in
     if width < 60 or is_selected:
         return line.add(fit(record.text, width - line.width), style, target)
     line.cell(record.text, TEXT_WIDTH, style, target).add(" ", "", target)
-    room = (width - line.width) // 3
+    room = (width - line.width) // len("ff ")  # in bytes
     more = " …" if len(record.data) > room else ""
     return line.add(record.data[: room - 1].hex(" ") + more, "durable", target)
 

@@ -16,6 +16,7 @@ from learnetcd_tui.canvas import Line, Target, fit
 from learnetcd_tui.picture import Picture
 
 LANE = 12
+"""The width of the track along which a message's arrow moves."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
@@ -26,10 +27,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     if not packets:
         return [Line(" no messages in flight", "dim")]
     selected = picture.selected
-    index = next((n for n, packet in enumerate(packets) if click_target(packet) == selected), 0)
+    targets = [click_target(packet) for packet in packets]
+    selected_index = targets.index(selected) if selected in targets else 0
     if len(packets) <= height:
         return [draw_message_row(packet, selected, width) for packet in packets]
-    first = max(0, min(index - height // 2, len(packets) - height + 1))
+    first = max(0, min(selected_index - height // 2, len(packets) - height + 1))
     visible = packets[first : first + height - 1]
     lines = [draw_message_row(packet, selected, width) for packet in visible]
     return [*lines, Line(f"   and {len(packets) - len(visible)} more", "dim")]
@@ -49,16 +51,17 @@ def draw_message_row(packet: PacketView, selected: Target | None, width: int) ->
     star = "*" if packet.new else " "
     line = Line(star, "changed", target)
     line.add(f"{member_name(sender)} ", "strong", target)
-    at = min(lane - 1, int(trip_progress(packet) * lane))
-    line.add("━" * at + head, style or "timer", target)
-    line.add("╌" * (lane - 1 - at), "rule", target)
+    traveled = min(lane - 1, int(trip_progress(packet) * lane))
+    line.add("━" * traveled + head, style or "timer", target)
+    line.add("╌" * (lane - 1 - traveled), "rule", target)
     line.add(f" {member_name(receiver)}  ", "strong", target)
     text = packet.text.replace("->", "→")
     if packet.copy:
         text = f"copy of {text}"
     text_style = "chosen" if target == selected else ""
-    line.add(fit(text, width - line.width - 12), text_style, target)
-    return line.add(arrival_text(packet).rjust(11) + " ", style or "dim", target)
+    arrival_width = 11
+    line.add(fit(text, width - line.width - arrival_width - 1), text_style, target)
+    return line.add(arrival_text(packet).rjust(arrival_width) + " ", style or "dim", target)
 
 
 def _arrowhead_and_style(packet: PacketView) -> tuple[str, str]:

@@ -20,20 +20,20 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     if len(rows) > 1:
         return [Line(f" {rows[-1]}", "key")]
     useful = [key for key in KEYS if key.short]
-    last = useful.pop()
-    room = width - len(f"{last.label} {last.short} ")
+    help_key = useful.pop()
+    room = width - len(f"{help_key.label} {help_key.short} ")
     line = Line(" ")
     for key in useful:
         if line.width + len(f"{key.label} {key.short}  ") > room:
             break
         target = Target("key", name=key.action)
         line.add(key.label, "key", target).add(f" {key.short}  ", "", target)
-    target = Target("key", name=last.action)
-    return [line.add(last.label, "key", target).add(f" {last.short}", "", target)]
+    target = Target("key", name=help_key.action)
+    return [line.add(help_key.label, "key", target).add(f" {help_key.short}", "", target)]
 
 
 def prompt_line(label: str, typed: str, hint: str, width: int) -> Line:
-    """`C → 1|23▏   cut into groups: ...`."""
+    """Draw an open prompt, such as `C → 1|23▏   cut into groups: ...`."""
     before, _, after = typed.partition(CURSOR)
     line = Line(f" {label} → ", "key").add(before, "strong").add(CURSOR, "focus")
     line.add(after, "strong")

@@ -43,14 +43,15 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         keys += "   a answer"
     foot = Line(keys, "key").right(f"{guide.position + 1} of {len(guide.pages)} ", width, "dim")
     skip = picture.scroll.get("guide", 0)
-    above = height - 1
+    body_height = height - 1
+    room_above_verdict = body_height - len(verdict) - 1
     if not verdict:
-        return [*fill(visible_lines(text, skip, above), above), foot]
-    above -= len(verdict) + 1
-    if above < MIN_TEXT_LINES:
-        return [*fill(visible_lines(verdict, skip, height - 1), height - 1), foot]
-    visible = visible_lines(text, skip, above)
-    return [*fill([*visible, Line("─" * width, "rule"), *verdict], height - 1), foot]
+        body = visible_lines(text, skip, body_height)
+    elif room_above_verdict < MIN_TEXT_LINES:
+        body = visible_lines(verdict, skip, body_height)
+    else:
+        body = [*visible_lines(text, skip, room_above_verdict), Line("─" * width, "rule"), *verdict]
+    return [*fill(body, body_height), foot]
 
 
 def adapt_keys_for_inspect(text: str) -> str:
@@ -110,17 +111,19 @@ def code_lines(row: str, room: int) -> list[str]:
     code = row.lstrip()
     if COMMAND.match(row):
         word_pattern = COMMAND_WORD
-        end = " \\"
+        continuation = " \\"
     else:
         word_pattern = CODE_WORD
-        end = ""
+        continuation = ""
     words = word_pattern.findall(code) or [""]
     longest = max(len(word.rstrip()) for word in words)
+    # Keep the indentation, as far as it leaves room for the longest word.
     margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
     lines = [margin]
     for word in words:
-        if len(lines[-1] + word.rstrip() + end) > room and lines[-1].strip(" $"):
-            lines[-1] = lines[-1].rstrip() + end
+        has_words = bool(lines[-1].strip(" $"))  # more than the margin and the prompt
+        if has_words and len(lines[-1] + word.rstrip() + continuation) > room:
+            lines[-1] = lines[-1].rstrip() + continuation
             lines.append(f"{margin}  ")
         lines[-1] += word
     return [piece for line in lines for piece in split_to_width(line.rstrip(), room)]

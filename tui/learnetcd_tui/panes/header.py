@@ -33,7 +33,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         (describe_student_code(picture), "warn"),
     ]
     for text, style in parts:
-        if text and heading.width + len(text) + 2 + clock.width + verdict.width <= width:
+        room = width - heading.width - clock.width - verdict.width
+        if text and len(f"  {text}") <= room:
             heading.add("  ").add(text, style)
     return [heading.append(clock).pad_to(width - verdict.width).append(verdict)]
 
@@ -45,6 +46,7 @@ def safety_summary(picture: Picture, room: int) -> Line:
     if view.violated_titles:
         style = "bad"
     line = Line()
+    # Use the first wording that fits, or else the last.
     for rules, verdict in product(_rule_wordings(view), _verdict_wordings(view)):
         line = Line("  ")
         if rules:

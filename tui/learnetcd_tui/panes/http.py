@@ -14,7 +14,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from functools import partial
 from itertools import groupby
 
 from learnetcd.figures.symbols import client_response_text
@@ -34,6 +33,7 @@ from learnetcd_tui.dump import hex_dump
 from learnetcd_tui.picture import Picture
 
 SHELL_WORD = re.compile(r"(?:'[^']*'|[^\s'])+")
+"""Matches a word of a command; quoted spaces are part of the word."""
 MAX_LINE_BYTES = 500
 """The maximum number of bytes shown per line."""
 
@@ -63,10 +63,10 @@ def draw_empty_state(picture: Picture, width: int) -> list[Line]:
     if not picture.example_commands:
         return [Line(" no requests yet: P puts a key, G gets one", "dim")]
     text = "No requests yet. Run one of these in another terminal:"
-    then = "It blocks until you step through its commit (.) or run the members (space)."
+    advice = "It blocks until you step through its commit (.) or run the members (space)."
     lines = paragraph(text, width, "strong")
     lines += draw_shell_commands(picture.example_commands, width)
-    return lines + paragraph(then, width, "dim")
+    return lines + paragraph(advice, width, "dim")
 
 
 def selected_client(picture: Picture) -> ClientView | None:
@@ -111,15 +111,17 @@ def draw_annotated_lines(
     """Draw lines with annotations next to or below them, and binary fields as a hex dump."""
     lines: list[Line] = []
     for is_field, group in groupby(pieces, key=lambda piece: bool(piece.name)):
-        draw_group = hex_dump if is_field else partial(draw_text, symbol)
-        lines += draw_group(tuple(group), width, target)
+        if is_field:
+            lines += hex_dump(tuple(group), width, target)
+        else:
+            lines += draw_text(symbol, tuple(group), width, target)
     return lines
 
 
 def draw_text(symbol: str, pieces: Sequence[PieceView], width: int, target: Target) -> list[Line]:
-    """Lines of text."""
+    """Draw lines of an HTTP message, each with its annotation beside it or, if long, below it."""
     lines = []
-    beside = width // 2
+    middle = width // 2
     for piece in pieces:
         text = escape_line(piece.data)
         line = Line(f" {symbol}", "dim", target)
@@ -128,11 +130,11 @@ def draw_text(symbol: str, pieces: Sequence[PieceView], width: int, target: Targ
                 Line(f" {symbol}", "dim", target).add(row, "durable", target)
                 for row in split_to_width(text, width - 4)
             ]
-        elif width_of(text) + 4 < beside:
-            line.add(text, "durable", target).pad_to(beside)
-            first, *others = wrap(piece.text, width - beside - 1)
+        elif width_of(text) + 4 < middle:
+            line.add(text, "durable", target).pad_to(middle)
+            first, *others = wrap(piece.text, width - middle - 1)
             lines.append(line.add(first, "", target))
-            lines += [Line("", "", target).pad_to(beside).add(row, "", target) for row in others]
+            lines += [Line("", "", target).pad_to(middle).add(row, "", target) for row in others]
         else:
             rows = split_to_width(text, width - 4)
             lines.append(line.add(rows[0], "durable", target))

@@ -23,18 +23,19 @@ CELL_WIDTHS = (7, 9, 13, 18)
 
 
 class LogWindow:
-    """Which indexes the columns show, and how wide a column is."""
+    """The visible part of the logs: `cells` columns of width `cell`, from the index `first`."""
 
     def __init__(self, view: ClusterView, width: int, back: int, selected: int = 0) -> None:
         """Show the end of the longest log, scrolled by `back` entries, or the selected entry."""
         self.last = max((member.last_index for member in view.members), default=0)
         self.back = back
         self.selected = selected
+        # Widen the columns until the entries fit, but never to fewer than three columns.
         for cell in CELL_WIDTHS:
             if cell == CELL_WIDTHS[0] or width // cell >= 3:
                 self.lay_out_columns(width, cell)
             longest = max((width_of(cell_text(entry)) for entry in self.visible(view)), default=0)
-            if longest <= self.cell - 2:
+            if longest <= self.cell - 2:  # the mark and the star take one character each
                 break
 
     def lay_out_columns(self, width: int, cell: int) -> None:
@@ -120,4 +121,5 @@ def draw_commit_line(member: MemberView, window: LogWindow) -> Line:
     if len(label) <= room:
         return Line("─" * length + "┘ ", "good").add(label, style)
     # There is no room after the corner, so put the label on the line.
-    return Line("─" * (length - len(label) - 2) + " ", "good").add(label, style).add(" ┘", "good")
+    underline = "─" * (length - len(label) - 2)
+    return Line(f"{underline} ", "good").add(label, style).add(" ┘", "good")

@@ -38,11 +38,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     height -= len(proxy_lines)
     count = len(view.members)
     row_height = 3 if height >= 1 + 3 * count else 2
-    gaps = height >= 1 + row_height * count + count - 1
-    cut = "" if gaps else view.walls  # a wall needs a gap between rows
+    has_gaps = height >= 1 + row_height * count + count - 1
+    cut = "" if has_gaps else view.walls  # a wall needs a gap between rows
     lines = [draw_column_headings(left, picture.jumping, cut).append(window.draw_index_ruler())]
     for number, member in enumerate(view.members):
-        if number and gaps:
+        if number and has_gaps:
             lines.append(draw_gap(view, view.members[number - 1], member, width))
         lines += draw_row(picture, member, window, left, row_height)
     return [*lines[:height], *proxy_lines]
@@ -53,7 +53,10 @@ def preferred_heights(members: int, has_proxy: bool = False) -> tuple[int, int, 
     others = 1  # the column headings
     if has_proxy:
         others += PROXY_HEIGHT
-    return others + 4 * members - 1, others + 3 * members, others + 2 * members
+    minimum = others + 2 * members
+    without_gaps = others + 3 * members
+    gaps = members - 1
+    return without_gaps + gaps, without_gaps, minimum
 
 
 def draw_column_headings(left: int, jumping: bool, cut: str) -> Line:
@@ -101,6 +104,7 @@ def draw_status_line(picture: Picture, member: MemberView, left: int) -> Line:
     else:
         line = Line(" ", "key", target).add(name, style, target)
     line.pad_to(max(4, line.width + 1))  # a real member may have a longer name
+    # A name that is longer than an abbreviated member ID takes its extra columns from the role.
     room = 10 - max(0, width_of(name) - len("S8e9e"))
     line.add(f"{shape} {letter}", style, target)
     line.append(change_marker(member, "role")).cell(role_label(member), room, style, target)
@@ -132,7 +136,7 @@ def draw_timer_line(view: ClusterView, member: MemberView, left: int) -> Line:
         return line.add("no timer", "dim")
     target = Target("timer", member=member.id)
     longest = max(other.timer.full_ms for other in view.members if other.timer)
-    length = left - 33
+    length = left - 33  # the bar gets what the margins and the two labels leave
     filled = min(length, round(length * timer.fires_in_ms / max(1, longest)))
     line.cell(timer.kind, 10, "dim", target)
     line.cell(f"fires in {format_ms(timer.fires_in_ms)}", 18, "timer", target)
@@ -189,8 +193,9 @@ def draw_peers(picture: Picture, member: MemberView, short: bool) -> Line:
 def draw_anomalies(member: MemberView) -> Line:
     """Draw anything unusual: clock skew, student code, unsynced records or a snapshot."""
     line = Line()
-    if member.clock_rate != 1000:
-        line.add(f"  clock ×{member.clock_rate / 1000:g}", "warn")
+    if member.clock_rate != 1000:  # in thousandths of real time
+        speed = member.clock_rate / 1000
+        line.add(f"  clock ×{speed:g}", "warn")
     if member.own_parts:
         line.add(f"  yours: {' '.join(member.own_parts)}", "warn")
     if member.unsynced_records:
@@ -208,6 +213,7 @@ def draw_gap(view: ClusterView, above: MemberView, below: MemberView, width: int
     text = f" cut {view.walls} "
     sides = {partition_side(view.walls, above.id), partition_side(view.walls, below.id)}
     if len(sides) == 1 or "" in sides:  # a member in no group is not cut off
+        # Cuts that form no groups, such as one-way cuts, are listed in the first gap.
         cuts = "" if "|" in view.walls else describe_partition(view)
         if not cuts or above is not view.members[0]:
             return Line(" " * width)

@@ -35,10 +35,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     back = min(picture.scroll.get("story", 0), len(picture.narration) - 1)
     narrations = picture.narration[: len(picture.narration) - back]
     lines: list[Line] = []
+    # Leave out more and more, until the last step's sentences fit.
     for has_citations, has_asides in ((True, True), (False, True), (False, False)):
         visible = narrations if has_asides else without_asides(narrations)
-        lines, new_lines = draw_recent_sentences(visible, picture, width, height, has_citations)
-        if new_lines <= height:
+        lines, new_height = draw_recent_sentences(visible, picture, width, height, has_citations)
+        if new_height <= height:
             break
     targets = [click_target(narration) for narration in narrations]
     is_visible = any(line.spans[0].target == picture.selected for line in lines[-height:])
@@ -85,8 +86,8 @@ def draw_sentence(
     target = click_target(narration)
     citation = narration.citation
     has_room = width >= 64 and width_of(citation) <= width // 3
-    aside = width_of(citation) + 2 if citation and has_room else 0
-    rows = wrap(narration.text, width - 4 - aside)
+    citation_width = width_of(citation) + 2 if citation and has_room else 0
+    rows = wrap(narration.text, width - 4 - citation_width)
     style = _sentence_style(narration, is_new)
     if target == selected:
         style += " chosen"
@@ -96,7 +97,7 @@ def draw_sentence(
         lines.append(Line(margin, "changed", target).add(row, style, target))
     if not citation:
         return lines
-    if aside:
+    if citation_width:
         lines[0].right(citation + " ", width, "dim", target)
     elif lines[-1].width + width_of(citation) + 3 <= width:
         lines[-1].add(f" [{citation}]", "comment", target)

@@ -1,7 +1,7 @@
 """The proxy's row, below the members: its endpoints, those it avoids, and its pending requests.
 
      P  proxy :23790 tries S2 S1         │ PUT /v2/keys/msg → S2
-        avoids S3                        │ GET /v2/keys/x → S2
+        skips S3                         │ GET /v2/keys/x → S2
 
 A proxy has no term or log. Instead, its row shows the requests that are waiting for a response and
 the members to which they were forwarded.

@@ -32,10 +32,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def draw_invariant(invariant: InvariantView, longest: int, width: int) -> list[Line]:
     """Draw an invariant's name and description, side by side if they fit."""
-    margin = longest + 5 if width >= 64 else 3
+    is_side_by_side = width >= 64
+    margin = longest + 5 if is_side_by_side else 3
     rows = wrap(invariant.sentence, width - margin - 1)
     head = Line(" ✓ ", "good").add(invariant.title)
-    if width < 64:
+    if not is_side_by_side:
         return [head, *(Line(" " * margin + row, "dim") for row in rows)]
     lines = [head.pad_to(margin).add(rows[0], "dim")]
     return lines + [Line(" " * margin + row, "dim") for row in rows[1:]]

@@ -27,7 +27,7 @@ NAME_WIDTH = max(map(len, ROWS))
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw one line per option, marking the selected one."""
-    selected = picture.scroll.get("start", 0)
+    selected = picture.scroll.get("start", 0)  # scrolling this pane moves its selection
     head = paragraph(INTRODUCTION, width, "strong")
     lines = []
     for index, (name, sentence) in enumerate(ROWS.items()):

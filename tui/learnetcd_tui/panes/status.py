@@ -10,28 +10,29 @@ from dataclasses import replace
 from learnetcd.figures.symbols import client_response_text
 from learnetcd.session.views import ClientView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
+from learnetcd_tui.layout import TWO_COLUMN_WIDTH
 from learnetcd_tui.panes.clients import STYLES
 from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line, or more where a notice needs them."""
+    """Draw the position and the notice, and between them the details that fit."""
     line = draw_position(picture)
     details = Line()
-    first, *others = notice_rows(picture, width) or [""]
-    if picture.watched and line.width + width_of(f"   {picture.watched}   {first}") < width:
+    notice, *overflow = notice_rows(picture, width) or [""]
+    if picture.watched and line.width + width_of(f"   {picture.watched}   {notice}") < width:
         line.add(f"   {picture.watched}", "strong")
     if picture.speed:
         details.add(f"   {picture.speed}", "dim")
     if picture.selected:
         details.add(f"   ? {describe_target(picture, picture.selected)}", "dim")
-    if line.width + details.width + 3 + width_of(first) < width:
+    if line.width + details.width + 3 + width_of(notice) < width:
         line.append(details)
-    if first:
-        line.add("   ").add(first, "key")
-    elif picture.view.clients and width < 110:  # the clients pane isn't visible
+    if notice:
+        line.add("   ").add(notice, "key")
+    elif picture.view.clients and width < TWO_COLUMN_WIDTH:  # the clients pane isn't visible
         add_latest_request(line, picture.view.clients[-1], width)
-    return [line, *(Line(f" {row}", "key") for row in others[: height - 1])]
+    return [line, *(Line(f" {row}", "key") for row in overflow[: height - 1])]
 
 
 def draw_position(picture: Picture) -> Line:

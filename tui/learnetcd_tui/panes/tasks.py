@@ -1,13 +1,14 @@
 """The selected real member's tasks, and what each is waiting for.
 
-    at the gates of S1:
+    inputs waiting at S1:
       delivered   heartbeat t2 commit 4 from S2
-    S1 works in these tasks:
+    S1's tasks:
       _live             its child tasks                 held_cluster.py:197   await servers.run_...
         drive           an event                        member_driver.py:364  await self._stopped...
           keep_syncing  an event                        group_commit.py:61    await self._is_wan...
 
-An input waiting at a gate isn't a task; it is a function that is called when the gate opens.
+A *gate* holds a member's input back until the user steps. An input that waits there isn't a task;
+it is a function that is called when the gate opens.
 """
 
 from __future__ import annotations
@@ -45,7 +46,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def draw_task(task: TaskView, width: int, target: Target) -> Line:
     """Draw a task, what it is waiting for and, if there is room, its line of source code."""
-    line = Line().cell(f"   {'  ' * task.depth}{task.name}", 30, "", target).add(" ")
+    indent = "  " * task.depth
+    line = Line().cell(f"   {indent}{task.name}", 30, "", target).add(" ")
     line.cell(task.waits_for, min(30, width - line.width), "candidate", target)
     room = width - line.width - 1
     return line.add(" ").add(fit(f"{task.where}  {task.line}", room), "comment", target)

@@ -27,14 +27,15 @@ STYLES = {
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line."""
+    """Draw the timeline as one line, on which a click seeks to that step."""
     columns = width - 4
     scale = steps_per_column(picture.view.length, columns)
     symbols = _symbols_by_column(picture, scale)
     current = picture.view.step // scale
     end = picture.view.length // scale
     line = Line("[t]", "title") if picture.jumping else Line(" ├", "rule")
-    for column in range(line.width - 2, columns):
+    first_column = 1 if picture.jumping else 0  # the jump letter covers one column
+    for column in range(first_column, columns):
         target = Target("step", index=min(column * scale, picture.view.length))
         if column == current:
             line.add("▲", "here key", target)

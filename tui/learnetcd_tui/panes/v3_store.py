@@ -47,10 +47,10 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     min_width, height_limit = TWO_COLUMNS
     has_two_columns = width >= min_width and height < height_limit
     room = height - 1
-    left = width // 2 if has_two_columns else width
-    right = width - left if has_two_columns else width
-    keys, expanded_line = draw_keys(store, picture, left)
-    others = draw_non_key_sections(store, picture, right)
+    keys_width = width // 2 if has_two_columns else width
+    others_width = width - keys_width if has_two_columns else width
+    keys, expanded_line = draw_keys(store, picture, keys_width)
+    others = draw_non_key_sections(store, picture, others_width)
     skip = expanded_line + picture.scroll.get("v3", 0)
     if not has_two_columns:
         max_rows = max(2, room - len(others))
@@ -58,7 +58,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return [head, *visible, *visible_lines(others, 0, room - len(visible))]
     visible = visible_keys(keys, skip, room)
     rows = zip_longest(visible, visible_lines(others, 0, room), fillvalue=Line())
-    return [head, *(Line().append(key).pad_to(left).append(other) for key, other in rows)]
+    return [head, *(Line().append(key).pad_to(keys_width).append(other) for key, other in rows)]
 
 
 def visible_keys(lines: list[Line], skip: int, height: int) -> list[Line]:
@@ -102,7 +102,8 @@ def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> lis
         is_newest = index == 0
         target = Target("revision", picture.member, version.revision)
         name = key.key if is_newest else " " * len(key.key)
-        text = f" {name} = {version.value}" if version.version else f" {name}"
+        is_deletion = not version.version
+        text = f" {name}" if is_deletion else f" {name} = {version.value}"
         if key.lease and is_newest:
             text += f" (lease {format_lease_id(key.lease)})"
         style = _version_style(target, picture, is_newest=is_newest)
@@ -120,7 +121,8 @@ def draw_kubernetes_object(
     newest = key.versions[0]
     target = Target("revision", picture.member, newest.revision)
     style = _version_style(target, picture, is_newest=True)
-    when = newest.when if len(key.object_name + newest.when) + 3 <= width else str(newest.revision)
+    has_room = len(key.object_name + newest.when) + 3 <= width
+    when = newest.when if has_room else str(newest.revision)
     line = Line(fit(f" {key.object_name}", width - len(when) - 2), style, target)
     lines = [line.right(f"{when} ", width, "dim", target)]
     if not is_open:
