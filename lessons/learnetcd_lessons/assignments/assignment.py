@@ -79,7 +79,9 @@ class Assignment:
 
     def fault_seed(self, student: str) -> str:
         """Return the seed of a student's own fault schedules, or "" if nothing varies."""
-        return str(1_000 + self.personal_seed(student, "faults") % 10**6) if self.seed else ""
+        if not self.seed:
+            return ""
+        return str(1_000 + self.personal_seed(student, "faults") % 10**6)
 
 
 def exercise_title(id_: str) -> str:
@@ -123,12 +125,7 @@ def parse_assignment(data: dict[str, object], directory: Path) -> Assignment:
     title = text_setting(data, "title") or "Assignment"
     seed = text_setting(data, "seed")
     install = text_setting(data, "install")
-    points = dict[str, float]()
-    for id_, weight in parse_points(data.get("points")):
-        if points.setdefault(id_, weight) != weight:
-            raise UserError(f"{exercise_label(id_)} is listed twice, with different points.")
-    if not points:
-        raise UserError("Expected a section [points] with lines such as `3.3 = 10`.")
+    points = _points_setting(data)
     personal = [id_ for id_ in points if id_ in TOPICS]
     if personal and not seed:
         raise UserError(f'{personal[0]} needs a secret. Add: seed = "{secrets.token_hex(16)}"')
@@ -136,8 +133,12 @@ def parse_assignment(data: dict[str, object], directory: Path) -> Assignment:
     if not isinstance(partial_credit, bool):
         raise UserError(f"Expected true or false for partial_credit, found {partial_credit!r}.")
     listed = data.get("students", [])
-    roster = read_roster(directory / listed) if isinstance(listed, str) else Roster()
-    students = parse_students(list(roster.students) or listed)
+    if isinstance(listed, str):
+        roster = read_roster(directory / listed)
+        students = parse_students(list(roster.students))
+    else:
+        roster = Roster()
+        students = parse_students(listed)
     return Assignment(points, title, seed, students, install, partial_credit, roster)
 
 
@@ -147,6 +148,18 @@ def text_setting(data: dict[str, object], name: str) -> str:
     if not isinstance(text, str) or not text.isprintable():
         raise UserError(f"Expected one line of text in quotes for {name}, found {text!r}.")
     return text
+
+
+def _points_setting(data: dict[str, object]) -> dict[str, float]:
+    """Return the weights in the section [points], by exercise ID."""
+    points = dict[str, float]()
+    for id_, weight in parse_points(data.get("points")):
+        # An exercise can appear twice: once by its label, and once by its ID.
+        if points.setdefault(id_, weight) != weight:
+            raise UserError(f"{exercise_label(id_)} is listed twice, with different points.")
+    if not points:
+        raise UserError("Expected a section [points] with lines such as `3.3 = 10`.")
+    return points
 
 
 def parse_points(table: object, prefix: str = "") -> Iterator[tuple[str, float]]:
@@ -177,6 +190,7 @@ def parse_students(names: object) -> tuple[str, ...]:
         name = str(entry) if type(entry) is int else entry  # a student ID needs no quotes
         if not isinstance(name, str) or not is_valid_name(name):
             raise UserError(f"Expected a user name or an email address, found {name!r}.")
+        # Some file systems ignore case, and the way in which an accent is encoded.
         folded = unicodedata.normalize("NFC", name).casefold()
         if folded in students:
             raise UserError(f"The student {name} is listed twice.")

@@ -97,7 +97,10 @@ def personal_questions(
 
 
 def with_existing_names(assignment: Assignment, parent: Path) -> Assignment:
-    """Let students keep the folders that they have. Raise `UserError` for a doubtful new one."""
+    """Return the assignment with each student named as their existing folder is, if they have one.
+
+    Raise `UserError` if a row of the roster may have been misread, and has no folder yet.
+    """
     for name, doubt in assignment.roster.doubts:
         if not (parent / name / FILE).is_file():
             raise UserError(doubt)
@@ -116,28 +119,34 @@ def write_handouts(assignment: Assignment, parent: Path) -> Iterator[Path]:
         for student in assignment.students:
             target = parent / student
             write_personal_files(assignment, student, target, Path(common))
-            for path in Path(common).rglob("*"):
-                copy = target / path.relative_to(common)
-                if path.is_file() and not copy.exists():
-                    copy.parent.mkdir(parents=True, exist_ok=True)
-                    shutil.copyfile(path, copy)
+            _copy_missing_files(Path(common), target)
             yield target
+
+
+def _copy_missing_files(source: Path, target: Path) -> None:
+    for path in source.rglob("*"):
+        copy = target / path.relative_to(source)
+        if path.is_file() and not copy.exists():
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(path, copy)
 
 
 def write_common_files(assignment: Assignment, common: Path) -> None:
     """Write the assigned chapters, without the files of the exercises that are not needed."""
     ids = [id_ for id_ in assignment.points if id_ not in TOPICS]
     if any(isinstance(exercise_or_none(id_), OwnMember) for id_ in ids):
+        # The student's own member is assembled from the solutions to these exercises.
         for exercises in exercises_by_part().values():
             ids += [chapter.id_of(exercise) for chapter, exercise in exercises]
-    needed = [chapter_by_id(id_) for id_ in ids]
-    folder.start(common, needed)
+    chapters = [chapter_by_id(id_) for id_ in ids]
+    folder.start(common, chapters)
     for id_ in ids:  # a new folder has no file for a retired exercise
         path = folder.path_of(common, id_)
         if not path.exists():
             folder.write(path, folder.initial_text(id_))
-    others = {folder.path_of(common, id_) for chapter in needed for id_ in ids_of(chapter)}
-    for path in others - {folder.path_of(common, id_) for id_ in ids}:
+    all_files = {folder.path_of(common, id_) for chapter in chapters for id_ in ids_of(chapter)}
+    needed_files = {folder.path_of(common, id_) for id_ in ids}
+    for path in all_files - needed_files:
         path.unlink(missing_ok=True)
         if path.match(LAB_FILE):
             shutil.rmtree(path.parent)

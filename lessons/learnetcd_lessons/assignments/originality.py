@@ -77,8 +77,12 @@ SEQUENCE_LENGTH = 8
 MIN_SEQUENCES = 40
 """Independent solutions that are shorter are often identical, so only their docstrings count."""
 COPY_SHARE = 0.9
+"""The share of a shipped solution that a program contains if it is a copy."""
 CLASSMATE_SHARE = 0.75
 """The share of their own code that two lab files have in common if one is a copy."""
+
+Fingerprint = set[tuple[str, ...]]
+"""What is compared of a program: sequences of syntax nodes, or the words of its docstrings."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,13 +109,15 @@ def review_program(id_: str, path: Path) -> Review:
     flags = []
     for tree in trees:
         if name := find_forbidden_name(id_, tree):
-            return Review(name, (f"imports {name}",))
+            return Review(forbidden_name=name, flags=(f"imports {name}",))
     if words := sorted({word for tree in trees for word in suspicious_words(tree)}):
         flags.append(f"could alter its check: {', '.join(words)}")
-    submitted = {part for tree in trees for part in (*node_sequences(tree), *docstrings(tree))}
+    submitted: Fingerprint = set()
+    for tree in trees:
+        submitted |= node_sequences(tree) | docstrings(tree)
     if any(len(ours & submitted) >= COPY_SHARE * len(ours) for ours in shipped_solutions(id_)):
         flags.append("copy of a shipped solution")
-    return Review("", tuple(flags))
+    return Review(flags=tuple(flags))
 
 
 def parse_with_helpers(path: Path, seen: set[Path]) -> Iterator[ast.Module]:
@@ -124,7 +130,9 @@ def parse_with_helpers(path: Path, seen: set[Path]) -> Iterator[ast.Module]:
     except (SyntaxError, ValueError):
         return
     yield tree
-    for name in {part for _, dotted in imports(tree) for part in dotted.split(".")} - {""}:
+    # Any part of an imported name could be a module or a package next to this file.
+    names = {part for _, dotted in imports(tree) for part in dotted.split(".")}
+    for name in names - {""}:
         for helper in (path.with_name(f"{name}.py"), *path.with_name(name).rglob("*.py")):
             yield from parse_with_helpers(helper, seen)
 
@@ -154,6 +162,7 @@ def find_forbidden_name(id_: str, tree: ast.Module) -> str:
         if name.startswith("learnetcd") and not is_offered(id_, name):
             return name
     if LOADERS & suspicious_words(tree):
+        # A program that can load code may name it in a string.
         for node in walk_code(tree):
             is_text = isinstance(node, ast.Constant) and isinstance(node.value, str)
             if is_text and (match := SHIPPED_CODE.search(ast.unparse(node))):
@@ -165,6 +174,7 @@ def used_names(tree: ast.Module) -> set[str]:
     """Return the dotted names of what a program imports, and of the attributes that it reads."""
     bound = list(imports(tree))
     starred = [dotted.removesuffix("*") for variable, dotted in bound if variable == "*"]
+    # In `a.b.c`, the inner nodes are `a.b` and `a`. Only the whole name counts.
     inner = {node.value for node in ast.walk(tree) if isinstance(node, ast.Attribute)}
     names = {dotted for _, dotted in bound if not isinstance(resolve(dotted), ModuleType)}
     for node in ast.walk(tree):
@@ -193,7 +203,7 @@ def is_offered(id_: str, name: str) -> bool:
     if value is None or is_error or isinstance(value, int | float | str | bytes):
         return True
     given = stub_imports(id_)
-    offered = [*map(resolve, given), *(getattr(values, name) for name in values.__all__)]
+    offered = [*map(resolve, given), *(getattr(values, export) for export in values.__all__)]
     modules = {*OFFERED_MODULES, *(dotted.rpartition(".")[0] for dotted in given)}
     modules.discard("learnetcd.student_code")  # it also contains the reference implementations
     home = value.__name__ if isinstance(value, ModuleType) else getattr(value, "__module__", "")
@@ -215,6 +225,7 @@ def resolve(name: str) -> object:
     parts = name.split(".")
     for count, part in enumerate(parts, 1):
         value = getattr(value, part, None) if value else None
+        # Importing a `__main__` could run it.
         if value is None and part != "__main__":
             with suppress(ImportError):
                 value = import_module(".".join(parts[:count]))
@@ -230,6 +241,7 @@ def suspicious_words(tree: ast.Module) -> set[str]:
     """Return the `LOADERS` and `INTROSPECTION` that a program uses, and the imports it modifies."""
     bound = dict(imports(tree))
     words = {*used_names(tree), *(dotted.partition(".")[0] for dotted in bound.values())}
+    # `sys.modules.get` also counts as `sys.modules`.
     words |= {".".join(word.split(".")[:2]) for word in words}
     modified = set[str]()
     for node in ast.walk(tree):
@@ -244,8 +256,8 @@ def suspicious_words(tree: ast.Module) -> set[str]:
 
 
 @cache
-def shipped_solutions(id_: str) -> list[set[tuple[str, ...]]]:
-    """Return the code that each shipped solution adds to the stub, and the docstrings."""
+def shipped_solutions(id_: str) -> list[Fingerprint]:
+    """Return fingerprints of the docstrings and of the code that our solutions add to the stub."""
     chapter, exercise = exercise_by_id(id_)
     assert isinstance(exercise, Code), f"{id_} is not a program"
     names = (name for name in ("solution.py", "second.py") if chapter.has_attempt(exercise, name))
@@ -258,10 +270,12 @@ def shipped_solutions(id_: str) -> list[set[tuple[str, ...]]]:
     if exercise.name in worked.stages(chapter):
         trees.append(ast.parse(worked.program_after(chapter, exercise.name)))
     code = [node_sequences(tree) - node_sequences(given) for tree in trees]
-    return [*filter(None, prose), *(added for added in code if len(added) >= MIN_SEQUENCES)]
+    distinctive_prose = [added for added in prose if added]
+    distinctive_code = [added for added in code if len(added) >= MIN_SEQUENCES]
+    return distinctive_prose + distinctive_code
 
 
-def own_code(id_: str, source: bytes) -> set[tuple[str, ...]]:
+def own_code(id_: str, source: bytes) -> Fingerprint:
     """Return the sequences that a student has added to a stub, without the names they chose."""
     given = ast.parse(stub(*exercise_by_id(id_)))
     words = set(re.findall(r"\w+", ast.unparse(given)))
@@ -271,25 +285,26 @@ def own_code(id_: str, source: bytes) -> set[tuple[str, ...]]:
         return set()
 
 
-def is_nearly_identical(first: set[tuple[str, ...]], second: set[tuple[str, ...]]) -> bool:
+def is_nearly_identical(first: Fingerprint, second: Fingerprint) -> bool:
     """Whether most of the shorter of two results of `own_code` is also in the longer one."""
     shared = len(first & second)
-    return shared >= max(3 * MIN_SEQUENCES, CLASSMATE_SHARE * min(len(first), len(second)))
+    shorter = min(len(first), len(second))
+    return shared >= 3 * MIN_SEQUENCES and shared >= CLASSMATE_SHARE * shorter
 
 
-def docstrings(tree: ast.Module) -> set[tuple[str, ...]]:
+def docstrings(tree: ast.Module) -> Fingerprint:
     """Return the words of each function's docstring, if it is too long to match by chance."""
     functions = (node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef))
     sentences = (tuple((ast.get_docstring(node) or "").split()) for node in functions)
     return {words for words in sentences if len(words) >= SEQUENCE_LENGTH}
 
 
-def node_sequences(tree: ast.Module, kept: Container[str] | None = None) -> set[tuple[str, ...]]:
+def node_sequences(tree: ast.Module, kept: Container[str] | None = None) -> Fingerprint:
     """Return the sequences of nodes in each function's body, without the names of variables.
 
-    Attributes keep their names, or only those in `kept`.
+    The names of attributes remain. If `kept` is given, only the names in it remain.
     """
-    sequences = set[tuple[str, ...]]()
+    sequences: Fingerprint = set()
     for function in ast.walk(tree):
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
             labels = [

@@ -6,6 +6,9 @@
 A student's sheet contains only the questions. Grading draws them again from the teacher's seed, so
 a change to a generator changes the answers to sheets that have already been handed out. Add a topic
 instead.
+
+A generator writes two lists of scene commands: `start` leads to the state that the student sees,
+and `then` is the part whose outcome the student predicts.
 """
 
 from __future__ import annotations
@@ -47,7 +50,7 @@ class Dice:
     def roll(self, low: int, high: int) -> int:
         """Return a number from `low` to `high`."""
         self._count += 1
-        return low + draw(self._seed, 1, self._count, high - low + 1)
+        return low + draw(self._seed, member=1, counter=self._count, below=high - low + 1)
 
     def sample(self, items: Sequence[Item], count: int) -> list[Item]:
         """Return some of the items, in random order."""
@@ -65,17 +68,18 @@ class Question:
 
     def correct_index(self) -> int:
         """Play the run, and return the index of the correct option."""
-        world = answer_sheet.run_to_end(self.round)[0].world
+        runner, _ = answer_sheet.run_to_end(self.round)
         if self.measure is None:
-            return answer_sheet.correct_option_index(self.round, world)
-        return [option.text for option in self.round.options].index(str(self.measure(world)))
+            return answer_sheet.correct_option_index(self.round, runner.world)
+        texts = [option.text for option in self.round.options]
+        return texts.index(str(self.measure(runner.world)))
 
 
 def number_question(
     text: str, choices: range, start: list[str], then: list[str], measure: Callable[[World], int]
 ) -> Question:
     """Return a question whose answer is a number."""
-    options = tuple(Option(str(number), "") for number in choices)
+    options = tuple(Option(str(number), holds="") for number in choices)
     return Question(Round(text, options, SETUP, "; ".join(start), "; ".join(then)), measure)
 
 
@@ -84,6 +88,11 @@ def partition(side: Sequence[str]) -> str:
     others = [member for member in MEMBERS if member not in side]
     groups = "".join(sorted(side)) + "|" + "".join(others)
     return f"partition {groups.replace('S', '')}"
+
+
+def _puts(member: str, keys: str, count: int) -> list[str]:
+    """Return the commands that write the first `count` of some one-letter keys."""
+    return [f"put {member} {key}" for key in keys[:count]]
 
 
 def member_views(world: World) -> dict[str, MemberView]:
@@ -100,7 +109,7 @@ def election_question(dice: Dice) -> Question:
     timers = [f"timer {member} {count}" for member, count in ticks.items()]
     earliest = sorted(MEMBERS, key=ticks.__getitem__)
     faults = [partition(dice.sample(earliest[:4], dice.roll(1, 2)))]
-    crash_count = dice.roll(0, 3) // 2
+    crash_count = dice.roll(0, 3) // 2  # 0 or 1
     faults += [f"crash {member}" for member in dice.sample(MEMBERS, crash_count)]
     options = [Option(member, f"{member} leads") for member in MEMBERS]
     return Question(
@@ -116,22 +125,27 @@ def election_question(dice: Dice) -> Question:
 def vote_question(dice: Dice) -> Question:
     """A member votes only for a candidate whose log is at least as up to date as its own."""
     first, second, *others = dice.sample(MEMBERS, 5)
-    start = [f"elect {first}", f"put {first} a", "settle"]
-    behind = others[: dice.roll(0, 1)]
-    start += [partition([first, *behind])]
-    start += [f"put {first} {key}" for key in "bcd"[: dice.roll(1, 3)]]
-    start += ["run 30 ms", *(f"crash {member}" for member in (first, *behind)), "heal"]
-    start += [f"elect {second}"]
-    down = [first, *behind]
-    for key, member in zip("xyz", dice.sample(others[len(behind) :], 2), strict=False):
+    stranded_count = dice.roll(0, 1)
+    minority = [first, *others[:stranded_count]]
+    followers = others[stranded_count:]
+
+    # The first leader appends entries that only a minority receives.
+    start = [f"elect {first}", f"put {first} a", "settle", partition(minority)]
+    start += _puts(first, "bcd", dice.roll(1, 3))
+    start += ["run 30 ms", *(f"crash {member}" for member in minority), "heal"]
+
+    # Two followers of the second leader crash between its writes, so their logs may differ.
+    start.append(f"elect {second}")
+    crashed_followers = dice.sample(followers, 2)
+    for key, member in zip("xy", crashed_followers, strict=True):
         if dice.roll(0, 1):
             start += [f"put {second} {key}", "run 50 ms"]
         start.append(f"crash {member}")
-        down.append(member)
     start += [f"put {second} z", "run 50 ms", f"crash {second}", "run 50 ms"]
-    start += [f"restart {member}" for member in (*down, second)]
+    start += [f"restart {member}" for member in (*minority, *crashed_followers, second)]
+
     # The candidate's new term must be above all others, so it has to know the latest one.
-    (candidate,) = dice.sample([second, *others[len(behind) :]], 1)
+    (candidate,) = dice.sample([second, *followers], 1)
     absent = dice.sample([member for member in MEMBERS if member != candidate], dice.roll(0, 1))
 
     def count_votes(world: World) -> int:
@@ -150,6 +164,7 @@ def commit_question(dice: Dice) -> Question:
     down = followers[:2]
     start = [f"elect {leader}", "settle", *(f"crash {member}" for member in down)]
     then = []
+    # A bare majority is running. Before each write, a follower may restart or crash.
     for key in "abcde":
         up = [member for member in followers if member not in down]
         if key in "bcd" and down and dice.roll(0, 4) == 0:
@@ -168,18 +183,25 @@ def commit_question(dice: Dice) -> Question:
 def repair_question(dice: Dice) -> Question:
     """A follower keeps its log until an entry from the new leader conflicts with it."""
     first, partner, *majority = dice.sample(MEMBERS, 5)
-    start = [f"elect {first}", *(f"put {first} {key}" for key in "ab"[: dice.roll(1, 2)]), "settle"]
-    start += [partition([first, partner])]
-    start += [f"put {first} {key}" for key in "cde"[: dice.roll(1, 3)]]
+    second = majority[0]
+
+    # The first leader commits some entries, and then appends more that only its partner receives.
+    start = [f"elect {first}"]
+    start += _puts(first, "ab", dice.roll(1, 2))
+    start += ["settle", partition([first, partner])]
+    start += _puts(first, "cde", dice.roll(1, 3))
     start += ["run 30 ms", f"crash {first}", f"crash {partner}", "run 30 ms", "heal"]
-    start += [f"elect {majority[0]}", "settle"]
-    start += [f"put {majority[0]} {key}" for key in "xyz"[: dice.roll(0, 3)]]
-    start += ["run 50 ms"]
+
+    start += [f"elect {second}", "settle"]
+    start += _puts(second, "xyz", dice.roll(0, 3))
+    start.append("run 50 ms")
+
+    # One of the two returns, and may be cut off from the second leader.
     (member,) = dice.sample([first, partner], 1)
     then = [f"restart {member}"]
     if dice.roll(0, 1):
         then.insert(0, partition([member, *dice.sample(majority, 1)]))
-    then += [f"put {majority[0]} w=1", "run 500 ms"]
+    then += [f"put {second} w=1", "run 500 ms"]
     text = f"How many entries does {member}'s log have at the end?"
     return number_question(
         text, range(1, 7), start, then, lambda world: member_views(world)[member].last_index
@@ -202,7 +224,7 @@ def read_question(dice: Dice) -> Question:
     get = f"v3 get {reader} x"
     if is_serializable:
         get += " serializable"
-    then += [get, "run until answered c4"]
+    then += [get, "run until answered c4"]  # the read is the fourth request
     options = [Option(str(value), f"c4 done x={value}") for value in sorted((old, middle, new))]
     return Question(
         Round(

@@ -5,6 +5,8 @@
 
 A student is named by the first of `KEYS` that has a column. The other cells only help to recognize
 the student's submission. Every line is a heading, a student, an error, or reported as skipped.
+
+A column's *kind* says what it holds, such as "email". `key` is the kind that names the students.
 """
 
 from __future__ import annotations
@@ -26,7 +28,11 @@ from learnetcd_lessons.assignments.roster_table import (
 
 KEYS = ("email", "user", "id", "name")
 SCIENTIFIC_NOTATION = re.compile(r"[\d.,]+E\+\d+", re.IGNORECASE)
-CERTAIN_LETTERS = re.compile(r"(?!.*[^ -~]{3})(?:[ -~\u2019áâäçéëíîóôöúüß]|\b[ÁÂÄÇÉËÍÎÓÔÖÚÜ])*")
+CERTAIN_LETTERS = re.compile(
+    r"(?!.*[^ -~]{3})"  # three non-ASCII characters in a row suggest another script
+    r"(?:[ -~\u2019áâäçéëíîóôöúüß]"
+    r"|\b[ÁÂÄÇÉËÍÎÓÔÖÚÜ])*"  # accented capitals only at the start of a word
+)
 """Text that is the same in the Windows code pages for Latin scripts, and unlikely in others."""
 
 
@@ -51,9 +57,9 @@ def read_roster(path: Path) -> Roster:
     if not table.rows:
         raise UserError(f"{path} lists no students.")
     mark_row_numbers(table)
-    filled = {kind for row in table.rows for kind, _ in table.cells(row)}
-    key = next((kind for kind in KEYS if kind in filled), "name")
-    roster = Roster(source=describe_source(path, table, key, filled))
+    filled_kinds = {kind for row in table.rows for kind, _ in table.cells(row)}
+    key = next((kind for kind in KEYS if kind in filled_kinds), "name")
+    roster = Roster(source=describe_source(path, table, key, filled_kinds))
     roster.notes += [f"Skipped line {row.line}: {row.text}" for row in sorted(table.skipped)]
     for row in table.rows:
         add_student(roster, table, row, key, where=f"{path}, line {row.line}")
@@ -113,20 +119,22 @@ def reject_row(roster: Roster, row: Row, problem: str) -> None:
     if not re.match(rf"{LABEL}(?![\w.@-])", row.text, re.IGNORECASE):
         raise UserError(problem)
     if row.doubt == OPEN_QUOTE or re.match(rf"{LABEL},", row.text, re.IGNORECASE):
-        roster.doubts.append(("", problem))  # `Note,Kim` may be a student without a username
+        # `Note,Kim` may be a student without a username, so the doubt has no name.
+        roster.doubts.append(("", problem))
     else:
         roster.notes.append(f"Skipped line {row.line}: {row.text}")
 
 
 def is_valid_name(name: str) -> bool:
     """Whether a student's name can be the name of a folder."""
+    # `\w` does not match combining marks (category M), which many scripts need.
     letters = "".join(char for char in name if not unicodedata.category(char).startswith("M"))
     return bool(re.fullmatch(r"\w[\w.@+'\u2019 -]{0,99}", letters)) and not name.endswith(" ")
 
 
 def names_in(table: Table, row: Row) -> dict[str, str]:
     """Return a row's first cell of each kind, with the full name as `Kim Lee`."""
-    names = dict(reversed(table.cells(row)))
+    names = dict(reversed(table.cells(row)))  # so that the first cell overwrites the others
     if "last" in names or "first" in names:
         other_part = names.get("name", "")  # next to `First name`, `Name` is the last name
         first = names.get("first", other_part)
@@ -149,24 +157,29 @@ def mark_row_numbers(table: Table) -> None:
         return
     column = table.kinds.index("id")
     heading = table.header[column].casefold().strip(".")
-    rows = [table.cells(row) for row in table.rows]
-    ids = [[cell for kind, cell in row if kind == "id"] for row in rows]
+    if heading not in ("no", "number", "id"):
+        return
+    cells_by_row = [table.cells(row) for row in table.rows]
+    ids_by_row = [[cell for kind, cell in cells if kind == "id"] for cells in cells_by_row]
+    is_counter = all(ids and re.fullmatch(r"\d{1,3}", ids[0]) for ids in ids_by_row)
+    if not is_counter:
+        return
     names = {names_in(table, row)["name"] for row in table.rows} - {""}
-    has_second_id = all(len(row) > 1 for row in ids)
-    has_unique_names = len(names) == len(rows)
-    is_replaceable = has_second_id or (heading != "id" and has_unique_names)
-    is_counter = all(row and re.fullmatch(r"\d{1,3}", row[0]) for row in ids)
-    if heading in ("no", "number", "id") and is_counter and is_replaceable:
-        was_key = not any(kind in ("email", "user") for row in rows for kind, _ in row)
-        table.kinds[column] = "former" if was_key else ""
+    has_second_id = all(len(ids) > 1 for ids in ids_by_row)
+    has_unique_names = len(names) == len(table.rows)
+    if has_second_id or (heading != "id" and has_unique_names):
+        # Without addresses or user names, folders may have been handed out under these numbers.
+        kinds = {kind for cells in cells_by_row for kind, _ in cells}
+        table.kinds[column] = "former" if kinds.isdisjoint({"email", "user"}) else ""
 
 
 def describe_source(path: Path, table: Table, key: str, filled: set[str]) -> str:
-    """Name the columns from which the students' names come."""
+    """Name the columns from which the students' names come. `filled` are the kinds in use."""
     key_kinds = {"name", "first", "last"} if key == "name" else {key}
     kinds = key_kinds & filled
     if not kinds:
         kinds = filled
+    # A file without headings has kinds, but an empty header.
     columns = [name for name, kind in zip(table.header, table.kinds, strict=False) if kind in kinds]
     if key != "name":
         columns = columns[:1]

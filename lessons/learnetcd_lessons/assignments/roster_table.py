@@ -1,4 +1,9 @@
-"""Find the table in a roster's file: its encoding, its delimiter, its headings and its rows."""
+"""Find the table in a roster's file: its encoding, its delimiter, its headings and its rows.
+
+The text is split once with each common delimiter. The split whose header names the most kinds of
+columns wins, where a *kind* is a key of `HEADINGS`, such as "email". If no heading is known, the
+kinds are inferred from the cells. Titles, remarks and totals are set aside as skipped rows.
+"""
 
 from __future__ import annotations
 
@@ -28,14 +33,18 @@ FOREIGN_HEADINGS = {
 }
 """Used only if no heading is in `HEADINGS`, so that they never change a student's name."""
 LABEL = r"(grand |sub)?(totals?|notes?|source|generated|exported|printed)"
+"""The words with which a footer begins."""
 TOTAL = re.compile(r"(grand |sub)?totals? ", re.IGNORECASE)
 REMARK = re.compile(
-    r"#(?!\S)|-{3}|points possible|student, test$|manual posting$|muted$|sep=|"
-    rf"{LABEL}(:| .*[\d:]| (by|on|from|students)\b)",
+    r"#(?!\S)|-{3}|"  # a comment or a horizontal line
+    r"points possible|student, test$|manual posting$|muted$|"  # rows of Canvas's gradebook
+    r"sep=|"  # names the delimiter for Excel
+    rf"{LABEL}(:| .*[\d:]| (by|on|from|students)\b)",  # a footer, such as `Printed on Monday`
     re.IGNORECASE,
 )
 EMAIL = re.compile(r"[^\s@]+@[^\s@]+")
 DECORATED_NUMBER = re.compile(r"""^(?:="|'|#)?(\d+)(?:"|[.,]0+)?$""")
+"""A number as a spreadsheet may write it: `="42"`, `'42`, `#42` or `42.0`."""
 WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx and .xls
 HEADER_SEARCH_ROWS = 20
 OPEN_QUOTE = "a quote is left open, and hides the next lines. Close it."
@@ -68,12 +77,13 @@ class Table:
     skipped: list[Row] = field(default_factory=list)
 
     def cells(self, row: Row) -> list[tuple[str, str]]:
-        """Return the filled cells that are read, with their kinds. Brightspace adds a `#`."""
-        return [
-            (kind, cell.removeprefix("#") if self.header else cell)
-            for kind, cell in zip(self.kinds, row.cells, strict=False)
-            if kind and cell
-        ]
+        """Return a (kind, text) pair for each filled cell in a column of a known kind."""
+        cells = []
+        for kind, cell in zip(self.kinds, row.cells, strict=False):  # rows vary in length
+            if kind and cell:
+                text = cell.removeprefix("#") if self.header else cell  # Brightspace adds it
+                cells.append((kind, text))
+        return cells
 
 
 class Layout(NamedTuple):
@@ -88,12 +98,12 @@ def read_table(path: Path) -> Table:
     """Read a file with or without headings."""
     text, is_unicode = decode(path)
     if addresses := list_of_addresses(text):
-        return Table([], ["email"], addresses, is_unicode)
+        return Table(header=[], kinds=["email"], rows=addresses, is_unicode=is_unicode)
     splits = [split_rows(path, text, delimiter) for delimiter in ",;\t|"]
     all_rows, header, kinds = find_header(path, splits)
     if "github_username" in header.cells:
         kinds = [classroom_column_kind(heading) for heading in header.cells]
-    table = Table(header.cells, kinds, [], is_unicode)
+    table = Table(header.cells, kinds, rows=[], is_unicode=is_unicode)
     for row in all_rows:
         if row.doubt == OPEN_QUOTE and (row.line <= header.line or is_remark(row)):
             raise UserError(f"{path}, line {row.line}: {OPEN_QUOTE}")
@@ -160,10 +170,11 @@ def can_be_header(row: Row, rows_above: list[Row]) -> bool:
 
 def infer_layout(path: Path, rows: list[Row]) -> Layout:
     """Recognize user names or addresses in a file that has none of the `HEADINGS`."""
-    no_header = Row(0, [])
+    no_header = Row(line=0, cells=[])
     listed = [row for row in rows if not is_remark(row)]
     if all(len(row.cells) == 1 and not re.search("[ @]", row.cells[0]) for row in listed):
         return Layout(rows, no_header, ["user"])
+    # Find the first email address. The row above it may be a header in another language.
     for above, row in pairwise([no_header, *listed]):
         kinds = ["email" if EMAIL.fullmatch(cell) else "" for cell in row.cells]
         if "email" not in kinds:
@@ -185,14 +196,17 @@ def combine_kinds(cell_kind: str, heading_kind: str) -> str:
 
 def is_remark(row: Row) -> bool:
     """Whether a row is a comment, or one that a platform adds."""
-    has_address = any(map(EMAIL.fullmatch, row.cells))
-    return not has_address and bool(REMARK.match(next(filter(None, row.cells))))
+    if any(map(EMAIL.fullmatch, row.cells)):
+        return False
+    first_cell = next(cell for cell in row.cells if cell)
+    return bool(REMARK.match(first_cell))
 
 
 def is_total(table: Table, row: Row) -> bool:
     """Whether a row is like `Total,25`, as opposed to that of a student called Kim Note."""
     label, *others = filter(None, row.cells)
     student_cells = [cell for _, cell in table.cells(row) if cell in others]
+    # A student has a name that starts with a letter, a long ID, or an email address.
     has_name = any(re.fullmatch(r"[^\W\d_].*|\d{5,}|.*@.*", cell) for cell in student_cells)
     if has_name:
         return False
@@ -244,7 +258,7 @@ def check_quotes(lines: list[str], width: int, delimiter: str) -> str:
     """Say why the lines of one row may be several rows, rather than a long note, or return ""."""
     if not "".join(lines[1:]).strip():
         return ""
-    try:
+    try:  # only a strict reader raises an error for a quote that is never closed
         list(csv.reader(lines, delimiter=delimiter, skipinitialspace=True, strict=True))
     except csv.Error:
         return OPEN_QUOTE
@@ -263,5 +277,5 @@ def classroom_column_kind(heading: str) -> str:
 
 def column_kind(heading: str, headings: dict[str, str] = HEADINGS) -> str:
     """Return the key of `headings` that a heading matches, or ""."""
-    word = re.sub(r"\(.*\)|[\W_]", "", heading.casefold())
+    word = re.sub(r"\(.*\)|[\W_]", "", heading.casefold())  # `E-mail (work)` becomes `email`
     return next((kind for kind, pattern in headings.items() if re.fullmatch(pattern, word)), "")

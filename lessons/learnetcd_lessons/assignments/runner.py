@@ -48,7 +48,7 @@ def check_exercises(
     reviews_programs: bool = True,
     partial_credit: bool = False,
 ) -> dict[str, CheckedExercise]:
-    """Grade exercises in the sandbox. Each gets a result, whatever the submission does."""
+    """Grade exercises in `copy`, a copy of a submission. Each gets a result, whatever happens."""
     checked = dict[str, CheckedExercise]()
     quick_first = sorted(ids, key=submission_process.time_limits_s)
     while remaining := [id_ for id_ in quick_first if id_ not in checked]:
@@ -71,11 +71,19 @@ def check_exercises(
             ["-m", submission_process.__name__], copy, timeout_s, json.dumps(asdict(job)).encode()
         )
         checked |= dict(parse_reports(process.printed, job.token))
-        if fatal := next((id_ for id_ in remaining if id_ not in checked), None):
-            last_line = process.printed.strip().rpartition("\n")[2]
-            reason = "" if job.token in last_line else last_line[:200]
-            checked[fatal] = CheckedExercise.not_graded(f"the grader stopped {reason}".strip())
+        if unreported := [id_ for id_ in remaining if id_ not in checked]:
+            # The process works in order, so it died during the first of these.
+            reason = _describe_crash(process.printed, job.token)
+            checked[unreported[0]] = CheckedExercise.not_graded(reason)
     return checked
+
+
+def _describe_crash(output: str, token: str) -> str:
+    """Say that the process stopped, and quote its last line unless that is a report."""
+    _, _, last_line = output.strip().rpartition("\n")
+    if token in last_line:
+        return "the grader stopped"
+    return f"the grader stopped {last_line[:200]}".strip()
 
 
 def job_timeout_s(job: submission_process.Job) -> float:
@@ -92,16 +100,20 @@ def job_timeout_s(job: submission_process.Job) -> float:
 def parse_reports(output: str, token: str) -> Iterator[tuple[str, CheckedExercise]]:
     """Read the lines that start with the token, which the student's code is not given."""
     for line in output.split("\n"):
-        if line.startswith(token):
-            try:
-                report = json.loads(line.removeprefix(token))
-                result = ExerciseResult(**report["result"])
-                flags = tuple(report["flags"])
-                if result.sentence != OUT_OF_TIME:
-                    yield report["id"], CheckedExercise(result, flags)
-                elif result.score:
-                    yield report["id"], CheckedExercise(result, (*flags, OUT_OF_TIME))
-                else:
-                    yield report["id"], CheckedExercise.not_graded(OUT_OF_TIME, flags)
-            except (ValueError, TypeError, KeyError):
-                return  # the process was killed in the middle of the line
+        if not line.startswith(token):
+            continue
+        try:
+            report = json.loads(line.removeprefix(token))
+            result = ExerciseResult(**report["result"])
+            yield report["id"], _checked_exercise(result, tuple(report["flags"]))
+        except (ValueError, TypeError, KeyError):
+            return  # the process was killed in the middle of the line
+
+
+def _checked_exercise(result: ExerciseResult, flags: tuple[str, ...]) -> CheckedExercise:
+    """Wrap a result. A check that ran out of time counts only if some tests had passed by then."""
+    if result.sentence != OUT_OF_TIME:
+        return CheckedExercise(result, flags)
+    if result.score:
+        return CheckedExercise(result, (*flags, OUT_OF_TIME))
+    return CheckedExercise.not_graded(OUT_OF_TIME, flags)

@@ -64,18 +64,20 @@ class Sandbox:
     """The time by which all checks must end, if a grading service sets one."""
     memory_bytes: int = MEMORY_LIMIT_BYTES
     caller_lock: threading.Lock | None = None
-    """A lock that the caller holds, and that is released while it waits for a process."""
+    """The lock with which grading threads take turns. `run_python` releases it while it waits."""
 
     def run_python(
         self, args: Sequence[str], readable: Path, timeout_s: float, stdin: bytes = b""
     ) -> ProcessResult:
         """Run Python with a scratch folder, and with read access to the folder `readable`."""
-        python = [sys.executable, "-P", *args]
+        python = [sys.executable, "-P", *args]  # -P: import nothing from the working directory
         if self.command:
             mounts = ["--ro-bind", str(readable), str(readable), "--remount-ro", "/"]
             command = [*self.command, *mounts, *python]
             with released(self.caller_lock):
-                return run_isolated(command, timeout_s, None, environment("/tmp"), stdin)
+                return run_isolated(
+                    command, timeout_s, environment=environment("/tmp"), stdin=stdin
+                )
         with TemporaryDirectory(prefix="learnetcd-scratch-", ignore_cleanup_errors=True) as scratch:
             if self.fallback_user:
                 shutil.chown(scratch, self.fallback_user)
@@ -105,7 +107,10 @@ def released(lock: threading.Lock | None) -> Iterator[None]:
 
 
 def find_sandbox(fallback_user: str = "") -> Sandbox:
-    """Start Python in bubblewrap once, because a container or a security policy may forbid it."""
+    """Return a working sandbox, or else one whose `problem` says what is wrong.
+
+    This starts Python in bubblewrap, because a container or a security policy may forbid that.
+    """
     program = shutil.which("bwrap")
     if sys.platform != "linux" or program is None:
         problem = "bubblewrap is not installed (on Linux: apt install bubblewrap)"
@@ -117,7 +122,8 @@ def find_sandbox(fallback_user: str = "") -> Sandbox:
         )
         if probe.code == 0:
             return sandbox
-    reason = probe.printed.strip().rpartition("\n")[2] or "it did not start"
+    _, _, last_line = probe.printed.strip().rpartition("\n")
+    reason = last_line or "it did not start"
     return Sandbox(problem=f"bubblewrap does not work here ({reason})", fallback_user=fallback_user)
 
 
@@ -145,8 +151,8 @@ def bubblewrap_options(scratch_size: Sequence[str]) -> list[str]:
     options = ["--unshare-all", "--cap-drop", "ALL", "--die-with-parent", "--new-session"]
     options += ["--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"]
     options += [*scratch_size, "--tmpfs", "/tmp", "--chdir", "/tmp"]
-    python = [sys.base_prefix, sys.prefix, site.getusersitepackages(), *package_folders()]
-    for path in dict.fromkeys([*SYSTEM_PATHS, *map(str, python)]):
+    python_dirs = [sys.base_prefix, sys.prefix, site.getusersitepackages(), *package_folders()]
+    for path in dict.fromkeys([*SYSTEM_PATHS, *map(str, python_dirs)]):
         options += ["--ro-bind-try", path, path]
     return options
 

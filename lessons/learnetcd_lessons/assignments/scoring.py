@@ -3,6 +3,9 @@
 A sheet earns points for each correct answer. With `partial_credit`, a stage of the lab earns points
 for each test. Any other exercise earns all of its points or none. Work that could not be checked
 gets no points at all, rather than zero.
+
+Checks run in `copy`, a temporary folder with the submitted files. A *flag* asks the teacher to look
+at something, and changes no points.
 """
 
 from __future__ import annotations
@@ -88,17 +91,18 @@ def grade_submission(
     a lessons folder is worth one point.
     """
     name = paths[0].resolve().name
-    sender = Sender(label or name, label or name)
+    label = label or name
+    sender = Sender(name=label, handout=label)
     try:
         with TemporaryDirectory(prefix="learnetcd-submission-") as copy:
             if assignment is None:
                 files = read_files([validate(paths[0])])
                 return grade_lessons_folder(files, Path(copy), sandbox, name, sender)
             with suppress(UserError):  # an unreadable submission still has a sender
-                sender = identify_sender(assignment, label or name, ())
+                sender = identify_sender(assignment, label, handouts=())
             files = read_files(paths)
             owners = submission.handout_owners(files).values()
-            sender = identify_sender(assignment, label or name, list(owners))
+            sender = identify_sender(assignment, label, list(owners))
             files = submission.without_other_handouts(files, sender.handout)
             return grade_assignment(files, Path(copy), sandbox, assignment, name, sender)
     except Exception as error:  # whatever a submission causes, the others are still graded
@@ -126,7 +130,7 @@ def grade_lessons_folder(
     checked = check_exercises(sandbox, copy, ids)
     grades = []
     for id_ in ids:
-        grade = award(id_, checked[id_], 1, progress)
+        grade = award(id_, checked[id_], weight=1, progress=progress)
         if grade.result.passed:
             grade = replace(grade, points=1)
         grades.append(grade)
@@ -137,19 +141,13 @@ def grade_assignment(
     files: Files, copy: Path, sandbox: Sandbox, assignment: Assignment, name: str, sender: Sender
 ) -> Report:
     """Find and grade the work. Personal sheets are graded here, so the seed enters no sandbox."""
-    found = submission.stage_work(files, list(assignment.points), copy)
-    is_lessons_folder = any(path.name == PROGRESS_FILE for path in files)
-    if not is_lessons_folder and all(work.is_missing for work in found.values()):
-        contents = submission.list_paths(list(files)) or "nothing"
-        raise UserError(f"It has no file of this assignment. It contains {contents}.")
-    problems = {id_: work.problem for id_, work in found.items() if work.problem}
-    if not sender.handout:
-        unknown = "it is not known whose questions these are"
-        problems |= {id_: unknown for id_ in found if id_ in TOPICS}
-    shared = [id_ for id_ in found if id_ not in TOPICS and id_ not in problems]
+    work_by_id = submission.stage_work(files, list(assignment.points), copy)
+    _require_some_work(files, work_by_id)
+    problems = _grading_problems(work_by_id, sender)
+    sandboxed_ids = [id_ for id_ in work_by_id if id_ not in TOPICS and id_ not in problems]
     fault_seed = assignment.fault_seed(sender.handout)
     checked = check_exercises(
-        sandbox, copy, shared, fault_seed, partial_credit=assignment.partial_credit
+        sandbox, copy, sandboxed_ids, fault_seed, partial_credit=assignment.partial_credit
     )
     progress = saved_progress(copy)
     grades = []
@@ -161,10 +159,36 @@ def grade_assignment(
             result = predictions.grade_sheet(predictions.sheet_path(copy, id_), questions)
             checked[id_] = CheckedExercise(result)
         grade = award(id_, checked[id_], weight, progress)
-        grades.append(replace(grade, flags=(*grade.flags, *found[id_].flags)))
-    stages = (id_ for id_ in shared if submission.slot_of(id_) == LAB_FILE)
-    lab = next(((id_, path_of(copy, id_).read_bytes()) for id_ in stages), None)
+        grades.append(replace(grade, flags=(*grade.flags, *work_by_id[id_].flags)))
+    lab = _read_lab(copy, sandboxed_ids)
     return Report(name, sender.name, tuple(grades), sender.flags, lab=lab)
+
+
+def _require_some_work(files: Files, work_by_id: dict[str, submission.Work]) -> None:
+    """Raise `UserError` if a submission has nothing to do with the assignment."""
+    is_lessons_folder = any(path.name == PROGRESS_FILE for path in files)
+    if not is_lessons_folder and all(work.is_missing for work in work_by_id.values()):
+        contents = submission.list_paths(list(files)) or "nothing"
+        raise UserError(f"It has no file of this assignment. It contains {contents}.")
+
+
+def _grading_problems(work_by_id: dict[str, submission.Work], sender: Sender) -> dict[str, str]:
+    """Map each exercise that cannot be graded to the reason."""
+    problems = {}
+    for id_, work in work_by_id.items():
+        if id_ in TOPICS and not sender.handout:
+            problems[id_] = "it is not known whose questions these are"
+        elif work.problem:
+            problems[id_] = work.problem
+    return problems
+
+
+def _read_lab(copy: Path, ids: Sequence[str]) -> tuple[str, bytes] | None:
+    """Return the first stage of the lab among `ids`, and the file that all stages share."""
+    for id_ in ids:
+        if submission.slot_of(id_) == LAB_FILE:
+            return id_, path_of(copy, id_).read_bytes()
+    return None
 
 
 def saved_progress(copy: Path) -> Progress:
@@ -199,15 +223,8 @@ def earned_share(id_: str, result: ExerciseResult) -> float:
 def compare_submissions(reports: Sequence[Report]) -> list[Report]:
     """Flag several submissions by one student, and lab files that are nearly identical."""
     counts = Counter(report.student for report in reports)
-    labs = {n: originality.own_code(*report.lab) for n, report in enumerate(reports) if report.lab}
-    similar = [list[str]() for _ in reports]
-    for first, second in combinations(labs, 2):
-        is_classmate = reports[first].student != reports[second].student
-        if is_classmate and originality.is_nearly_identical(labs[first], labs[second]):
-            similar[first].append(reports[second].student)
-            similar[second].append(reports[first].student)
     flagged = []
-    for report, names in zip(reports, similar, strict=True):
+    for report, names in zip(reports, _classmates_with_similar_labs(reports), strict=True):
         flags = list(report.flags)
         if (count := counts[report.student]) > 1:
             flags.append(f"one of {count} submissions by {report.student}")
@@ -215,3 +232,19 @@ def compare_submissions(reports: Sequence[Report]) -> list[Report]:
             flags.append(f"raft.py is nearly identical to that of {', '.join(names)}")
         flagged.append(replace(report, flags=tuple(flags)))
     return flagged
+
+
+def _classmates_with_similar_labs(reports: Sequence[Report]) -> list[list[str]]:
+    """For each report, list the other students whose lab file is nearly identical."""
+    labs = {
+        position: originality.own_code(*report.lab)
+        for position, report in enumerate(reports)
+        if report.lab
+    }
+    similar = [list[str]() for _ in reports]
+    for first, second in combinations(labs, 2):
+        is_classmate = reports[first].student != reports[second].student
+        if is_classmate and originality.is_nearly_identical(labs[first], labs[second]):
+            similar[first].append(reports[second].student)
+            similar[second].append(reports[first].student)
+    return similar

@@ -6,6 +6,9 @@
     mary.ann@example.edu                      never Ann
 
 A handout can be copied, so an unambiguous name outweighs it. When in doubt, nothing is graded.
+
+The submission's name is called its *label*. A student is a *certain* match if the label says no
+more than the student's name, and a *possible* match if it has other words too.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd_lessons.assignments.assignment import Assignment
 
 CANVAS_NAME = r"(?P<sender>[^\W\d_][^\d_]*)_(?:LATE_|late_)?(?P<id>\d{3,})_\d{3,}_"
+"""Canvas's prefix, such as `leekim_LATE_4711_90210_`. The first number is the student's ID."""
 PLATFORM_NAMES = (
     r"(?P<sender>.+?)_\d+_assignsubmission_[a-z]+_?",  # Moodle
     r".+?_(?P<sender>[^_]+)_attempt_[\d-]{19}_?",  # Blackboard
@@ -28,6 +32,7 @@ PLATFORM_NAMES = (
 )
 """What course platforms put in front of the name of a student's file."""
 FILLER = re.compile(r"(hw|homework|assignment|lab|raft|submission|final|late|main|copy|v)?\d*")
+"""A word that says nothing about the sender, such as `hw1`, `final` or `v2`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,33 +56,35 @@ def split_platform_name(name: str) -> tuple[str, str]:
 def identify_sender(assignment: Assignment, label: str, handouts: Collection[str]) -> Sender:
     """Decide whose submission this is, or raise `UserError`. `handouts` are the names inside it."""
     if not assignment.students:
-        return Sender(label, label)
-    former = assignment.roster.former_names
-    current = {old: name for name, old in former.items() if old not in assignment.students}
-    sender = choose_sender(assignment, label, [current.get(name, name) for name in handouts])
+        return Sender(name=label, handout=label)
+    former_names = assignment.roster.former_names
+    renamed = {old: new for new, old in former_names.items() if old not in assignment.students}
+    sender = choose_sender(assignment, label, [renamed.get(name, name) for name in handouts])
     # The questions follow from the name under which the folder was handed out.
-    former_name = former.get(sender.handout)
-    if former_name in current and former_name in handouts:
-        return replace(sender, handout=former[sender.handout])
+    former_name = former_names.get(sender.handout)
+    if former_name in renamed and former_name in handouts:
+        return replace(sender, handout=former_names[sender.handout])
     return sender
 
 
 def choose_sender(assignment: Assignment, label: str, handouts: Collection[str]) -> Sender:
     """Weigh the label against the handouts, which are given by their owners' current names."""
     certain, possible = named_students(assignment, label)
-    claimed = sorted(set(handouts) & set(assignment.students))
-    agreed = [name for name in claimed if name in (certain or possible)]
+    owners = sorted(set(handouts) & set(assignment.students))
+    named = certain or possible
+    agreed = [name for name in owners if name in named]
     if len(agreed) == 1 or len(certain) == 1:
         (name,) = agreed or certain
         classmates = sorted(set(handouts) - {name})
         flags = tuple(f"contains the handout of {classmate[:100]}" for classmate in classmates)
-        return Sender(name, name, flags)
-    if certain or len(claimed) > 1 or (claimed and possible):
-        names = " or ".join(sorted({*certain, *possible, *claimed}))
+        return Sender(name, handout=name, flags=flags)
+    is_contradictory = bool(owners and possible)  # the label suggests someone else
+    if len(certain) > 1 or len(owners) > 1 or is_contradictory:
+        names = " or ".join(sorted({*certain, *possible, *owners}))
         raise UserError(f"It could belong to {names}. Grade one submission with --student NAME.")
-    if not claimed:
-        return Sender(label, "", (f"{label} names no student",))
-    (owner,) = claimed
+    if not owners:
+        return Sender(label, handout="", flags=(f"{label} names no student",))
+    (owner,) = owners
     name = label if "@" in label else owner
     return Sender(name, owner, (f"{label} names no student; has the handout of {owner}",))
 
@@ -102,7 +109,7 @@ def named_students(assignment: Assignment, label: str) -> tuple[set[str], set[st
 def match_names(
     known: Mapping[str, tuple[str, ...]], sender: str, title: str
 ) -> tuple[set[str], set[str]]:
-    """Return the students with an alias that is the sender's name, or else a part of it."""
+    """Return the certain and the possible matches. `known` maps each student to their aliases."""
     if same := {name for name in known if fold(name) == fold(sender)}:
         return same, set()
     certain = set[str]()
@@ -145,8 +152,9 @@ def has_address(aliases: tuple[str, ...], address: str) -> bool:
     """Whether an email address is a student's. A user name counts if no address is known."""
     emails = [alias for alias in aliases if "@" in alias]
     text = address if emails else address.partition("@")[0]
-    forms = (text, re.sub(rf"^({FILLER.pattern}[-_])+", "", text))
-    return any(fold(alias) in forms for alias in emails or aliases)
+    without_prefix = re.sub(rf"^({FILLER.pattern}[-_])+", "", text)  # `hw1-ann` becomes `ann`
+    candidates = emails or aliases
+    return any(fold(alias) in (text, without_prefix) for alias in candidates)
 
 
 def fold(name: str) -> str:
@@ -156,4 +164,5 @@ def fold(name: str) -> str:
 
 def words(name: str) -> list[str]:
     """Split a name into words, without the accents and apostrophes that platforms drop."""
-    return re.findall(r"[^\W_]+", re.sub("[\u0300-\u036f'\u2019]", "", fold(name)))
+    plain = re.sub("[\u0300-\u036f'\u2019]", "", fold(name))  # `fold` separates the accents
+    return re.findall(r"[^\W_]+", plain)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import stat
 from importlib.metadata import requires
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
@@ -93,22 +94,36 @@ def workflow(install: str) -> str:
 
 def write_autograder(assignment: Assignment, assignment_file: Path, out: Path) -> None:
     """Write the archive that a teacher uploads to Gradescope. It omits a roster's details."""
-    settings = read_text(assignment_file, "assignment")
-    if assignment.roster.students:
-        names = f"students = {json.dumps(assignment.students, ensure_ascii=False)}"
-        settings = re.sub(r"""(?m)^[ \t"']*students[ \t"']*=.*""", lambda _: names, settings)
-    required = [line for line in requires("learnetcd") or () if "extra ==" not in line]
+    settings = _settings_without_roster(assignment, assignment_file)
+    requirements = _requirements_text()
     with ZipFile(out, "w", ZIP_DEFLATED, strict_timestamps=False) as archive:
-        for name, text, mode in (
-            ("setup.sh", SETUP, 0o755),
-            ("run_autograder", RUN_AUTOGRADER, 0o755),
-            ("requirements.txt", "\n".join([*required, ""]), 0o644),
-            ("assignment.toml", settings, 0o600),
-        ):
-            entry = ZipInfo(name)
-            entry.external_attr = (0o100000 | mode) << 16
-            archive.writestr(entry, text)
+        _add_text(archive, "setup.sh", SETUP, mode=0o755)
+        _add_text(archive, "run_autograder", RUN_AUTOGRADER, mode=0o755)
+        _add_text(archive, "requirements.txt", requirements, mode=0o644)
+        _add_text(archive, "assignment.toml", settings, mode=0o600)
         for package in package_folders():
             for path in sorted(package.rglob("*")):
                 if path.is_file() and "__pycache__" not in path.parts:
                     archive.write(path, f"packages/{path.relative_to(package.parent)}")
+
+
+def _settings_without_roster(assignment: Assignment, assignment_file: Path) -> str:
+    """Return the assignment's text, with the students' names in place of a roster's path."""
+    settings = read_text(assignment_file, "assignment")
+    if not assignment.roster.students:
+        return settings
+    old_line = re.compile(r"""^[ \t"']*students[ \t"']*=.*""", re.MULTILINE)
+    new_line = f"students = {json.dumps(assignment.students, ensure_ascii=False)}"
+    return old_line.sub(lambda _: new_line, settings)  # a function's result is taken literally
+
+
+def _requirements_text() -> str:
+    """Return a `requirements.txt` with learnetcd's dependencies, except for the optional ones."""
+    dependencies = requires("learnetcd") or []
+    return "".join(f"{line}\n" for line in dependencies if "extra ==" not in line)
+
+
+def _add_text(archive: ZipFile, name: str, text: str, mode: int) -> None:
+    entry = ZipInfo(name)
+    entry.external_attr = (stat.S_IFREG | mode) << 16  # ZIP keeps a Unix mode in the high 16 bits
+    archive.writestr(entry, text)

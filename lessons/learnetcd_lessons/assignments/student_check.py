@@ -92,6 +92,7 @@ def check_work(lessons_dir: Path, id_: str) -> ExerciseResult:
         if review.rejection:
             return ExerciseResult(False, review.rejection)
     handout = read_handout(lessons_dir)
+    # Code is checked in a child process, which inherits the seed through the environment.
     os.environ[fault_seeds.VARIABLE] = handout.fault_seed if handout else ""
     try:
         return grade(lessons_dir, id_)
@@ -105,18 +106,27 @@ def check_sheet_is_complete(path: Path) -> ExerciseResult:
         return ExerciseResult(False, f"{path.name} is missing. Restore the file that you received.")
     try:
         text = read_text(path, "answer sheet")
-        sizes = count_options(text)
-        last_number = min(max(sizes, default=0), MAX_QUESTIONS)
-        numbers = range(1, last_number + 1)
-        retired = [number for number in numbers if number not in sizes]
-        given = answer_sheet.parse_answers(text, [sizes.get(n, 0) for n in numbers], retired)
+        option_counts = count_options(text)
+        unanswered = _unanswered_questions(text, option_counts)
     except UserError as error:
         return ExerciseResult(False, f"{path.name}: {error}")
-    if not sizes:
+    if not option_counts:
         return ExerciseResult(False, f"{path.name} has no questions. Restore the original file.")
-    if blank := [str(n) for n in numbers if n in sizes and given[n - 1] is None]:
-        return ExerciseResult(False, f"Unanswered questions in {path.name}: {', '.join(blank)}.")
+    if unanswered:
+        numbers = ", ".join(map(str, unanswered))
+        return ExerciseResult(False, f"Unanswered questions in {path.name}: {numbers}.")
     return ExerciseResult(True, "Every question has an answer. They are graded when you hand in.")
+
+
+def _unanswered_questions(sheet: str, option_counts: dict[int, int]) -> list[int]:
+    """Return the numbers of the unanswered questions; raise `UserError` for an invalid answer."""
+    last_number = min(max(option_counts, default=0), MAX_QUESTIONS)
+    numbers = range(1, last_number + 1)
+    # A question that was retired from the course leaves a gap in the numbers.
+    retired = [number for number in numbers if number not in option_counts]
+    counts = [option_counts.get(number, 0) for number in numbers]
+    answers = answer_sheet.parse_answers(sheet, counts, retired)
+    return [number for number in numbers if number not in retired and answers[number - 1] is None]
 
 
 def count_options(sheet: str) -> dict[int, int]:

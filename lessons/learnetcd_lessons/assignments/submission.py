@@ -6,6 +6,9 @@
 
 An edited file takes precedence over an unchanged one. If it is not clear which file holds the work,
 the exercise is not graded, because a zero would claim that the student did not solve it.
+
+Each file is sorted into a *slot*: the ID of its exercise, or `LAB_FILE` or `MEMBER_FILE` for the
+files that several exercises share. A *stray* is a file that may hold work, but fits no slot.
 """
 
 from __future__ import annotations
@@ -39,8 +42,10 @@ from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
 
 MAX_LISTED_PATHS = 3
 CHECK_COMMAND = re.compile(r"^# .*learnetcd lesson check (\w+)(\.\w+)?", re.MULTILINE)
+"""The comment in an exercise's file that gives its label. A quiz has only the chapter's number."""
 FUTURE_IMPORT = "from __future__ import annotations"
 POSITION = re.compile(r"^(\d+|[a-z])_")
+"""The prefix that orders the files of a chapter, such as `3_` or `a_`."""
 SHEET_OWNER = re.compile(r"# .*: questions for\s+(.+)\.\s+Read\s+chapter")
 NOT_WORK = re.compile(
     r"(^|/)(scenes/|mine/(?!raft))|README|_attempt_|\.attempt\.|onlinetext"
@@ -77,17 +82,23 @@ def group_submissions(paths: Iterable[Path]) -> list[list[Path]]:
     """Group the files that a platform has saved separately for one student."""
     groups = dict[object, list[Path]]()
     for path in dict.fromkeys(paths):
-        sender, own_name = split_platform_name(path.name)
-        numbers = re.findall(r"\d+", path.name.removesuffix(own_name))  # namesakes differ in them
-        is_part = own_name or "_attempt_" in path.name or "_assignsubmission_" in path.name
-        if path.name == ".." or not IGNORED.fullmatch(path.name):
-            key = (path.parent, sender, *numbers[:1]) if is_part else path
-            groups.setdefault(key, []).append(path)
+        if path.name == ".." or not IGNORED.fullmatch(path.name):  # `..` is not a hidden file
+            groups.setdefault(_submission_key(path), []).append(path)
     return list(groups.values())
 
 
+def _submission_key(path: Path) -> object:
+    """Return a value that is the same for all files of one submission."""
+    sender, own_name = split_platform_name(path.name)
+    is_from_platform = own_name or "_attempt_" in path.name or "_assignsubmission_" in path.name
+    if not is_from_platform:
+        return path
+    numbers = re.findall(r"\d+", path.name.removesuffix(own_name))
+    return (path.parent, sender, *numbers[:1])  # the first number tells namesakes apart
+
+
 def handout_owners(files: Files) -> dict[PurePosixPath, str]:
-    """Return the folders that say for whom they were written, or else the sheets that do."""
+    """Map each handout's folder to its student. If there is none, map each personal sheet."""
     owners = {}
     sheets = {}
     for path, data in files.items():
@@ -101,6 +112,7 @@ def handout_owners(files: Files) -> dict[PurePosixPath, str]:
 
 def without_other_handouts(files: Files, student: str) -> Files:
     """Leave out the classmates' folders, if the student's own is there too."""
+    # Only folders count here. A path that is in `files` is a single sheet.
     owners = {path: name for path, name in handout_owners(files).items() if path not in files}
     if student not in owners.values():
         return files
@@ -133,6 +145,7 @@ def stage_exercise(
     paths = sorted((path for path in slots if slots[path] == slot_of(id_)), key=rank)
     versions = {path: texts[path] for path in paths if path.suffix != RECORDING_SUFFIX}
     if not any(is_edited(id_, text) for text in versions.values()):
+        # The solution may have been pasted into another exercise's file.
         versions |= shared_programs(id_, texts, slots)
     nearby = [path for path in strays if not is_in_other_chapter(path, id_)]
     work = choose_version(id_, versions, nearby)
@@ -171,8 +184,10 @@ def shared_programs(
 
 def repair_pasted(id_: str, text: str) -> str:
     """Repair programs that were pasted together. `__future__` is valid only at the top."""
-    before_import = text.rpartition(FUTURE_IMPORT)[0]
-    is_pasted = checked_ids(text) - {id_} or re.search(r"^(def|class) ", before_import, re.M)
+    before_import, _, _ = text.rpartition(FUTURE_IMPORT)
+    other_exercises = checked_ids(text) - {id_}
+    earlier_code = re.search(r"^(def|class) ", before_import, re.MULTILINE)
+    is_pasted = bool(other_exercises or earlier_code)
     if not original_name(id_).endswith(".py") or not is_pasted:
         return text
     return f"{FUTURE_IMPORT}\n{text.replace(FUTURE_IMPORT, '')}"
@@ -180,8 +195,11 @@ def repair_pasted(id_: str, text: str) -> str:
 
 def checked_ids(text: str) -> set[str]:
     """Return the exercises whose tasks a file contains as comments."""
-    labels = (f"{number}{rest or '.quiz'}" for number, rest in CHECK_COMMAND.findall(text))
-    return {ids_by_label().get(label, label) for label in labels} & file_stems().keys()
+    ids = set[str]()
+    for chapter, suffix in CHECK_COMMAND.findall(text):
+        label = f"{chapter}{suffix}" if suffix else f"{chapter}.quiz"
+        ids.add(ids_by_label().get(label, label))
+    return {id_ for id_ in ids if id_ in file_stems()}
 
 
 def copy_modules(texts: dict[PurePosixPath, str], source: PurePosixPath, target: Path) -> None:
@@ -195,27 +213,35 @@ def copy_modules(texts: dict[PurePosixPath, str], source: PurePosixPath, target:
 
 
 def choose_version(id_: str, own: dict[PurePosixPath, str], strays: list[PurePosixPath]) -> Work:
-    """Choose among an exercise's files, given by rank. `strays` belong to no exercise."""
+    """Choose the file to grade. `own` has the text of each of the exercise's files, by rank."""
     paths = list(own)
-    edited = dict[str, PurePosixPath]()
+    edited = dict[str, PurePosixPath]()  # by text, so that identical copies count once
     for path in paths:
         if is_edited(id_, own[path]):
             edited.setdefault(own[path], path)
     if not edited:
-        if own and not strays:
-            return Work(paths[0])
-        problem = f"{paths[0].name} is unchanged" if own else f"{original_name(id_)} is missing"
-        if strays:
-            problem += f"; found {list_paths(strays)}"
-        return Work(None, problem, is_missing=not own)
+        return _unedited_work(id_, paths, strays)
     best, *others = edited.values()
     if others and rank(best).is_tied_with(rank(others[0])):
         return Work(None, f"there are different versions: {list_paths([best, *others])}")
     if not others and slot_by_place(paths[0]) and not slot_by_place(best):
-        others = paths[:1]
+        others = paths[:1]  # the teacher would expect this one to be graded
     if others:
         return Work(best, flags=(f"graded {best}, not {list_paths(others)}",))
     return Work(best)
+
+
+def _unedited_work(id_: str, unchanged: list[PurePosixPath], strays: list[PurePosixPath]) -> Work:
+    """Choose an unchanged file, unless there is none or the real work may be among the strays."""
+    if not unchanged:
+        problem = f"{original_name(id_)} is missing"
+    elif strays:
+        problem = f"{unchanged[0].name} is unchanged"
+    else:
+        return Work(unchanged[0])
+    if strays:
+        problem += f"; found {list_paths(strays)}"
+    return Work(None, problem, is_missing=not unchanged)
 
 
 def rank(path: PurePosixPath) -> Rank:
@@ -278,6 +304,7 @@ def slot_by_place(path: PurePosixPath) -> str:
 def is_in_other_chapter(path: PurePosixPath, id_: str) -> bool:
     """Whether a file is in the folder of a chapter that the exercise does not belong to."""
     number = handout.chapter_number(id_)
+    # A chapter's folder, such as `03_leader_election`, or the folder `mine` in it.
     match = re.search(r"(?:^|/)(\d\d)_[a-z_]+(/mine)?$", str(path.parent))
     return match is not None and int(match[1]) != number
 

@@ -42,6 +42,7 @@ from learnetcd_lessons.grading import grader_process
 from learnetcd_lessons.grading.folder import path_of
 from learnetcd_lessons.grading.grader import grade
 
+# These multiply the time limits of `grader_process`.
 SCENE_TIME_FACTOR = 6
 SERVER_TIME_FACTOR = 18
 GRACE_S = 60
@@ -51,7 +52,7 @@ MAX_PROCESSES = 512
 """The limit on processes and threads in a sandbox. The kernel does not apply it to root."""
 MAX_FEEDBACK_CHARS = 4_000
 POLL_S = 0.01
-PR_SET_CHILD_SUBREAPER = 36
+PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
 OUT_OF_TIME = "the time for grading ran out"
 
 Task = Callable[[Path], Iterator[bytes]]
@@ -78,7 +79,7 @@ class Job:
 def main() -> None:
     """Grade each exercise of the job."""
     job = Job(**json.load(sys.stdin))
-    os.environ[fault_seeds.VARIABLE] = job.fault_seed
+    os.environ[fault_seeds.VARIABLE] = job.fault_seed  # where the checks look for it
     if sys.platform == "linux":  # detached processes become our children, so that we can end them
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     for position, id_ in enumerate(job.ids):
@@ -130,26 +131,37 @@ def grade_exercise(job: Job, id_: str, position: int) -> ExerciseResult:
     share_s = float("inf")
     if job.deadline is not None:
         share_s = (job.deadline - time.time()) / (len(job.ids) - position)
-    stage = exercise_or_none(id_)
-    if not (job.partial_credit and isinstance(stage, LabStage) and not stage.starts_servers):
-        return grade_in_child(job, id_, share_s)
-    end = time.monotonic() + share_s
-    result = grade_in_child(job, id_, share_s * 2 / 3)
+    exercise = exercise_or_none(id_)
+    if job.partial_credit and isinstance(exercise, LabStage) and not exercise.starts_servers:
+        return _grade_for_partial_credit(job, id_, exercise, share_s)
+    return grade_in_child(job, id_, share_s)
+
+
+def _grade_for_partial_credit(
+    job: Job, id_: str, stage: LabStage, share_s: float
+) -> ExerciseResult:
+    """Check a stage of the lab. If it fails, add the number of passing tests as its score."""
+    deadline = time.monotonic() + share_s
+    result = grade_in_child(job, id_, share_s * 2 / 3)  # the rest is reserved for counting
     if result.passed:
         return result
-    passed = count_passing_tests(job, id_, stage, end - time.monotonic())
-    if time.monotonic() >= end:
+    passed_count = count_passing_tests(job, id_, stage, deadline - time.monotonic())
+    if time.monotonic() >= deadline:
         result = ExerciseResult(False, OUT_OF_TIME)
-    return replace(result, score=f"{passed} of {len(test_names(stage.name))}") if passed else result
+    if passed_count == 0:
+        return result
+    return replace(result, score=f"{passed_count} of {len(test_names(stage.name))}")
 
 
 def grade_in_child(job: Job, id_: str, share_s: float) -> ExerciseResult:
     """Run an exercise's check, and read its verdict."""
     cpu_s, timeout_s = time_limits_s(id_)
+    # One token means that the check passed, and the other that it failed.
     tokens = {True: secrets.token_hex(16).encode(), False: secrets.token_hex(16).encode()}
 
     def check(folder: Path) -> Iterator[bytes]:
         try:
+            # This child is already isolated, so the student's code needs no further process.
             result = grade(
                 folder, id_, lambda _, code, path: grader_process.grade_in_process(code, path)
             )
@@ -158,17 +170,18 @@ def grade_in_child(job: Job, id_: str, share_s: float) -> ExerciseResult:
         details = json.dumps([result.sentence.replace(f"{folder}/", ""), result.acts, result.score])
         yield tokens[result.passed] + details.encode()
 
-    code, written = run_in_child(job, id_, check, min(timeout_s, share_s))
+    exit_code, written = run_in_child(job, id_, check, min(timeout_s, share_s))
     for passed, token in tokens.items():
         if token in written:
-            return parse_result(passed, written.partition(token)[2], is_program=runs_code(id_))
-    if code is None and share_s < timeout_s:
+            _, _, details = written.partition(token)
+            return parse_result(passed, details, is_program=runs_code(id_))
+    if exit_code is None and share_s < timeout_s:
         return ExerciseResult(False, OUT_OF_TIME)
-    if code is None:
+    if exit_code is None:
         return ExerciseResult(False, f"Stopped after {timeout_s} s. Is it waiting for something?")
-    if code == -signal.SIGXCPU:
+    if exit_code == -signal.SIGXCPU:
         return ExerciseResult(False, f"Stopped after {cpu_s} s. Is there an infinite loop?")
-    if code == -signal.SIGKILL:
+    if exit_code == -signal.SIGKILL:
         return ExerciseResult(False, "The program was killed. Did it run out of memory?")
     return ExerciseResult(False, "The program exited before the check finished.")
 
@@ -195,13 +208,13 @@ def run_in_child(job: Job, id_: str, task: Task, timeout_s: float) -> tuple[int 
         copy_files(Path(job.folder), Path(scratch), id_, job.user)
         if (pid := os.fork()) == 0:
             run_child(job, id_, Path(scratch), report.fileno(), task)
-        code = wait_for_exit(pid, timeout_s)
+        exit_code = wait_for_exit(pid, timeout_s)
         with suppress(ProcessLookupError, PermissionError):
             os.killpg(pid, signal.SIGKILL)
-        unreaped = [pid] if code is None else []
+        unreaped = [pid] if exit_code is None else []
         end_children(unreaped)
         report.seek(0)
-        return code, report.read(MAX_FILE_BYTES)
+        return exit_code, report.read(MAX_FILE_BYTES)
 
 
 def wait_for_exit(pid: int, timeout_s: float) -> int | None:
@@ -218,11 +231,12 @@ def wait_for_exit(pid: int, timeout_s: float) -> int | None:
 
 def end_children(known: list[int]) -> None:
     """End this process's children, and then the processes that they leave behind."""
-    while pids := {*known, *child_pids()}:
-        known = []
+    pids = {*known, *child_pids()}
+    while pids:
         for pid in pids:
             os.kill(pid, signal.SIGKILL)
             os.waitpid(pid, 0)
+        pids = set(child_pids())  # their orphans are now our children
 
 
 def child_pids() -> Iterator[int]:
@@ -294,7 +308,7 @@ def restrict_process(job: Job, id_: str) -> None:
     """Discard this process's output, and set limits that it cannot raise again."""
     os.setsid()
     discarded = os.open(os.devnull, os.O_RDWR)
-    for descriptor in (0, 1, 2):
+    for descriptor in (0, 1, 2):  # standard input, output and error
         os.dup2(discarded, descriptor)
     with suppress(OSError):  # if the machine runs out of memory, Linux ends this process first
         Path("/proc/self/oom_score_adj").write_text("1000", encoding="ascii")

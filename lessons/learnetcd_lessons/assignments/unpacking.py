@@ -56,6 +56,7 @@ DAMAGE = (
     ValueError,
     RuntimeError,  # `zipfile` raises this for a password
 )
+"""The errors that reading a damaged file or archive can raise."""
 
 
 def read_files(paths: Sequence[Path]) -> Files:
@@ -78,7 +79,11 @@ def name_in_submission(path: Path) -> PurePosixPath:
 
 
 class Reader:
-    """Collects the files of one submission, within the limits."""
+    """Collects the files of one submission, within the limits.
+
+    In its methods, `name` is a path within the submission, and `depth` counts the archives that
+    have been opened on the way to it.
+    """
 
     def __init__(self) -> None:
         self.files: Files = {}
@@ -86,7 +91,7 @@ class Reader:
 
     def add_path(self, name: PurePosixPath, path: Path) -> None:
         """Add a file or a folder from the disk."""
-        self._count(name, MIN_FILE_BYTES)
+        self._charge(name, MIN_FILE_BYTES)
         if not os.access(path, os.R_OK):
             self._skip(name, "no permission to read it")
         elif path.is_file():
@@ -101,24 +106,20 @@ class Reader:
     def _add_file(
         self, name: PurePosixPath, size: int, open_: Callable[[], IO[bytes] | None], depth: int
     ) -> None:
-        is_archive = ARCHIVE.search(name.name)
+        """Add a file, or the files in it if it is an archive."""
+        is_archive = bool(ARCHIVE.search(name.name))
         if not is_archive and name.suffix.lower() not in SUFFIXES:
             self.files[name] = None
             return
-        archive_limit = MAX_TOTAL_BYTES if depth else MAX_ARCHIVE_BYTES
-        limit = archive_limit if is_archive else MAX_FILE_BYTES
-        if size > limit:
-            self._skip(name, f"over the limit of {limit >> 20} MB")
-            return
-        if is_archive and depth == MAX_ARCHIVE_DEPTH:
-            self._skip(name, f"over the limit of {MAX_ARCHIVE_DEPTH} nested archives")
+        if reason := _exceeded_limit(size, is_archive, depth):
+            self._skip(name, reason)
             return
         try:
-            with open_() or BytesIO() as file:
-                if is_archive and not depth:  # an archive on disk need not fit in memory
+            with open_() or BytesIO() as file:  # `tarfile` gives None for an entry without data
+                if is_archive and depth == 0:  # an archive on disk need not fit in memory
                     self._add_archive(name, file, depth + 1)
                     return
-                self._count(name, size)
+                self._charge(name, size)
                 data = file.read(size)
             if is_archive:
                 self._add_archive(name, BytesIO(data), depth + 1)
@@ -126,13 +127,16 @@ class Reader:
         except DAMAGE:
             self._skip(name, "corrupt, encrypted, too large or in an unknown format")
             return
-        while self.files.setdefault(name, data) != data:  # it was uploaded twice
+        while name in self.files and self.files[name] != data:  # it was uploaded twice
             name = "again" / name
+        self.files[name] = data
 
     def _skip(self, name: PurePosixPath, reason: str) -> None:
+        """List a file as unread. The reason goes into its name, which messages to teachers show."""
         self.files[name.parent / f"{name.name} ({reason})"] = None
 
     def _add_archive(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
+        """Add an archive's files. Its first bytes tell its format, whatever its name says."""
         magic = file.read(6)
         file.seek(0)
         for prefix, module in ((b"\x1f\x8b", gzip), (b"BZh", bz2), (b"\xfd7zXZ", lzma)):
@@ -145,7 +149,7 @@ class Reader:
         else:
             self._add_tar(name, limited, depth)
         if depth > 1:  # or many small archives could each take long to unpack
-            self._count(name, file.tell())
+            self._charge(name, file.tell())
 
     def _add_zip(self, name: PurePosixPath, file: IO[bytes], depth: int) -> None:
         with zipfile.ZipFile(file) as archive:
@@ -154,7 +158,7 @@ class Reader:
                 if entry.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
                     raise zipfile.BadZipFile  # `zipfile` unpacks other methods without a limit
                 unix_mode = entry.external_attr >> 16
-                path = self._entry_path(name, entry.filename, environments)
+                path = self._admit_entry(name, entry.filename, environments)
                 if path and not stat.S_ISLNK(unix_mode):
                     self._add_file(path, entry.file_size, partial(archive.open, entry), depth)
 
@@ -168,26 +172,30 @@ class Reader:
                 for entry in entries:
                     if not entry.isfile():
                         continue
-                    if path := self._entry_path(name, entry.name, environments):
+                    if path := self._admit_entry(name, entry.name, environments):
                         self._add_file(path, entry.size, partial(archive.extractfile, entry), depth)
 
-    def _entry_path(
+    def _admit_entry(
         self, archive: PurePosixPath, entry: str, environments: set[tuple[str, ...]]
     ) -> PurePosixPath | None:
+        """Charge for an archive's entry and return its path, or None if it is left out."""
         parts = split_entry(entry)
-        if not parts[-1] or any(map(IGNORED.fullmatch, parts)):
+        is_folder = not parts[-1]  # its name ends with a slash
+        if is_folder or any(map(IGNORED.fullmatch, parts)):
             return None
         if any(parts[:length] in environments for length in range(1, MAX_FOLDER_DEPTH)):
             return None
         path = archive.joinpath(*parts)
-        self._count(path, MIN_FILE_BYTES)
+        self._charge(path, MIN_FILE_BYTES)
         return path
 
-    def _count(self, name: PurePosixPath, size: int) -> None:
+    def _charge(self, name: PurePosixPath, size: int) -> None:
+        """Add to the total size; raise `UserError` if it or the depth of `name` is too great."""
         self.total_bytes += size
         if self.total_bytes > MAX_TOTAL_BYTES:
-            limit = f"{MAX_TOTAL_BYTES >> 20} MB unpacked, or {MAX_TOTAL_BYTES // MIN_FILE_BYTES}"
-            raise UserError(f"It is too large: the limit is {limit} files.")
+            max_files = MAX_TOTAL_BYTES // MIN_FILE_BYTES
+            limit = f"{_megabytes(MAX_TOTAL_BYTES)} unpacked, or {max_files} files"
+            raise UserError(f"It is too large: the limit is {limit}.")
         if len(name.parts) > MAX_FOLDER_DEPTH:
             raise UserError(f"{name} is too deep: the limit is {MAX_FOLDER_DEPTH} folders.")
 
@@ -207,13 +215,14 @@ class LimitedFile(RawIOBase):
         data = self.file.read(size)
         self.bytes_left -= len(data)
         if self.bytes_left < 0:
-            raise UserError(f"It is too large: the limit is {MAX_TOTAL_BYTES >> 20} MB unpacked.")
+            limit = _megabytes(MAX_TOTAL_BYTES)
+            raise UserError(f"It is too large: the limit is {limit} unpacked.")
         return data
 
     def seek(self, offset: int, whence: int = SEEK_SET) -> int:
         """Skip, within the limit. A compressed file has to unpack what it skips."""
         if offset > self.max_position:
-            raise OverflowError
+            raise OverflowError  # counts as `DAMAGE`, so the other files are still read
         return self.file.seek(offset, whence)
 
     def tell(self) -> int:
@@ -223,6 +232,26 @@ class LimitedFile(RawIOBase):
     def seekable(self) -> bool:
         """Say that `seek` works."""
         return True
+
+
+def _exceeded_limit(size: int, is_archive: bool, depth: int) -> str:
+    """Say which limit keeps a file from being read, or return ""."""
+    if not is_archive:
+        max_bytes = MAX_FILE_BYTES
+    elif depth == 0:
+        max_bytes = MAX_ARCHIVE_BYTES
+    else:
+        max_bytes = MAX_TOTAL_BYTES  # a nested archive is read into memory
+    if size > max_bytes:
+        return f"over the limit of {_megabytes(max_bytes)}"
+    if is_archive and depth == MAX_ARCHIVE_DEPTH:
+        return f"over the limit of {MAX_ARCHIVE_DEPTH} nested archives"
+    return ""
+
+
+def _megabytes(size: int) -> str:
+    megabytes = size >> 20
+    return f"{megabytes} MB"
 
 
 def split_entry(entry: str) -> tuple[str, ...]:
