@@ -32,13 +32,13 @@ from learnetcd_lessons.content.chapter import read_chapter
 def leader_crashes(run: Run) -> list[tuple[int, int]]:
     """Return each crash of the most recently elected leader, as (step, member)."""
     elections = run.events(BecameLeader)
-    return [
-        (step, decision.member)
-        for step, decision in enumerate(run.decisions, 1)
-        if isinstance(decision, Crash)
-        and [election.member for election in elections if election.step < step][-1:]
-        == [decision.member]
-    ]
+    crashes = []
+    for step, decision in enumerate(run.decisions, 1):
+        if isinstance(decision, Crash):
+            leaders = [election.member for election in elections if election.step < step]
+            if leaders and leaders[-1] == decision.member:
+                crashes.append((step, decision.member))
+    return crashes
 
 
 def check_key_survived_failover(run: Run) -> str:

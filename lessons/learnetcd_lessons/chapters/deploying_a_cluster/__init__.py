@@ -1,1 +1,1 @@
-"""Chapter 13: Deploying three for real."""
+"""Chapter 13: deploying a cluster."""

@@ -115,7 +115,8 @@ EXAMPLES = (
 
 def check_works_function(module: ModuleType) -> str:
     """Compare the function with the cluster that each example's files produce."""
-    for title, texts in (*PARTLY_STARTED, *((title, example_files(title)) for title in EXAMPLES)):
+    fully_started = [(title, example_files(title)) for title in EXAMPLES]
+    for title, texts in (*PARTLY_STARTED, *fully_started):
         hosts = [configuration_of(text) for text in texts]
         for host, formed_host in zip(hosts, form_clusters(texts).hosts, strict=True):
             result = module.works(host, hosts)
@@ -205,7 +206,7 @@ def check_advertised_urls(servers: Servers) -> str:
         ids = [{member["id"] for member in servers.members(number)} for number in range(3)]
         if len(ids[0]) != 3 or not ids[0] == ids[1] == ids[2]:
             return "The servers are running, but they are not one cluster of three members."
-        servers.request(0, "/v2/keys/lesson", "kept")
+        servers.request(0, "/v2/keys/lesson", "kept")  # raises until the cluster can commit
         for member in servers.members():
             for url in member["clientURLs"]:
                 if (listener := listening.get(url, "no member")) != member["name"]:

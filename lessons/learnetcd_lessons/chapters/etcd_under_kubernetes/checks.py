@@ -37,6 +37,16 @@ class InformerHandler:
 
     def __call__(self, kind: str, pod: ApiObject) -> None:
         """Take one notification, or stop the program if it is wrong."""
+        self._validate(kind, pod)
+        if kind == "DELETED":
+            del self.pods[pod.name]
+            self.deleted.add(pod.name)
+        else:
+            self.pods[pod.name] = replace(pod)  # a copy, in case the program changes its own
+            self.versions.add((pod.name, pod.resource_version))
+
+    def _validate(self, kind: str, pod: ApiObject) -> None:
+        """Raise `StopProgram` if a notification is malformed or contradicts an earlier one."""
         if kind not in TYPES or not isinstance(pod, ApiObject):
             raise StopProgram(
                 f"handle takes one of {', '.join(TYPES)} and a Pod; found {kind!r}, {pod!r}."
@@ -56,18 +66,14 @@ class InformerHandler:
             raise StopProgram(
                 f"you reported version {pod.resource_version} of Pod {pod.name} twice."
             )
-        if kind == "DELETED":
-            del self.pods[pod.name]
-            self.deleted.add(pod.name)
-        else:
-            self.pods[pod.name] = replace(pod)
-            self.versions.add((pod.name, pod.resource_version))
 
     def mistakes(self, api: FaultyApiServer) -> Iterator[str]:
         """Compare the notifications with etcd's history, and then with its final state."""
         world = api.etcd.world
         prefix = key_of("Pod")
-        for change in world.member(MEMBER).v3.store.keys.changes(api.unavailable_through + 1):
+        keys = world.member(MEMBER).v3.store.keys
+        # The program could see the earlier changes only as the net effect in a list.
+        for change in keys.changes(api.unavailable_through + 1):
             name = change.kv.key.removeprefix(prefix).decode()
             revision = change.kv.mod_revision
             if change.is_tombstone:
@@ -102,7 +108,11 @@ def run_informer(scenario: ClientScenario, inform: Callable[..., object]) -> tup
 
 
 def find_controller_mistakes(api: FaultyApiServer, initial_image: str) -> Iterator[str]:
-    """Compare the ReplicaSet with what its user last asked for, and the Pods with both."""
+    """Compare the ReplicaSet with what its user last asked for, and the Pods with both.
+
+    Each scenario has a ReplicaSet `web` and an unrelated Pod `db-1`. The Pods that `web` has at
+    the start run the image `v0`. The user's requests are read from the scenario's commands.
+    """
     commands = "\n".join(api.etcd.executed)
     web = stored_objects(api.etcd.world, "ReplicaSet").get("web")
     pods = stored_objects(api.etcd.world, "Pod")
@@ -110,7 +120,8 @@ def find_controller_mistakes(api: FaultyApiServer, initial_image: str) -> Iterat
         yield "the ReplicaSet has been deleted."
         return
     for field in ("replicas", "image"):
-        expected = re.findall(rf"kubectl \w+ \w+ replicaset web .*{field}=(\w+)", commands)[-1]
+        requested = re.findall(rf"kubectl \w+ \w+ replicaset web .*{field}=(\w+)", commands)
+        expected = requested[-1]
         if str(getattr(web, field)) != expected:
             yield (
                 f"the user set {field} to {expected}, but your write changed it to "
@@ -123,12 +134,12 @@ def find_controller_mistakes(api: FaultyApiServer, initial_image: str) -> Iterat
         yield f"the ReplicaSet has replicas={web.replicas}, but its Pod count is {len(owned)}."
     if strays := [name for name, pod in pods.items() if pod.owner not in ("web", "db")]:
         yield f"Pod {strays[0]} has no owner, so nothing will ever delete it."
-    running = set(re.findall(r"create pod (web-\d)", commands))
+    initial_pods = set(re.findall(r"create pod (web-\d)", commands))
     # A Pod may have been created before or after an edit that the user made in the meantime.
     images = {web.image, initial_image}
-    if any(pod.image not in images for pod in owned if pod.name not in running):
+    if any(pod.image not in images for pod in owned if pod.name not in initial_pods):
         yield "a new Pod needs the ReplicaSet's image."
-    if running and not any(pod.name in running and pod.image == "v0" for pod in owned):
+    if initial_pods and not any(pod.name in initial_pods and pod.image == "v0" for pod in owned):
         yield "you deleted all running Pods. Delete only those that are not needed."
     if web.status_replicas != web.replicas:
         yield f"status_replicas is {web.status_replicas}; expected {web.replicas}."
@@ -138,9 +149,9 @@ def run_controller(
     scenario: ClientScenario, reconcile: Callable[..., object]
 ) -> tuple[str, Run | None]:
     """Run a controller once."""
-    image = re.findall(r"replicaset web [^;]*image=(\w+)", scenario.start)[-1]
+    initial_image = re.findall(r"replicaset web [^;]*image=(\w+)", scenario.start)[-1]
     return run_scenario(
         scenario,
         lambda api: reconcile(api, "web"),
-        lambda api: next(find_controller_mistakes(api, image), ""),
+        lambda api: next(find_controller_mistakes(api, initial_image), ""),
     )

@@ -1,1 +1,1 @@
-"""Chapter 10: The key space."""
+"""Chapter 10: keys, revisions and transactions."""

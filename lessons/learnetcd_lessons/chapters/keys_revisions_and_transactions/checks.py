@@ -1,4 +1,7 @@
-"""The checks of chapter 10: what a run must show about revisions and transactions."""
+"""The checks of chapter 10: what a run must show about revisions and transactions.
+
+Each check returns feedback for the learner, or "" if what its docstring says is true.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +30,7 @@ def is_lock_creation(record: ClientRecord) -> bool:
         case KeyRequest(prev_exist=False) as request:
             return request.key == "/lock"
         case V3Request(TxnRequest(compare=(compare,), success=success)):
+            # A missing key has 0 as its version and as both of its revisions.
             is_absent = (
                 compare.target in (CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD)
                 and compare.result == CompareResult.EQUAL
@@ -47,9 +51,11 @@ def acquired_lock(record: ClientRecord) -> bool | None:
     answer = record.answer
     if isinstance(answer, V3MemberResponse):
         return answer.response.succeeded if isinstance(answer.response, TxnResponse) else None
-    if answer is not None and answer.error is not None and answer.error.code == KEY_EXISTS:
+    if answer is None:
+        return None
+    if answer.error is not None and answer.error.code == KEY_EXISTS:
         return False
-    return True if answer is not None and answer.outcome is Outcome.DONE else None
+    return True if answer.outcome is Outcome.DONE else None
 
 
 def committed_v3_requests(run: Run) -> list[int]:
@@ -77,40 +83,53 @@ def check_first_attempt_rejected(run: Run) -> str:
         committed = committed_v3_requests(run)
         if winner is None or first.request_id not in committed:
             return "The first attempt has no result yet. It must reach the log, after the winner."
-        if first.request_id in takewhile(lambda id_: id_ != winner.request_id, committed):
+        before_winner = takewhile(lambda id_: id_ != winner.request_id, committed)
+        if first.request_id in before_winner:
             return FIRST_WON
     return "" if winner else "No later attempt has been acknowledged as the winner yet."
 
 
 def check_transfer(run: Run, result: object) -> str:
     """The program moves the amount in one revision, once, and only if Ann can afford it."""
-    keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
-    states = list[tuple[int, int]]()
-    for revision in range(2, keys.current_revision + 1):
-        ann, ben = (keys.get(name, revision) for name in ACCOUNTS)
-        if ann is None or ben is None or not (ann.value + ben.value).replace(b"-", b"").isdigit():
-            return "your program deleted an account, or stored something other than an integer."
-        states.append((int(ann.value), int(ben.value)))
-    moved = 0
-    for (ann_had, ben_had), (ann_has, ben_has) in pairwise(states):
+    balances = _balance_history(run)
+    if balances is None:
+        return "your program deleted an account, or stored something other than an integer."
+    transfers = 0
+    for (ann_had, ben_had), (ann_has, ben_has) in pairwise(balances):
         change = ann_has - ann_had, ben_has - ben_had
         if ann_has < 0:
             return f"your program overdrew Ann's account, which went from {ann_had} to {ann_has}."
         if change == (-AMOUNT, AMOUNT):
-            moved += 1
+            transfers += 1
         elif change != (0, 0) and change not in OTHER_CHANGES:
             return (
                 f"one revision took ann from {ann_had} to {ann_has} and ben from {ben_had} to "
                 f"{ben_has}; expected it to move exactly {AMOUNT} from ann to ben."
             )
-    if moved > 1:
-        return f"your program made the transfer {moved} times."
-    if not moved and states[-1][0] >= AMOUNT:
-        return f"Ann has {states[-1][0]}, but your program did not make the transfer."
-    if result is not bool(moved):
-        did = "made" if moved else "did not make"
+    if transfers > 1:
+        return f"your program made the transfer {transfers} times."
+    ann_at_end, _ = balances[-1]
+    if not transfers and ann_at_end >= AMOUNT:
+        return f"Ann has {ann_at_end}, but your program did not make the transfer."
+    if result is not bool(transfers):
+        did = "made" if transfers else "did not make"
         return f"your program {did} the transfer, but returned {result!r}."
     return ""
+
+
+def _balance_history(run: Run) -> list[tuple[int, int]] | None:
+    """Return Ann's and Ben's balances at each revision, or None if one is ever invalid."""
+    keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
+    balances = []
+    for revision in range(2, keys.current_revision + 1):  # revision 1 is the empty store
+        ann, ben = (keys.get(name, revision) for name in ACCOUNTS)
+        if ann is None or ben is None:
+            return None
+        without_signs = (ann.value + ben.value).replace(b"-", b"")
+        if not without_signs.isdigit():
+            return None
+        balances.append((int(ann.value), int(ben.value)))
+    return balances
 
 
 def check_no_lost_update(run: Run, result: object) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.checks import (
     AMOUNT,
     check_first_attempt_rejected,
@@ -59,40 +61,58 @@ Either of them can use any member, and Ann may time out. You also control the ne
 
 # --- predict --------------------------------------------------------------------------------------
 
+
+class Step(NamedTuple):
+    """One command in a series of questions."""
+
+    question: str
+    command: str
+    counter_after: int
+    """The revision afterward, or in v2 the etcd index."""
+    why: str
+
+
+def _commands_after_election(steps: tuple[Step, ...]) -> str:
+    """Return the scene commands that elect a leader and then play some steps."""
+    commands = [f"{step.command}; settle" for step in steps]
+    return "; ".join(["elect S1", *commands])
+
+
 V3_STEPS = (
-    ("`etcdctl put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"),
-    (
+    Step(
+        "`etcdctl put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"
+    ),
+    Step(
         "`etcdctl put a 1` again, with the same value.",
         "v3 put S1 a=1",
         3,
         "a put adds a version even if the value is unchanged",
     ),
-    ("`etcdctl get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
-    (
+    Step("`etcdctl get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
+    Step(
         "`etcdctl del b`, although there is no such key.",
         "v3 delete S1 b",
         3,
         "a delete that matches nothing takes a log entry, but changes no key",
     ),
-    (
+    Step(
         "`etcdctl del a`, which exists.",
         "v3 delete S1 a",
         4,
         "a delete adds a tombstone",
     ),
 )
-"""The question, its scene command, the revision afterward, and the reason."""
 
 
 def revision_question(position: int) -> Round:
     """Ask for the revision after one step."""
     question, command, _, why = V3_STEPS[position]
-    before = V3_STEPS[position - 1][2] if position else 1
+    before = V3_STEPS[position - 1].counter_after if position else 1
     return Round(
         f"The store is at revision {before}. The client runs {question}",
         tuple(Option(f"{after}", f"S1.revision == {after}") for after in (before, before + 1)),
         setup="members S1",
-        start="; ".join(["elect S1", *(f"{step[1]}; settle" for step in V3_STEPS[:position])]),
+        start=_commands_after_election(V3_STEPS[:position]),
         picture="store",
         then=f"{command}; settle",
         why=why,
@@ -118,66 +138,67 @@ A client runs five `etcdctl` commands in a row. What is the store's revision aft
 
 CHANGE = "each successful change takes one index"
 V2_STEPS = (
-    ("`set /msg hello`.", "put S1 msg=hello", 1, CHANGE),
-    (
+    Step("`set /msg hello`.", "put S1 msg=hello", 1, CHANGE),
+    Step(
         "`mk /msg again`. The key already exists.",
         "put S1 msg=again prev_exist:off",
         1,
         "a rejected command changes nothing",
     ),
-    (
+    Step(
         "`set /msg hello`. The key already has this value.",
         "put S1 msg=hello",
         2,
         "a write counts as a change even if the value is the same",
     ),
-    (
+    Step(
         "`get --quorum /msg`, which goes through the log.",
         "get S1 msg quorum",
         2,
         "the read advances the Raft index, but does not change the store",
     ),
-    (
+    Step(
         "`mkdir /team`.",
         "put S1 team is_dir:on prev_exist:off",
         3,
         "creating a directory is a change",
     ),
-    (
+    Step(
         "`setdir --ttl 60 /team`. The directory already exists.",
         "put S1 team is_dir:on ttl:60",
         3,
         "`setdir` is rejected for an existing directory",
     ),
-    (
+    Step(
         "`set /team/a/lead ann`. The directory `/team/a` does not exist yet.",
         "put S1 team/a/lead=ann",
         4,
         "the key and its new parent directory share one index",
     ),
-    (
+    Step(
         "`rmdir /team`. The directory is not empty.",
         "delete S1 team is_dir:on",
         4,
         "`rmdir` is rejected unless the directory is empty",
     ),
-    ("`update --ttl 1 /msg bye`.", "put S1 msg=bye prev_exist:on ttl:1", 5, CHANGE),
-    ("nothing for two seconds.", "run 2 s", 6, "`/msg` expires, which is a change like any other"),
-    (
+    Step("`update --ttl 1 /msg bye`.", "put S1 msg=bye prev_exist:on ttl:1", 5, CHANGE),
+    Step(
+        "nothing for two seconds.", "run 2 s", 6, "`/msg` expires, which is a change like any other"
+    ),
+    Step(
         "`rm --recursive /team`, which removes three nodes.",
         "delete S1 team recursive:on",
         7,
         "one command takes one index, however many nodes it removes",
     ),
-    ("`mk --in-order /queue mow`.", "post S1 queue=mow", 8, CHANGE),
+    Step("`mk --in-order /queue mow`.", "post S1 queue=mow", 8, CHANGE),
 )
-"""The question, its scene command, the etcd index afterward, and the reason."""
 
 
 def etcd_index_question(position: int) -> Round:
     """Ask for the etcd index after one step."""
     question, command, _, why = V2_STEPS[position]
-    before = V2_STEPS[position - 1][2] if position else 0
+    before = V2_STEPS[position - 1].counter_after if position else 0
     return Round(
         f"The etcd index is {before}. The client runs {question}",
         tuple(
@@ -185,7 +206,7 @@ def etcd_index_question(position: int) -> Round:
             for index in (before, before + 1, before + 3)
         ),
         setup="api v2; members S1",
-        start="; ".join(["elect S1", *(f"{step[1]}; settle" for step in V2_STEPS[:position])]),
+        start=_commands_after_election(V2_STEPS[:position]),
         then=f"{command}; settle",
         why=why,
     )

@@ -103,10 +103,11 @@ def check_split_vote(run: Run) -> str:
     members = run.setup.members
     if not ballots:
         return "No member has started an election yet."
+    # Among three members, a vote is split only if each votes for a different candidate.
     if any(len({*voted.values()}) == len(members) for voted in ballots.values()):
         return ""
     term = max(ballots)
-    ((candidate, count),) = Counter(ballots[term].values()).most_common(1)
+    candidate, count = Counter(ballots[term].values()).most_common(1)[0]
     if count > 1:
         return f"In term {term}, {member_name(candidate)} received {count} votes: a majority."
     undecided = " and ".join(

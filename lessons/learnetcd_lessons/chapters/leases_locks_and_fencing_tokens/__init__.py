@@ -1,1 +1,1 @@
-"""Chapter 15: Seven uses and their traps."""
+"""Chapter 15: leases, locks and fencing tokens."""

@@ -1,4 +1,9 @@
-"""The checks of chapter 15: what a run must show about locks, fencing tokens and jobs."""
+"""The checks of chapter 15: what a run must show about locks, fencing tokens and jobs.
+
+Each check returns feedback for the learner, or "" if what its docstring says is true. Oak and Elm
+are two clients, and `ME` is the learner's program. The key `SAVED` stands in for storage outside
+etcd, and holds `TOKEN:NAME`. A request's `asked_at` is a time, and `asked_in` a step of the run.
+"""
 
 from __future__ import annotations
 
@@ -53,17 +58,15 @@ def check_late_write(run: Run) -> str:
     sent = [record for record, _ in v2_puts(run, "/prices", "oak")]
     if not sent:
         return "Oak has not sent its v2 write of prices=oak yet."
-    later = [event for event in v2_changes(run) if event.node.key == "/lock"][1:]
-    if not later:
+    lock_changes = [event for event in v2_changes(run) if event.node.key == "/lock"]
+    if len(lock_changes) < 2:  # the first change gave Oak the lock
         return "Oak still holds the lock, which has a TTL of five seconds."
-    if later[0].action != "expire":
-        how = "deleted" if later[0].is_removal else "overwritten"
+    loss = lock_changes[1]
+    if loss.action != "expire":
+        how = "deleted" if loss.is_removal else "overwritten"
         return f"Oak's lock was {how}. Let it expire instead."
-    expiries = (
-        expiry
-        for expiry in run.events(KeysExpired)
-        if expiry.event.etcd_index >= later[0].node.modified_index
-    )
+    lost_at = loss.node.modified_index
+    expiries = (expiry for expiry in run.events(KeysExpired) if expiry.event.etcd_index >= lost_at)
     return check_write_overtaken(run, sent, next(expiries).at_ms, "v2")
 
 
@@ -82,10 +85,10 @@ def check_delayed_write(run: Run) -> str:
     if not run.world.alive_ids:
         return "No member is running."
     history = run.world.member(newest_member(run)).v3.store.keys.history(b"lock")
-    changes = sorted(record.kv.mod_revision for record in history)[1:]
-    if not changes:
+    revisions = sorted(record.kv.mod_revision for record in history)
+    if len(revisions) < 2:  # the first change gave Oak the lock
         return "Oak still holds the lock, whose lease has a TTL of five seconds."
-    expiries = [end for end in run.events(LeaseEnded) if end.event.revision == changes[0]]
+    expiries = [end for end in run.events(LeaseEnded) if end.event.revision == revisions[1]]
     if is_revoked or not expiries:
         return "Oak's lock was taken away. Let its lease expire instead."
     return check_write_overtaken(run, sent, expiries[0].at_ms, "v3")
@@ -130,7 +133,7 @@ def lock_acquisition_steps(run: Run, name: str) -> list[int]:
 
 def check_writes_are_fenced(run: Run) -> str:
     """The program saved under the lock, and never over the prices of a later holder."""
-    newest = 0
+    writer_acquired_in = 0  # the step in which the previous writer acquired the lock
     writer = ""
     for save in writes(run, SAVED):
         token, _, name = save.value.partition(":")
@@ -139,10 +142,10 @@ def check_writes_are_fenced(run: Run) -> str:
         ]
         if not acquired:
             return "your program saved without having acquired the lock under its name."
-        if acquired[-1] < newest:
+        if acquired[-1] < writer_acquired_in:
             how = f"with the token {token}" if token != "0" else "without a token"
             return f"{writer} had saved newer prices, and your program overwrote them, {how}."
-        newest = acquired[-1]
+        writer_acquired_in = acquired[-1]
         writer = name
     return "" if writer in (ME, "elm") else "your program did not save its prices."
 
@@ -151,16 +154,18 @@ def check_v3_lock_fenced(run: Run, result: object) -> str:
     """The lock has a lease, is taken and released properly, and fences the program's save."""
     for record in run.world.clients.values():
         match record.request:
+            # The program lets etcd choose its lease's ID. The other client names one.
             case V3Request(LeaseGrantRequest(ID=0, TTL=ttl)) if ttl != TTL_S:
                 return f"your lease has a TTL of {ttl} s; expected {TTL_S} s."
     keys = run.world.member(1).v3.store.keys
-    history = [record.kv for record in keys.history(b"lock")][::-1]
+    history = [record.kv for record in keys.history(b"lock")]
+    history.reverse()  # oldest first
     if any(kv.value == ME.encode() and not kv.lease for kv in history):
         return "your lock has no lease, so it would stay forever if your program crashed."
     expiries = {expiry.event.revision for expiry in run.events(LeaseEnded)}
     for before, after in pairwise(history):
         if before.lease == OTHER_LEASE and after.mod_revision not in expiries:
-            return STOLEN if after.version else RELEASED
+            return STOLEN if after.version else RELEASED  # a deletion has version 0
     if mistake := check_writes_are_fenced(run):
         return mistake
     if history and history[-1].value == ME.encode():
@@ -199,34 +204,61 @@ def first_put_ms(run: Run, key: str, value: str) -> int:
 
 def check_each_job_done_once(run: Run, result: object) -> str:
     """Each job is marked as done once, and the program knows which ones it completed."""
-    names: dict[str, str] = {}
-    finished_by: dict[str, str] = {}
-    claimed = set[str]()
+    queue = _QueueReplay(run)
     for event in v2_changes(run):
+        if mistake := queue.apply(event):
+            return mistake
+    unfinished = [name for job_id, name in queue.names.items() if job_id not in queue.finished_by]
+    if unfinished:
+        return f"nobody finished {' and '.join(unfinished)}."
+    own_ids = [job_id for job_id, worker in queue.finished_by.items() if worker == ME]
+    own_jobs = sorted(queue.names[job_id] for job_id in own_ids)
+    if not isinstance(result, list) or sorted(result, key=str) != own_jobs:
+        finished = ", ".join(own_jobs) or "nothing"
+        return f"your program finished {finished}, but returned {result!r}."
+    return ""
+
+
+class _QueueReplay:
+    """The state of the work queue, by job ID, rebuilt from the changes to its keys."""
+
+    def __init__(self, run: Run) -> None:
+        self.run = run
+        self.names: dict[str, str] = {}
+        self.finished_by: dict[str, str] = {}
+        self.claimed_by_program: set[str] = set()
+
+    def apply(self, event: Event) -> str:
+        """Record one change. Return the mistake that it reveals, or ""."""
         directory, _, job_id = event.node.key.rpartition("/")
+        if directory == "/claims" and event.node.value == ME:
+            return self._apply_claim(job_id, event)
+        if directory == "/jobs":
+            return self._apply_job_change(job_id, event)
+        return ""
+
+    def _apply_claim(self, job_id: str, event: Event) -> str:
+        if event.prev_node is not None and event.prev_node.value != ME:
+            return "your program overwrote another worker's claim."
+        if event.node.expires_ns is None:
+            return "your claim has no TTL, so it would block the job if your program crashed."
+        self.claimed_by_program.add(job_id)
+        return ""
+
+    def _apply_job_change(self, job_id: str, event: Event) -> str:
         value = event.node.value or ""
-        if directory == "/claims" and value == ME:
-            if event.prev_node is not None and event.prev_node.value != ME:
-                return "your program overwrote another worker's claim."
-            if event.node.expires_ns is None:
-                return "your claim has no TTL, so it would block the job if your program crashed."
-            claimed.add(job_id)
-        if directory != "/jobs":
-            continue
-        job = names.setdefault(job_id, value)
+        job = self.names.setdefault(job_id, value)  # a job's first value is its name
         if event.is_removal:
             return f"your program deleted the job {job}, which a crash would then have lost."
-        if value.startswith("done:"):
-            if job_id in finished_by:
-                return f"{finished_by[job_id]} had finished {job}, and your program overwrote that."
-            finished_by[job_id] = value.removeprefix("done:")
-            if finished_by[job_id] == ME and job_id not in claimed:
-                return f"your program did the job {job} without claiming it."
-            if finished_by[job_id] == ME and time_spent_ms(run, job_id) < JOB_MS:
-                return f"your program marked {job} as done before doing it, which takes 3 s."
-    if unfinished := [job for job_id, job in names.items() if job_id not in finished_by]:
-        return f"nobody finished {' and '.join(unfinished)}."
-    mine = sorted(names[job_id] for job_id, worker in finished_by.items() if worker == ME)
-    if not isinstance(result, list) or sorted(result, key=str) != mine:
-        return f"your program finished {', '.join(mine) or 'nothing'}, but returned {result!r}."
-    return ""
+        if not value.startswith("done:"):
+            return ""
+        if job_id in self.finished_by:
+            earlier_worker = self.finished_by[job_id]
+            return f"{earlier_worker} had finished {job}, and your program overwrote that."
+        worker = value.removeprefix("done:")
+        self.finished_by[job_id] = worker
+        if worker == ME and job_id not in self.claimed_by_program:
+            return f"your program did the job {job} without claiming it."
+        if worker == ME and time_spent_ms(self.run, job_id) < JOB_MS:
+            return f"your program marked {job} as done before doing it, which takes 3 s."
+        return ""

@@ -1,4 +1,8 @@
-"""The faults and the other clients that the programs of chapter 15 encounter."""
+"""The faults and the other clients that the programs of chapter 15 encounter.
+
+A pair such as `("write 1", COMMANDS)` runs the commands just after the program's first write. In
+them, `{revision}` and `{index}` stand for the latest revision and etcd index.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +12,7 @@ from learnetcd_lessons.checks.exercise import ClientScenario
 
 
 def takeover_commands(name: str, ttl: int) -> str:
-    """Another client acquires the v3 lock, and saves with its fencing token."""
+    """Return the commands with which another client takes the v3 lock and saves with its token."""
     return (
         f"v3 lease S1 grant {ttl} id:{OTHER_LEASE}; "
         f"v3 txn S1 if version(lock)=0 then put lock={name} lease:{OTHER_LEASE}; settle; "
@@ -29,19 +33,19 @@ V3_LOCK = (
         "Your program pauses for 15 s after acquiring the lock",
         "elect S1; settle",
         (("write 1", PAUSE),),
-        "members S1",
+        setup="members S1",
     ),
     ClientScenario(
         "Your program pauses for 15 s after its third request",
         "elect S1; settle",
         (("request 3", PAUSE),),
-        "members S1",
+        setup="members S1",
     ),
     ClientScenario(
         "Your program pauses for 15 s after its first request",
         "elect S1; settle",
         (("request 1", "settle; run 15 s"),),
-        "members S1",
+        setup="members S1",
     ),
 )
 

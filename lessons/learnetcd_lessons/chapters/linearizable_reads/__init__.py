@@ -1,1 +1,1 @@
-"""Chapter 9: reads."""
+"""Chapter 9: linearizable reads."""

@@ -56,10 +56,10 @@ def check_stale_read(run: Run) -> str:
     old = [read for read in later if read.value == "foo"]
     if not old:
         return "Every later read returned bar. Read from a member that has not applied x=bar."
-    old = [read for read in old if read.record.asked_in > bar.record.answered_in]
-    if not old:
+    stale = [read for read in old if read.record.asked_in > bar.record.answered_in]
+    if not stale:
         return "The read overlapped the write of x=bar, so foo was a valid result."
-    if all(applied_index(read) >= applied_index(bar) for read in old):
+    if all(applied_index(read) >= applied_index(bar) for read in stale):
         return "That member had already applied x=bar, so the read was not stale."
     return ""
 
@@ -270,17 +270,25 @@ cluster may lose its quorum right afterward, so you must use serializable reads.
         "least that revision. Don't compare values, because someone may have overwritten yours.",
     ),
     scenarios=(
-        ClientScenario("No faults", "elect S1; v3 put S1 primary=rome; settle", (), ETCD, True),
-        ClientScenario("S2 lags behind", S2_LAGS, (("write 1", "settle"),), ETCD, True),
         ClientScenario(
-            "The quorum is lost", S2_LAGS, (("write 1", "settle; crash S1"),), ETCD, True
+            "No faults", "elect S1; v3 put S1 primary=rome; settle", setup=ETCD, balanced=True
+        ),
+        ClientScenario(
+            "S2 lags behind", S2_LAGS, (("write 1", "settle"),), setup=ETCD, balanced=True
+        ),
+        ClientScenario(
+            "The quorum is lost",
+            S2_LAGS,
+            (("write 1", "settle; crash S1"),),
+            setup=ETCD,
+            balanced=True,
         ),
         ClientScenario(
             "Another client overwrites your value",
             S2_LAGS,
             (("write 1", "settle; v3 put S1 primary=bern; settle"),),
-            ETCD,
-            True,
+            setup=ETCD,
+            balanced=True,
         ),
         ClientScenario(
             "For a while, only the lagging member is up",
@@ -289,8 +297,8 @@ cluster may lose its quorum right afterward, so you must use serializable reads.
                 ("write 1", "settle; crash S1; crash S3"),
                 ("request 9", "restart S1; restart S3; heal; run 5 s"),
             ),
-            ETCD,
-            True,
+            setup=ETCD,
+            balanced=True,
         ),
     ),
     check_run=check_reads_own_write,

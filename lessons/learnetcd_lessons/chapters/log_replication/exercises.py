@@ -272,7 +272,8 @@ def check_owner_reported(run: Run, result: object) -> str:
         return "your program overwrote or deleted `owner`, which may belong to another client."
     if not values:
         return "the key `owner` is still free, although your program could have claimed it."
-    if result is not (values[0] == ME):
+    is_owner = values[0] == ME
+    if result is not is_owner:
         return f"your program returned {result!r}, but the final value of `owner` is {values[0]!r}."
     return ""
 
@@ -281,6 +282,7 @@ def uses_v3(run: Run) -> bool:
     """Whether the program used the v3 key. Solutions from earlier versions use the v2 API."""
     requests = (record.request for record in run.world.clients.values())
     messages = (request.message for request in requests if isinstance(request, V3Request))
+    # A message's `repr` shows its keys, whatever its type. The other client's also show its name.
     return any("owner" in text and OTHER not in text for text in map(repr, messages))
 
 
@@ -292,12 +294,19 @@ def v3_owners(run: Run) -> list[str]:
 
 def v2_owners(run: Run) -> list[str]:
     """The values of the v2 key that a write replaced or deleted, and its final value."""
-    responses = (record.answer for record in run.world.clients.values())
-    events = (response.event for response in responses if response is not None)
-    replaced = (event.prev_node for event in events if event is not None and event.action != "get")
-    values = [node.value or "" for node in replaced if node is not None and node.key == "/owner"]
+    values = []
+    for record in run.world.clients.values():
+        event = None if record.answer is None else record.answer.event
+        if event is None or event.action == "get":
+            continue
+        if event.prev_node is not None and event.prev_node.key == "/owner":
+            values.append(event.prev_node.value or "")
     final = world_queries.value_at(run.world, min(run.world.alive_ids), "owner", "v2")
-    return [*values, final or ""] if values or final is not None else []
+    if final is not None:
+        values.append(final)
+    elif values:
+        values.append("")  # the key was deleted
+    return values
 
 
 def other_claims(member: str) -> str:
@@ -345,26 +354,26 @@ to another member. The check runs your program under several different faults, b
                     "deliver S1>S2 append; run 3 ms; crash S1; elect S2; put S2 z=1; settle",
                 ),
             ),
-            V3,
+            setup=V3,
         ),
         ClientScenario(
             "The write is lost",
             ELECTED,
             (("write 1", "cut 1|23; crash S1; elect S2; put S2 z=1; settle"),),
-            V3,
+            setup=V3,
         ),
         ClientScenario(
             "The write is lost, and another client claims the key",
             ELECTED,
             (("write 1", f"cut 1|23; crash S1; elect S2; {other_claims('S2')}"),),
-            V3,
+            setup=V3,
         ),
         *late_commit_scenarios(ELECTED, V3),
         ClientScenario(
             "Another client tries to claim the key after your first request",
             ELECTED,
             (("request 1", f"settle; {other_claims('S1')}"),),
-            V3,
+            setup=V3,
         ),
     ),
     check_run=check_owner_reported,

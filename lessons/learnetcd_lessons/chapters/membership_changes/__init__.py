@@ -1,1 +1,1 @@
-"""Chapter 14: Members come and go."""
+"""Chapter 14: membership changes."""

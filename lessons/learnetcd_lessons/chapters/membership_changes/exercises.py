@@ -26,7 +26,7 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 
 def write_outcome_options(request: int) -> tuple[Option, Option]:
-    """Whether a write is acknowledged before it times out."""
+    """Return the two outcomes of a write. `request` is its number among the run's requests."""
     return (
         Option("it is acknowledged", f"c{request} done"),
         Option("it times out", f"not c{request} done"),
@@ -203,9 +203,10 @@ def check_member_replaced_safely(servers: Servers) -> str:
         if not any(after < before for before, after in pairwise(counts)):
             return "m3 was never removed. A member that has lost its disk must not keep its ID."
         if (max_voters := max(counts)) > 3:
+            quorum = max_voters // 2 + 1
             return (
                 f"For a while, there were {max_voters} voters and a quorum of "
-                f"{max_voters // 2 + 1}, with only two running. If the new member had failed to "
+                f"{quorum}, with only two running. If the new member had failed to "
                 "start, the cluster would be stuck."
             )
         if counts[-1] != 3:

@@ -32,8 +32,10 @@ SCRAPES = (
 def check_p99(module: ModuleType) -> str:
     """Describe the first pair of scrapes for which the function is wrong."""
     for first, second, expected in SCRAPES:
-        earlier, later = (dict(zip(BOUNDS, counts, strict=True)) for counts in (first, second))
-        if (result := module.p99(dict(earlier), dict(later))) != expected:
+        earlier = dict(zip(BOUNDS, first, strict=True))
+        later = dict(zip(BOUNDS, second, strict=True))
+        result = module.p99(earlier.copy(), later.copy())  # it may change its arguments
+        if result != expected:
             return mismatch(f"p99({earlier}, {later})", result, expected)
     return ""
 

@@ -1,4 +1,13 @@
-"""The night's incidents: how each is caused on real servers, and how its repair is judged."""
+"""The incidents of chapter 19: how each is caused on real servers, and how its repair is judged.
+
+One function causes an incident, and a check runs after the learner's commands. The first leaves
+what the second needs in `servers.notes`:
+
+    orders      the keys and values that must survive
+    running     the servers that were running, which reveals a restart
+    billing     the TLS context of a client that the learner cannot reconfigure
+    seen        the last revision that a watcher could have seen
+"""
 
 from __future__ import annotations
 
@@ -30,7 +39,8 @@ def call_v3(servers: Servers, method: str, number: int = 0, **fields: object) ->
     deadline = time.monotonic() + TIMEOUT_S
     while True:
         response = post_v3(servers.running[number].url, method, **fields)
-        if "mvcc: " in response.get("error", "mvcc: "):
+        # An error from the store, such as "mvcc: database space exceeded", is final.
+        if "error" not in response or "mvcc: " in response["error"]:
             return response
         if time.monotonic() > deadline:
             raise OSError(response["error"])
@@ -70,7 +80,7 @@ SLOW_CLUSTER = cluster_commands("", "", "--slow-disk 150ms")
 
 def send_traffic(servers: Servers) -> None:
     """Give the histograms something to count."""
-    for number in (0, 1, 2, 2, 2, 2):
+    for number in (0, 1, 2, 2, 2, 2):  # mostly through the slow member
         call_v3(servers, "kv/put", number, key=b"x", value=b"1")
 
 
@@ -103,23 +113,29 @@ MAX_RECLAIMED_BYTES = 4 * len(REPORT)
 def fill_database(servers: Servers) -> None:
     """Overwrite one large key until the cluster is out of space."""
     servers.notes.update(orders=put_orders(servers, range(3)), running=[*servers.running])
+    # A full cluster still accepts deletes, so these keys let us advance the revision at the end.
     padding = [f"tmp/{number}".encode() for number in range(24)]
     for key in padding:
         call_v3(servers, "kv/put", key=key)
     written = 0
     while "error" not in call_v3(servers, "kv/put", key=b"report", value=REPORT):
         written += len(REPORT)
-        # The quota applies to the file, which is written with a delay.
-        deadline = time.monotonic() + TIMEOUT_S
-        while (
-            min(database_sizes(servers, n)[1] for n in range(3)) < written
-            and time.monotonic() < deadline
-        ):
-            time.sleep(0.05)
+        _wait_for_files(servers, min_bytes_in_use=written)
     while not call_v3(servers, "maintenance/alarm").get("alarms"):
         call_v3(servers, "kv/put", key=b"report", value=REPORT)  # the alarm's proposal can be lost
     while current_revision(servers) < REVISION_WHEN_FULL:
         call_v3(servers, "kv/deleterange", key=padding.pop())
+
+
+def _wait_for_files(servers: Servers, min_bytes_in_use: int) -> None:
+    """Wait for all database files to grow. The quota applies to them, and they lag behind."""
+    deadline = time.monotonic() + TIMEOUT_S
+    while True:
+        sizes = [database_sizes(servers, number) for number in range(3)]
+        have_grown = all(in_use >= min_bytes_in_use for _, in_use in sizes)
+        if have_grown or time.monotonic() >= deadline:
+            return
+        time.sleep(0.05)
 
 
 def database_sizes(servers: Servers, number: int) -> tuple[int, int]:
@@ -141,9 +157,11 @@ def check_space_reclaimed(servers: Servers) -> str:
         for number, server in enumerate(servers.running):
             size, in_use = database_sizes(servers, number)
             if size > MAX_RECLAIMED_BYTES:
+                size_kb = size // 1000
+                in_use_kb = in_use // 1000
                 return (
-                    f"{server.name}'s database file still has {size // 1000:,} kB, of which "
-                    f"{in_use // 1000:,} kB are in use. The current data needs about 100 kB."
+                    f"{server.name}'s database file still has {size_kb:,} kB, of which "
+                    f"{in_use_kb:,} kB are in use. The current data needs about 100 kB."
                 )
         if error := call_v3(servers, "kv/put", key=b"report", value=REPORT).get("error"):
             return f"All three files are small again, but a write still fails: {error}."
@@ -171,7 +189,7 @@ def expire_certificates(servers: Servers) -> None:
     servers.notes.update(running=[*servers.running], billing=client_context(pki, "billing"))
     for name in ("billing.pem", "billing-key.pem", "client.pem", "client-key.pem"):
         (pki / name).unlink()
-    renew(pki, days=-1)
+    renew(pki, days=-1)  # the new certificates expired yesterday
     shop.mkdir()
     for name in ("ca.pem", "shop.pem", "shop-key.pem"):
         shutil.copy(pki / name, shop)
@@ -235,6 +253,7 @@ def delete_orders(servers: Servers) -> None:
     orders |= put_orders(servers, range(10, 20))
     save("0400.db")
     put_orders(servers, range(20, 40))
+    # "0" follows "/" in ASCII, so this range is the whole prefix.
     call_v3(servers, "kv/deleterange", key=b"orders/", range_end=b"orders0")
     call_v3(servers, "kv/put", key=b"cleanup", value=b"done")
     call_v3(servers, "kv/compaction", revision=current_revision(servers), physical=True)
@@ -252,7 +271,8 @@ def check_orders_restored(servers: Servers) -> str:
         lost = missing_orders(servers)
         if lost:
             count = len(servers.notes["orders"])
-            return f"The server has {count - len(lost)} orders, but {count} can be recovered."
+            restored = count - len(lost)
+            return f"The server has {restored} orders, but {count} can be recovered."
         if (now := current_revision(servers)) <= watched_revision:
             return (
                 f"The orders are back, but the store is at revision {now}, and watchers have "

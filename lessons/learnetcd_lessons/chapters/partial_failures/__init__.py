@@ -1,1 +1,1 @@
-"""Chapter 16: chaos and the road to v3."""
+"""Chapter 16: partial failures."""

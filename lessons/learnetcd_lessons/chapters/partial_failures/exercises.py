@@ -185,12 +185,12 @@ def check_promoted_once(run: Run, result: object) -> str:
     """Every promotion is counted in the same revision, and the program made exactly one."""
     keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
     states = list[tuple[str, int]]()
-    for revision in range(2, keys.current_revision + 1):
+    for revision in range(2, keys.current_revision + 1):  # revision 1 is the empty store
         primary, promotions = (keys.get(key, revision) for key in (b"primary", b"promotions"))
         if primary is None or promotions is None or not promotions.value.isdigit():
             return "your program deleted one of the two keys, or stored an invalid count."
         state = primary.value.decode(), int(promotions.value)
-        if state not in states[-1:]:
+        if not states or state != states[-1]:  # a revision may change only other keys
             states.append(state)
     for (_, before), (name, after) in pairwise(states):
         if after != before + 1:
@@ -244,7 +244,7 @@ raise `NoAnswer`. A transaction that timed out may be lost, may have committed, 
             "Another order is executed after your first request",
             START,
             (("request 1", f"settle; {OTHER_ORDER}"),),
-            ETCD,
+            setup=ETCD,
         ),
         ClientScenario(
             "Another order is executed after your second request",
@@ -256,15 +256,15 @@ raise `NoAnswer`. A transaction that timed out may be lost, may have committed, 
                     "put promotions=1; settle",
                 ),
             ),
-            ETCD,
+            setup=ETCD,
         ),
-        ClientScenario("The response is lost", START, (("write 1", RESPONSE_LOST),), ETCD),
-        ClientScenario("The request is lost", START, (("write 1", REQUEST_LOST),), ETCD),
+        ClientScenario("The response is lost", START, (("write 1", RESPONSE_LOST),), setup=ETCD),
+        ClientScenario("The request is lost", START, (("write 1", REQUEST_LOST),), setup=ETCD),
         ClientScenario(
             "The response is lost, and another order follows",
             START,
             (("write 1", f"{RESPONSE_LOST}; {OTHER_ORDER}"),),
-            ETCD,
+            setup=ETCD,
         ),
         *late_commit_scenarios(START, ETCD),
         first_request_lost_scenario(START, ETCD),
