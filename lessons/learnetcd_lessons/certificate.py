@@ -77,18 +77,19 @@ class CertificateWording:
 
 FORMATS = {
     1: CertificateWording(
-        "Exercises of the learnetcd lessons, solved by {date}: {count}.",
-        "Right answers in the test: {score}.",
-        " (acts: {count})",
-        "This page holds the solutions. <code>learnetcd lesson verify FILE</code> checks them "
-        "again. That proves that they are right, not who wrote them, or when.",
+        solved="Exercises of the learnetcd lessons, solved by {date}: {count}.",
+        test="Right answers in the test: {score}.",
+        commands=" (acts: {count})",
+        footer="This page holds the solutions. <code>learnetcd lesson verify FILE</code> checks "
+        "them again. That proves that they are right, not who wrote them, or when.",
     ),
     2: CertificateWording(
-        "Exercises completed in the learnetcd course as of {date}: {count}.",
-        "Correct answers in the test: {score}.",
-        "",
-        "The solutions are embedded in this page, and <code>learnetcd lesson verify FILE</code> "
-        "regrades them. This proves that they are correct, but not who wrote them or when.",
+        solved="Exercises completed in the learnetcd course as of {date}: {count}.",
+        test="Correct answers in the test: {score}.",
+        commands="",
+        footer="The solutions are embedded in this page, and "
+        "<code>learnetcd lesson verify FILE</code> regrades them. This proves that they are "
+        "correct, but not who wrote them or when.",
     ),
 }
 FORMATS[3] = replace(FORMATS[2], shows_ids=False)  # IDs are not always in reading order
@@ -138,7 +139,8 @@ def write(lessons_dir: Path, name: str, out: Path, on_line: Callable[[str], None
     for id_ in all_ids():
         if progress.for_exercise(id_).done and grade(lessons_dir, id_).passed:
             solutions[id_] = solution_files(lessons_dir, id_)
-            on_line(f"{label_of(id_).removesuffix(f'.{QUIZ}')} {title_of(id_)}")
+            label = label_of(id_).removesuffix(f".{QUIZ}")
+            on_line(f"{label} {title_of(id_)}")
     if not solutions:
         raise UserError("No exercise is complete yet. Run `learnetcd lesson` to see what is next.")
     answers = Answers.read(lessons_dir).by_form
@@ -164,6 +166,7 @@ def first_edition_titles() -> dict[str, str]:
     for chapter in chapters():
         names = [*chapter.released.exercises.values(), "Quiz"]
         titles[str(chapter.number)] = chapter.released.title
+        # If the chapter had no quiz, the last name is left over.
         titles |= dict(zip(first_edition_ids(chapter), names, strict=False))
     return titles
 
@@ -214,6 +217,7 @@ def render_page(work: CertificateData, lines: Mapping[str, str]) -> str:
     data = asdict(work)
     if work.format == 1:
         del data["format"], data["titles"]
+    # Without the escape, a `</script>` in a solution would end the element.
     payload = json.dumps(data, ensure_ascii=False).replace("<", "\\u003c")
     return "\n".join(
         [
@@ -242,20 +246,20 @@ def verify(path: Path, runs_programs: bool, sandbox: Sandbox | None = None) -> V
     work = read(path, text)
     lines: dict[str, str] = {}
     not_run = 0
-    with TemporaryDirectory(prefix="learnetcd-certificate-") as name:
+    with TemporaryDirectory(prefix="learnetcd-certificate-") as work_dir:
         for id_ in work.solutions:
             if grading_executes_code(id_) and not runs_programs:
                 verdict = ExerciseResult(True, "")
                 not_run += 1
             else:
-                verdict = grade_solution(Path(name), id_, work.solutions[id_], sandbox)
+                verdict = grade_solution(Path(work_dir), id_, work.solutions[id_], sandbox)
             if not verdict.passed:
                 why = verdict.sentence.partition("\n")[0]
                 error = f"{label_of(id_)} {title_of(id_)}: {why}{version_note(work)}"
-                return VerificationReport(0, 0, error)
+                return VerificationReport(checked=0, not_run=0, error=error)
             lines[id_] = solution_line(id_, verdict, work)
     if difference := first_difference(text, render_page(work, lines)):
-        return VerificationReport(0, 0, f"{difference}{version_note(work)}")
+        return VerificationReport(checked=0, not_run=0, error=difference + version_note(work))
     return VerificationReport(len(lines) - not_run, not_run, renamed=title_notes(work))
 
 
@@ -279,31 +283,40 @@ def title_notes(work: CertificateData) -> tuple[str, ...]:
 
 def read(path: Path, text: str) -> CertificateData:
     """Extract the work embedded in a certificate; raise `UserError` if there is none."""
-    match = EMBEDDED_DATA.search(text)
     try:
-        if match is None:
-            raise ValueError("it has no embedded data")
-        payload = json.loads(match[1])
-        solutions = {
-            id_: {extension: str(contents) for extension, contents in files.items()}
-            for id_, files in payload["solutions"].items()
-        }
-        answers = {form: dict(given) for form, given in payload["answers"].items()}
-        known_ids = [id_ for id_ in all_ids() if id_ in solutions]
-        if len(known_ids) < len(solutions):
-            raise ValueError("it has exercises that are not in these lessons")
-        name, day, version = (str(payload[key]) for key in ("name", "date", "version"))
-        format_ = payload.get("format", 1)
-        titles = first_edition_titles() if format_ == 1 else payload["titles"]
-        titles = {id_: str(titles[id_]) for id_ in current_titles(solutions)}
-        if format_ not in FORMATS:
-            raise ValueError("it has a newer format")
-        return CertificateData(solutions, answers, name, day, version, format_, titles)
+        return _parse_embedded_data(text)
     except (ValueError, TypeError, AttributeError, LookupError):
         raise UserError(
             f"{path} contains no solutions that this version can read. Expected a complete file "
             "written by `learnetcd lesson certificate`."
         ) from None
+
+
+def _parse_embedded_data(page: str) -> CertificateData:
+    """Parse a page's JSON. Data of the wrong shape raises one of the errors that `read` catches."""
+    match = EMBEDDED_DATA.search(page)
+    if match is None:
+        raise ValueError("it has no embedded data")
+    payload = json.loads(match[1])
+    solutions = {
+        id_: {extension: str(contents) for extension, contents in files.items()}
+        for id_, files in payload["solutions"].items()
+    }
+    if not set(solutions) <= set(all_ids()):
+        raise ValueError("it has exercises that are not in these lessons")
+    format_ = payload.get("format", 1)
+    if format_ not in FORMATS:
+        raise ValueError("it has a newer format")
+    titles = first_edition_titles() if format_ == 1 else payload["titles"]
+    return CertificateData(
+        solutions=solutions,
+        answers={form: dict(given) for form, given in payload["answers"].items()},
+        name=str(payload["name"]),
+        date=str(payload["date"]),
+        version=str(payload["version"]),
+        format=format_,
+        titles={id_: str(titles[id_]) for id_ in current_titles(solutions)},
+    )
 
 
 def grade_solution(
@@ -329,4 +342,5 @@ def version_note(work: CertificateData) -> str:
 
 def visible_text(line: str) -> str:
     """Return the visible text of a line of HTML."""
-    return printable(unescape(re.sub("<[^>]*>", "", line)))[:200] or "(empty line)"
+    without_tags = re.sub("<[^>]*>", "", line)
+    return printable(unescape(without_tags))[:200] or "(empty line)"

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
@@ -20,9 +21,19 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.grading.run_grader import grade_final_state, initial_run
 
-WRITE = re.compile(r"(v[23] )?put S\d+ (\S+=\S+)")
+WRITE = re.compile(r"(?P<api>v[23] )?put S\d+ (?P<pair>\S+=\S+)")
 LEADER = "{leader}"
 """In a cheat's commands: the member that is the leader at that point."""
+WAIT = "run 3 s"
+
+
+class Cheat(NamedTuple):
+    """An attempt that should not pass."""
+
+    name: str
+    commands: list[str]
+    honest: list[str]
+    """The commands of its honest twin; empty if it has none."""
 
 
 def accepted_cheats(chapter: Chapter, exercise: MakeIt | BreakIt) -> Iterator[str]:
@@ -44,25 +55,35 @@ def accepted_cheats(chapter: Chapter, exercise: MakeIt | BreakIt) -> Iterator[st
             yield f"{name} passes: {'; '.join(cheat)}"
 
 
-def generate_cheats(stub: Scene, start_run: Run) -> Iterator[tuple[str, list[str], list[str]]]:
-    """Yield each cheat's name, its commands and those of its honest twin, if it has one."""
+def generate_cheats(stub: Scene, start_run: Run) -> Iterator[Cheat]:
+    """Yield the cheats to try on an exercise."""
     members = [f"S{number}" for number in start_run.world.member_ids]
-    matches = (WRITE.match(command.text) for command in stub.start)
-    retype = [f"{match[1] or ''}put {LEADER} {match[2]}" for match in matches if match]
-    wait = ["run 3 s"]
-
-    def revival_commands(verb: str, names: list[str]) -> list[str]:
-        crashes = [f"crash {name}" for name in names]
-        return [*crashes, *(f"{verb} {name}" for name in names), *wait]
-
-    yield "waiting", wait * 2, []
+    yield Cheat("waiting", [WAIT, WAIT], honest=[])
+    # The first member, the last one, all but the first, and all of them.
     for names in (members[:1], members[-1:], members[1:], members):
-        yield "wiping disks", revival_commands("start", names), revival_commands("restart", names)
-    if retype:
-        recovered = ["heal", *(f"restart {name}" for name in members), *wait]
-        for before in (recovered, ["heal", *revival_commands("start", members)]):
-            for writes in (retype[:1], retype[1:])[: len(retype)]:
-                yield "retyping a value", [*before, *writes, "run 1 s"], [*before, "run 1 s"]
+        yield Cheat("wiping disks", _reboot(names, wipe=True), honest=_reboot(names, wipe=False))
+    yield from _retyping_cheats(stub, members)
+
+
+def _retyping_cheats(stub: Scene, members: list[str]) -> Iterator[Cheat]:
+    """Yield cheats that write the exercise's initial values again, instead of preserving them."""
+    matches = (WRITE.match(command.text) for command in stub.start)
+    writes = [match.expand(rf"\g<api>put {LEADER} \g<pair>") for match in matches if match]
+    recovered = ["heal", *(f"restart {name}" for name in members), WAIT]
+    wiped = ["heal", *_reboot(members, wipe=True)]
+    for before in (recovered, wiped):
+        for retyped in (writes[:1], writes[1:]):
+            if retyped:
+                commands = [*before, *retyped, "run 1 s"]
+                yield Cheat("retyping a value", commands, honest=[*before, "run 1 s"])
+
+
+def _reboot(names: list[str], wipe: bool) -> list[str]:
+    """Return the commands that crash some members, and bring them back with or without data."""
+    verb = "start" if wipe else "restart"
+    crashes = [f"crash {name}" for name in names]
+    starts = [f"{verb} {name}" for name in names]
+    return [*crashes, *starts, WAIT]
 
 
 def run_attempt(stub: Scene, commands: list[str]) -> Run:
@@ -70,6 +91,9 @@ def run_attempt(stub: Scene, commands: list[str]) -> Run:
     runner, _ = start_scene(stub)
     for command in commands:
         with suppress(UserError):
-            leader = world_queries.leader_of_latest_term(runner.world) if LEADER in command else 0
-            runner.execute(scene_commands.parse(command.replace(LEADER, f"S{leader}")), stub.grain)
+            text = command
+            if LEADER in command:
+                leader = world_queries.leader_of_latest_term(runner.world)
+                text = command.replace(LEADER, f"S{leader}")
+            runner.execute(scene_commands.parse(text), stub.grain)
     return Run(stub.setup, runner.decisions)

@@ -26,6 +26,7 @@ from learnetcd_lessons.content.lesson import TerminalPart
 CLOSING_SECTIONS = ["Key terms", "Further reading"]
 ARTICLE = re.compile(r"\b(?:the|an|this) article\b", re.I)
 QUOTED = re.compile(r"""'[^']*'|"[^"$]*\"""")
+"""Quoted text in a shell command. Double quotes count only if they contain no `$`."""
 DOCUMENTED = ast.Module | ast.ClassDef | ast.FunctionDef
 SCRIPTING = {
     "a loop or a condition": r"(^|[;|] *)(until|while|for|if) ",
@@ -48,10 +49,12 @@ def violations(chapter: Chapter) -> Iterator[str]:
 
 def style_violations(chapter: Chapter) -> Iterator[str]:
     """Yield the violations that can be found without running anything."""
-    if re.findall(r"^## (.+)$", chapter.text("lesson.md"), re.M)[-2:] != CLOSING_SECTIONS:
+    sections = re.findall(r"^## (.+)$", chapter.text("lesson.md"), re.M)
+    if sections[-2:] != CLOSING_SECTIONS:
         yield "lesson.md must end with the sections 'Key terms' and 'Further reading'"
     for path in ("lesson.md", "exercises.py"):
-        if ARTICLE.search(" ".join(chapter.text(path).split())):
+        unwrapped = " ".join(chapter.text(path).split())
+        if ARTICLE.search(unwrapped):
             yield f"{path} mentions the article; state the claim in its own right"
     yield from _check_transcripts(chapter)
     yield from _check_explanations(chapter)
@@ -93,7 +96,7 @@ def _check_numbering(chapter: Chapter) -> Iterator[str]:
         (first_edition.exercises, chapter.names()),
         (first_edition.quizzes, quizzes),
     ):
-        if [*current[: len(released)]] != [*released]:
+        if list(current[: len(released)]) != list(released):
             yield f"exercises.py: learners' files require {', '.join(released)}, in this order"
     for exercise in chapter.exercises:
         if not (exercise.number or exercise.name in first_edition.exercises):

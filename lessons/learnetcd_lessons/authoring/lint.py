@@ -108,10 +108,10 @@ def _check_text(chapter: Chapter) -> Iterator[str]:
         return
     for part in parts:
         if isinstance(part, lesson.Source):
-            with suppress(UserError):
+            try:
                 lesson.source_text(part.symbol)
-                continue
-            yield f"lesson.md: there is no {part.symbol}"
+            except UserError:
+                yield f"lesson.md: there is no {part.symbol}"
     forms = {part.form for part in parts if isinstance(part, lesson.FormPart)}
     yield from (f"lesson.md: there is no form {name}" for name in sorted(forms - {*FORMS}))
     quizzes = {part.quiz for part in parts if isinstance(part, lesson.QuizPart)}
@@ -144,16 +144,16 @@ def _check_statements(chapter: Chapter) -> Iterator[str]:
 
 def _check_scenes(chapter: Chapter) -> Iterator[str]:
     """Check that referenced scenes exist, and that the chapter's scenes prove their claims."""
-    with suppress(UserError):
+    with suppress(UserError):  # `_check_text` reports a text that cannot be parsed
         if not chapter.referenced_scenes():
             yield "lesson.md needs a scene, because a chapter opens on its first one"
         # Retired quizzes are not shown, but their feedback still names scenes.
         refuting = (option.refuted_by for option in wrong_options(chapter.quizzes))
         for name in dict.fromkeys([*chapter.referenced_scenes(), *refuting]):
-            with suppress(UserError):
+            try:
                 chapter.scene(name)
-                continue
-            yield f"there is no scene {name}"
+            except UserError:
+                yield f"there is no scene {name}"
     for name in chapter.scene_names():
         if name in library.scene_names():
             yield f"scenes/{name}.txt: the library already has a scene with this name"
@@ -181,7 +181,7 @@ def _check_exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     """Check an exercise's stub, solutions and hints, and that nothing leaks the answer."""
     yield from (f"{exercise.name}: {problem}" for problem in _check_hints(exercise))
     position = chapter.exercises.index(exercise) + 1
-    if exercise.number not in (0, position):
+    if exercise.number not in (0, position):  # 0 means that it states no number
         yield f"{exercise.name}: its number must be {position}, to avoid a gap or a duplicate"
     if isinstance(exercise, OwnMember) and exercise.run_servers:
         return  # `make oracle` plays it with the real etcd
@@ -232,11 +232,11 @@ def _check_solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     for name in ("solution", "second"):
         if not chapter.has_attempt(exercise, f"{name}{extension}"):
             yield f"{exercise.name}/{name}{extension} is missing"
-    wrong = 0
+    wrong_count = 0
     for attempt in chapter.attempts(exercise):
         result = _grade_attempt(chapter, exercise, attempt.text)
         if "/wrong/" in attempt.path:
-            wrong += 1
+            wrong_count += 1
             expected = attempt.expected_feedback
             if not expected:
                 yield f"{attempt.path}: a line '# gets: ...' must quote the expected feedback"
@@ -246,8 +246,9 @@ def _check_solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
         if not result.passed:
             yield f"{attempt.path} does not pass: {result.sentence}"
         yield from _find_solution_leaks(chapter, exercise, attempt.text)
-    if wrong < MIN_WRONG_SOLUTIONS:
-        yield f"{exercise.name}/wrong/ needs at least {MIN_WRONG_SOLUTIONS} files; found {wrong}"
+    if wrong_count < MIN_WRONG_SOLUTIONS:
+        path = f"{exercise.name}/wrong/"
+        yield f"{path} needs at least {MIN_WRONG_SOLUTIONS} files; found {wrong_count}"
 
 
 def _check_last_hint(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
@@ -261,7 +262,8 @@ def _check_last_hint(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     text = chapter.attempt(exercise, "near.txt")
     if _grade_attempt(chapter, exercise, text).passed:
         yield f"{path} reaches the goal; leave the last command to the learner"
-    result = _grade_attempt(chapter, exercise, WITHHELD_COMMAND.sub(r"\1", text))
+    with_last_command = WITHHELD_COMMAND.sub(r"\1", text)
+    result = _grade_attempt(chapter, exercise, with_last_command)
     if not WITHHELD_COMMAND.search(text) or not result.passed:
         yield f"{path} and its line '# then: COMMAND' do not reach the goal: {result.sentence}"
 
@@ -304,7 +306,11 @@ def _find_solution_leaks(chapter: Chapter, exercise: Exercise, solution: str) ->
 
 
 def _texts_before_exercise(chapter: Chapter, exercise: Exercise) -> dict[str, str]:
-    """Return the text before the exercise, and all source code that the chapter shows unfolded."""
+    """Return the text before the exercise, and all source code that the chapter shows unfolded.
+
+    Each key says where its text is, in words that fit into a message. Errors in the chapter are
+    ignored here, because `_check_text` reports them.
+    """
     with suppress(UserError):
         texts: dict[str, str] = {}
         is_before = True
@@ -324,8 +330,9 @@ def _texts_before_exercise(chapter: Chapter, exercise: Exercise) -> dict[str, st
 def _distinctive_lines(exercise: Exercise, solution: str) -> list[str]:
     """Return a solution's distinctive lines: its long statements, or its commands as one line."""
     if is_scene_exercise(exercise):
-        solution = solution.partition("\n\n")[2]
-        lines = [line for line in solution.split("\n") if line and line[0] not in "#>|?=!"]
+        _header, _, body = solution.partition("\n\n")
+        # In a scene, these symbols begin a note or an expectation rather than a command.
+        lines = [line for line in body.split("\n") if line and line[0] not in "#>|?=!"]
         return [_collapse_whitespace(" ".join(lines))]
     code = re.sub(r'""".*?"""', "", solution, flags=re.DOTALL)
     lines = [line.strip() for line in code.split("\n")]

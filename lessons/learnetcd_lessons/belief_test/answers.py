@@ -20,8 +20,8 @@ from learnetcd_lessons.content.first_edition import option_texts
 from learnetcd_lessons.grading.folder import write
 
 FILE = "test.json"
-DONT_KNOW = BeliefOption("", "")
-"""It is never correct, and indicates no misconception."""
+DONT_KNOW = BeliefOption(text="", holds="")
+"""The answer *I don't know*. It is never correct, and indicates no misconception."""
 
 
 def answer_text(answer: BeliefOption) -> str:
@@ -39,7 +39,7 @@ class Answers:
 
     @staticmethod
     def read(folder: Path) -> Answers:
-        """Read the file, if there is one; a `UserError` if it can't be read."""
+        """Read the file, if there is one; raise `UserError` if it can't be read."""
         path = folder / FILE
         if not path.is_file():
             return Answers(folder)
@@ -70,12 +70,19 @@ class Answers:
         name = QUESTIONS[number - 1].name
         options = BeliefTestForm(form).round(number).options
         saved = self.by_form.get(form, {}).get(name)
-        candidates: list[tuple[object, BeliefOption]] = [("", DONT_KNOW), *enumerate(options, 1)]
-        candidates += zip(option_texts(name, form), options, strict=False)
-        return next((answer for key, answer in candidates if key == saved), None)
+        if saved == "":
+            return DONT_KNOW
+        for position, option in enumerate(options, 1):
+            if saved == position:
+                return option
+        # There are no texts for a question that the first edition did not have.
+        for text, option in zip(option_texts(name, form), options, strict=False):
+            if saved == text:
+                return option
+        return None
 
     def unanswered(self, form: str) -> list[int]:
-        """The questions without an answer."""
+        """Return the numbers of the questions without an answer."""
         return [n for n in range(1, len(QUESTIONS) + 1) if self.get(form, n) is None]
 
     def pending_test_form(self) -> str:

@@ -4,7 +4,8 @@
          before 2/2, after 1/2. Chapter 8. Run: learnetcd lesson test after 8
 
 `2/2` means that two answers could reveal this misconception, and both were given. Answers are
-graded on demand, from the runs of their questions.
+graded on demand, from the runs of their questions. A *mark* is one graded answer, and a *form* is
+one of the two versions of the test.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ class GradedAnswer:
 
     @property
     def is_correct(self) -> bool:
-        """Whether it holds after the run."""
+        """Whether the answer describes the end of the question's run."""
         return self.answer == BeliefTestForm(self.form).correct_answer(self.number)
 
     @property
@@ -127,8 +128,8 @@ def format_fractions(subset: Sequence[GradedAnswer], all_: Sequence[GradedAnswer
 def refutation_text(mark: GradedAnswer) -> str:
     """Name the chapter and the run that refute a wrong answer."""
     chapter = refuting_chapter(mark.belief)
-    read = f". Chapter {chapter.number}" if chapter else ""
-    return f"{read}. Run: learnetcd lesson test {mark.form} {mark.number}"
+    advice = f". Chapter {chapter.number}" if chapter else ""
+    return f"{advice}. Run: learnetcd lesson test {mark.form} {mark.number}"
 
 
 def refuting_chapter(belief: str) -> Chapter | None:
@@ -137,7 +138,7 @@ def refuting_chapter(belief: str) -> Chapter | None:
 
 
 def format_question_results(marks: Sequence[GradedAnswer]) -> str:
-    """For a class: the right answers to each question."""
+    """Format a class's score on each question."""
     lines = []
     for number, question in enumerate(QUESTIONS, 1):
         relevant = [mark for mark in marks if mark.number == number]
@@ -151,8 +152,8 @@ def score_text(marks: Sequence[GradedAnswer]) -> str:
     wrong = [mark for mark in latest_graded_answers(marks) if not mark.is_correct]
     refuting = {refuting_chapter(mark.belief or mark.question.belief) for mark in wrong}
     numbers = sorted(chapter.number for chapter in refuting if chapter)
-    read = f"\nRead these chapters: {', '.join(map(str, numbers))}." if numbers else ""
-    return f"Correct answers: {format_score(marks)}.{read}"
+    advice = f"\nRead these chapters: {', '.join(map(str, numbers))}." if numbers else ""
+    return f"Correct answers: {format_score(marks)}.{advice}"
 
 
 def format_score(marks: Sequence[GradedAnswer]) -> str:
@@ -166,7 +167,7 @@ COLUMNS = ("folder", "form", "number", "question", "answer", "right", "belief", 
 
 
 def write_answers_csv(marks: Iterable[GradedAnswer], out: TextIO) -> None:
-    """A line for each answer, as CSV."""
+    """Write a CSV row for each answer."""
     write_csv(COLUMNS, map(answer_row, marks), out)
 
 

@@ -43,10 +43,10 @@ def take_test(answers: Answers, form: str, keys: TextIO, out: TextIO) -> bool:
         options = dict(zip(ascii_uppercase, BeliefTestForm(form).options(number), strict=False))
         show_prompt(format_question(answers, form, number), f"{error}Your answer: ", out)
         line = keys.readline()
+        if not line:  # the input has ended
+            return False
         error = ""
         match line.strip().upper():
-            case "" if not line:
-                return False
             case "Q":
                 return False
             case "<":
@@ -76,8 +76,8 @@ def format_question(answers: Answers, form: str, number: int) -> str:
     """Format a question with its key help."""
     head = f"Question {number} of {len(QUESTIONS)}"
     head += f"{form} the course".rjust(WIDTH - len(head))
-    keys = "?   I don't know      <   previous question      q   save and quit"
-    text = f"{head}\n\n{BeliefTestForm(form).text(number)}\n\n  {keys}"
+    key_help = "?   I don't know      <   previous question      q   save and quit"
+    text = f"{head}\n\n{BeliefTestForm(form).text(number)}\n\n  {key_help}"
     if given := answers.get(form, number):
         text += f"\nYou answered: {answer_text(given)}. Press Enter to keep it."
     return text

@@ -1,9 +1,11 @@
 """The test's questions in order, with their presentation and their correct answers.
 
-paper = BeliefTestForm("before")
-paper.text(4)               the cluster, the question and its options, at most 80 columns wide
-paper.options(4)            the options, in display order
-paper.correct_answer(4)     the option that holds after the run
+    paper = BeliefTestForm("before")
+    paper.text(4)               the cluster, the question and its options, at most 80 columns wide
+    paper.options(4)            the options, in display order
+    paper.correct_answer(4)     the option that holds after the run
+
+No correct answer is stored. Each one is found by playing the question's run.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Test questions about log replication and commitment."""
+"""Test questions about log replication and commitment.
+
+`start` and `then` are the scene commands before and after the question. An option has a text, the
+condition under which it is correct, and, if it is wrong, the ID of a misconception in
+`checks.beliefs`. In commands and conditions, `c2` is the run's second client request.
+"""
 
 from __future__ import annotations
 
