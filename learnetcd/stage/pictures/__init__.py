@@ -1,5 +1,8 @@
 """The pictures of the subjects other than Raft. Each computes a board from the real run.
 
+A *beat* is one step of a story, with one caption. A *board* is what it shows: rows and columns,
+with *tiles* for values, and a *card* at the head of a row for what a client or member knows.
+
 To add a picture, write a module that defines a `Picture`, and list it in `catalog`. No renderer has
 to change.
 

@@ -29,8 +29,8 @@ PICTURES = {
 def default_picture(world: World, *, is_scene: bool = False) -> str:
     """Choose the picture for a run that names none, given the world at its end.
 
-    A scene, such as an exercise's file, does not leave Raft just because a client uses the v3 API.
-    Neither does a cluster in which all requests do.
+    A run with Kubernetes objects shows those, and one with recent v3 requests shows the store. But
+    a scene (such as an exercise's file) or a cluster that uses v3 by default keeps showing Raft.
     """
     if has_objects(world):
         return KUBERNETES.name
@@ -41,9 +41,10 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
 
 
 def picture_of_new_cluster(world: World, typed: Iterable[ClientRecord]) -> str:
-    """Keys and clicks follow a request through Raft. A typed command shows its effect on the store.
+    """Choose the picture for a cluster that the user drives, given the typed requests.
 
-    A typed read has none, so reading back a key does not change the picture.
+    Keys and clicks follow a request through Raft, whereas a typed command shows its effect on the
+    store. A read has no effect, so reading back a key does not change the picture.
     """
     messages = (record.request.message for record in typed if isinstance(record.request, V3Request))
     has_effect = any(not isinstance(message, RangeRequest | AlarmRequest) for message in messages)

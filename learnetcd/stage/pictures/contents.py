@@ -11,6 +11,7 @@ from learnetcd.core.member.request import KeyRequest, WatchRequest
 from learnetcd.core.mvcc.key_space import Record
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry
+from learnetcd.core.store.errors import KEY_NOT_FOUND
 from learnetcd.core.store.store import Store
 from learnetcd.core.store.tree import find, walk_nodes
 from learnetcd.core.tracing import TraceEvent
@@ -62,20 +63,21 @@ def entry_label(entry: Entry) -> str:
 
 
 def v2_contents(store: object) -> list[str]:
-    """The clients' keys in a v2 store, as `x=1`, or their number if there are many."""
+    """The clients' keys in a v2 store, each as `x=1`, or just `many keys`."""
     if not isinstance(store, Store) or not (clients := find(store.root, namespace.CLIENTS)):
         return []
     if len(store) > MAX_LISTED_KEYS:
         return ["many keys"]
-    nodes = (node for node in walk_nodes(clients) if not node.is_dir)
-    return [
-        _format_key_value(namespace.to_client_path(node.key)[1:], node.value or "")
-        for node in nodes
-    ]
+    texts = []
+    for node in walk_nodes(clients):
+        if not node.is_dir:
+            key = namespace.to_client_path(node.key).removeprefix("/")
+            texts.append(_format_key_value(key, node.value or ""))
+    return texts
 
 
 def v3_contents(store: object) -> list[str]:
-    """The same for a v3 store."""
+    """The keys in a v3 store, each as `x=1`, or their number if there are many."""
     if not isinstance(store, Mvcc):
         return []
     if len(store.keys.newest) > MAX_LISTED_KEYS:
@@ -103,7 +105,8 @@ def format_contents(contents: Sequence[str], length: int) -> str:
     """List as many keys as fit: `x=1 y=2, 3 more`."""
     for shown in range(len(contents), 0, -1):
         hidden = f", {len(contents) - shown} more" if shown < len(contents) else ""
-        if len(text := printable(" ".join(contents[:shown]) + hidden)) <= length:
+        text = printable(" ".join(contents[:shown]) + hidden)
+        if len(text) <= length:
             return text
     if len(contents) > 1:
         return count(len(contents), "key")
@@ -172,11 +175,12 @@ def response_label(record: ClientRecord) -> Text:
         case "unknown":
             return Text("unknown", "bad")
         case "refused":
-            is_missing = client_line(record).endswith("rejected 100")
+            is_missing = client_line(record).endswith(f"rejected {KEY_NOT_FOUND}")
             return Text("not found") if is_missing else Text("✕ rejected", style="refusal")
     if not is_read(record.request):
         return Text("OK", "good")
-    result = client_line(record).partition(" done")[2].strip()
+    _, _, result = client_line(record).partition(" done")  # what was read follows the outcome
+    result = result.strip()
     if result == "0 keys":
         return Text("not found")
     return Text(fit(result or "OK"))

@@ -34,6 +34,18 @@ def draw(situation: BeatContext) -> Board:
         row = Row("file", "file", group=group, notes=(Text("the member is down", "bad"),))
         return build_board("record", (), [row])
     tiles = _record_tiles(member)
+    columns = max(MIN_COLUMNS, len(tiles))
+    parts: list[Part] = [*_database_rows(member, group)]
+    if request := contents.current_request(situation, contents.recent_requests(situation.world)):
+        parts.append(contents.client_row(situation, request, contents.response_label(request)))
+    quota = member.config.quota_bytes
+    capacity = _record_capacity(quota)
+    if member.v3.database_bytes and 0 < capacity <= columns:
+        parts.append(Marker("quota", "file", capacity - 1, "divider", f"quota: {quota:,} bytes"))
+    return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
+
+
+def _database_rows(member: Member, group: str) -> list[Row]:
     keys = member.v3.store.keys
     size = member.v3.database_bytes
     quota = member.config.quota_bytes
@@ -44,18 +56,12 @@ def draw(situation: BeatContext) -> Board:
         size_note = Text(f"{size:,} bytes: over the quota", "bad")
     alarm = Text("NOSPACE: no writes", "bad") if member.v3.store.alarms else Text("none")
     current = contents.format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
-    parts: list[Part] = [
+    return [
         Row("file", "file", group=group, notes=notes),
         Row("size", "file size", group=group, notes=(size_note,)),
         Row("keys", "current keys", group=group, notes=(Text(current, style="code"),)),
         Row("alarm", "alarm", group=group, notes=(alarm,), evidence=("size", "quota")),
     ]
-    if record := contents.current_request(situation, contents.recent_requests(situation.world)):
-        parts.append(contents.client_row(situation, record, contents.response_label(record)))
-    columns = max(MIN_COLUMNS, len(tiles))
-    if size and 0 < (room := _record_capacity(quota)) <= columns:
-        parts.append(Marker("quota", "file", room - 1, "divider", f"quota: {quota:,} bytes"))
-    return build_board("record", map(str, range(1, columns + 1)), [*parts, *tiles])
 
 
 def _record_capacity(size: int) -> int:

@@ -54,7 +54,7 @@ class DiskDrawing:
     """Collects the parts of one board."""
 
     def __init__(self, situation: BeatContext) -> None:
-        """Read the member's state, and its state before a recent crash."""
+        """Read the member's state, and choose the log indexes `first` to `last` as the columns."""
         self.situation = situation
         self.world = situation.world
         self.truth = GroundTruth(self.world)
@@ -66,6 +66,7 @@ class DiskDrawing:
         self.wal_before = read_wal(situation.before, self.id) if existed else self.wal
         self.events = member_events(situation, self.id)
         self.kinds = {type(event) for event in self.events}
+        """The types of the member's trace events in this beat."""
         self.has_restarted = storage.MemberStarted in self.kinds
         has_loaded = self.has_restarted or storage.StoreRestored in self.kinds
         self.has_loaded_snapshot = has_loaded and self.member is not None
@@ -74,22 +75,31 @@ class DiskDrawing:
         self.lost: list[Entry] = []
         """The entries that the crash has removed from the WAL."""
         self.old_wal: WalContents | None = None
-        if self.member is None and (old := _last_world_with(situation, self.id)):
+        """The WAL as it was before that crash."""
+        if self.member is None:
+            self._load_state_before_crash()
+        self.peer = _peer_of(self.world, self.id)
+        self.memory = self.member or self.erased
+        last = self._last_index_to_show() + 1  # one more column leaves room for the notes
+        self.first = max(1, last - MAX_COLUMNS + 1)
+        self.last = max(last, MIN_COLUMNS)
+        self.parts: list[Part] = []
+
+    def _load_state_before_crash(self) -> None:
+        """Set `erased`, `old_wal` and `lost`, if the member was running in a recent world."""
+        if old := _last_world_with(self.situation, self.id):
             self.erased = old.member(self.id)
             self.old_wal = read_wal(old, self.id)
             entries = self.old_wal.entries.values()
             self.lost = [entry for entry in entries if entry.index > self.wal.last_index]
-        self.peer = _peer_of(self.world, self.id)
-        self.memory = self.member or self.erased
+
+    def _last_index_to_show(self) -> int:
         last = self.wal.last_index
         if self.memory:
             last = max(last, self.memory.raft.log.last_index)
-        if self.peer is not None:
+        if self.peer is not None:  # its log may add columns, but must not scroll the board
             last = max(last, min(self.peer.raft.log.last_index, MAX_COLUMNS - 1))
-        last += 1  # room for the notes
-        self.first = max(1, last - MAX_COLUMNS + 1)
-        self.last = max(last, MIN_COLUMNS)
-        self.parts: list[Part] = []
+        return last
 
     def board(self) -> Board:
         """Draw all rows."""
@@ -103,7 +113,7 @@ class DiskDrawing:
 
     # -- memory ---------------------------------------------------------------------------------
 
-    def _memory_row(self, name: str, note: Text | None) -> None:
+    def _add_memory_row(self, name: str, note: Text | None) -> None:
         state = "crashed"
         if self.member is not None:
             state = f"{world_queries.role_name(self.world, self.id)}, term {self.member.raft.term}"
@@ -113,35 +123,39 @@ class DiskDrawing:
         self.parts.append(Row(name, name, group=group, notes=as_notes(note), evidence=evidence))
 
     def _draw_log(self) -> None:
-        note = None
-        if self.memory:
-            log = self.memory.raft.log
-            for entry in log.entries(max(self.first, log.first_index), log.last_index):
-                tile = self._entry_tile("log", entry)
-                if self.member is None:
-                    tile = replace(tile, tone="muted", style="dashed")
-                elif entry.index > self.wal.synced_index:
-                    tile = replace(tile, style="outline")
-                self.parts.append(tile)
-            if self.member and log.first_index > self.first:
-                tile = self._prefix_tile("log", log.first_index - 1, "discarded")
-                self.parts.append(replace(tile, tone="muted", style="dashed"))
-            if self.has_restarted and self.member:
-                ends = f"WAL {log.last_index}", f"log {log.last_index}"
-                self.parts.append(Arrow("load log", *ends, "load"))
-            elif replication.SnapshotNotNeeded in self.kinds:
-                note = Text("kept")
-            elif log.last_index > log.commit_index:
-                is_known = self._entry_color(log.entry(log.last_index)) == "good"
-                if not is_known:
-                    note = Text("not committed", "active")
+        self._add_memory_row("log", self._log_note())
+        if self.memory is None:
+            return
+        log = self.memory.raft.log
+        for entry in log.entries(max(self.first, log.first_index), log.last_index):
+            tile = self._entry_tile("log", entry)
+            if self.member is None:
+                tile = _as_gone(tile)
+            elif entry.index > self.wal.synced_index:
+                tile = replace(tile, style="outline")
+            self.parts.append(tile)
+        if self.member and log.first_index > self.first:
+            tile = self._prefix_tile("log", log.first_index - 1, "discarded")
+            self.parts.append(_as_gone(tile))
+        if self.member and self.has_restarted:
+            last = log.last_index
+            self.parts.append(Arrow("load log", f"WAL {last}", f"log {last}", "load"))
+
+    def _log_note(self) -> Text | None:
         if self.member is None:
-            note = Text("erased", "bad")
-        self._memory_row("log", note)
+            return Text("erased", "bad")
+        if self.has_restarted:
+            return None
+        if replication.SnapshotNotNeeded in self.kinds:
+            return Text("kept")
+        log = self.member.raft.log
+        if log.last_index > log.commit_index and not self._was_committed(log.entry(log.last_index)):
+            return Text("not committed", "active")
+        return None
 
     def _draw_stores(self) -> None:
         if (memory := self.memory) is None:
-            self._memory_row("store", Text("erased", "bad"))
+            self._add_memory_row("store", Text("erased", "bad"))
             return
         v2 = contents.v2_contents(memory.store)
         v3 = contents.v3_contents(memory.v3.store)
@@ -149,15 +163,15 @@ class DiskDrawing:
         if contents.uses_both_apis(self.world):
             stores = {"v2 store": v2, "v3 store": v3}
         for row, keys in stores.items():
-            self._memory_row(row, self._store_note(row, memory))
+            self._add_memory_row(row, self._store_note(row, memory))
             if memory.applied_index:
                 tile = self._prefix_tile(row, memory.applied_index, *keys)
                 if self.member is None:
-                    tile = replace(tile, tone="muted", style="dashed")
+                    tile = _as_gone(tile)
                 self.parts.append(tile)
         if self.has_loaded_snapshot:
-            target = f"{next(iter(stores))} prefix"
-            self.parts.append(Arrow("load store", "snapshot prefix", target, "load"))
+            first_row = next(iter(stores))
+            self.parts.append(Arrow("load store", "snapshot prefix", f"{first_row} prefix", "load"))
 
     def _store_note(self, row: str, memory: Member) -> Text | None:
         applied = memory.applied_index
@@ -169,7 +183,8 @@ class DiskDrawing:
             return None
         indexes = [event.index for event in self.events if isinstance(event, storage.EntryApplied)]
         has_crashed = self.world.machine(self.id).incarnation > 1
-        if has_crashed and indexes[:1] == [self.wal.replaced_index + 1]:
+        began_at_first_entry = indexes[:1] == [self.wal.replaced_index + 1]
+        if has_crashed and began_at_first_entry:
             return Text(f"replayed up to {applied}", "active")
         setup = self.world.setup  # the Raft paper has log indexes, but no revisions
         follows_paper = setup.api == V3 and setup.profile == "paper"
@@ -179,7 +194,7 @@ class DiskDrawing:
 
     # -- disk -----------------------------------------------------------------------------------
 
-    def _disk_row(self, name: str, note: Text | None) -> None:
+    def _add_disk_row(self, name: str, note: Text | None) -> None:
         fault = self.world.machine(self.id).disk_fault
         group = f"{self.name}'s disk"
         if fault != SOUND:
@@ -191,10 +206,11 @@ class DiskDrawing:
         wal = self.wal
         note = None
         compacted = self.member.raft.log.first_index - 1 if self.member else 0
+        last_obsolete = max(wal.replaced_index, min(wal.snapshot.index, compacted))
         for index, entry in sorted(wal.entries.items()):
             tile = self._entry_tile("WAL", entry)
-            if index <= max(wal.replaced_index, min(wal.snapshot.index, compacted)):
-                tile = replace(tile, tone="muted", style="dashed")
+            if index <= last_obsolete:
+                tile = _as_gone(tile)
             elif index > wal.reported_index:
                 tile = replace(tile, style="outline")
                 note = note or Text("not synced", "active")
@@ -204,7 +220,7 @@ class DiskDrawing:
             if index >= self.first:
                 self.parts.append(tile)
         note = self._draw_lost_entries() or note
-        self._disk_row("WAL", note)
+        self._add_disk_row("WAL", note)
         if wal.synced_index >= self.first:
             column = wal.synced_index - self.first
             self.parts.append(Marker("fsync", "WAL", column, "divider", "synced"))
@@ -234,9 +250,9 @@ class DiskDrawing:
             keys = contents.v2_contents(snapshot.state) + contents.v3_contents(snapshot.v3)
             tile = self._prefix_tile("snapshot", snapshot.index, *keys)
             self.parts.append(replace(tile, style="filled"))
-            self._disk_row("snapshot", None)
+            self._add_disk_row("snapshot", None)
         elif self.world.config(self.id).snapshot_entries <= FREQUENT_SNAPSHOTS:
-            self._disk_row("snapshot", Text("none yet", "muted"))
+            self._add_disk_row("snapshot", Text("none yet", "muted"))
 
     # -- others ---------------------------------------------------------------------------------
 
@@ -321,24 +337,28 @@ class DiskDrawing:
 
     # -- tiles ----------------------------------------------------------------------------------
 
-    def _entry_color(self, entry: Entry) -> Tone:
-        """Green if the entry has been committed, even if this member does not know that."""
-        if self.truth.status(entry, self.id) in (EntryStatus.COMMITTED, EntryStatus.LOST):
-            return "good"
-        return "active"
+    def _was_committed(self, entry: Entry) -> bool:
+        """Whether an entry has been committed, even if this member does not know that."""
+        return self.truth.status(entry, self.id) in (EntryStatus.COMMITTED, EntryStatus.LOST)
 
     def _entry_tile(self, row: str, entry: Entry) -> Tile:
         column = entry.index - self.first
         old = self.wal_before.entries.get(entry.index, entry)
         was = "" if old.term == entry.term else entry_label(old)
-        place = f"{row} {entry.index}", row, column, column
-        return Tile(*place, entry_label(entry), self._entry_color(entry), "filled", was)
+        tone: Tone = "good" if self._was_committed(entry) else "active"
+        id_ = f"{row} {entry.index}"
+        return Tile(id_, row, column, column, entry_label(entry), tone, "filled", was)
 
     def _prefix_tile(self, row: str, index: int, *words: str) -> Tile:
         """A tile that represents all entries up to an index, with as many words as fit."""
         width = CHARACTERS_PER_COLUMN * (index - self.first + 1)
         text = format_contents(words, max(contents.TILE_LENGTH, width))
-        return Tile(f"{row} prefix", row, 0, max(0, min(index, self.last) - self.first), text)
+        last_column = max(0, min(index, self.last) - self.first)
+        return Tile(f"{row} prefix", row, 0, last_column, text)
+
+
+def _as_gone(tile: Tile) -> Tile:
+    return replace(tile, tone="muted", style="dashed")
 
 
 def _last_world_with(situation: BeatContext, member: int) -> World | None:

@@ -18,11 +18,13 @@ from learnetcd.stage.sentence import Noun, Sentence
 def with_boards(beat: Beat, before: Board, after: Board) -> Beat:
     """Show a beat as the change from one board to the next."""
     after = replace(after, rows=tuple(_with_refill(row, before) for row in after.rows))
-    caption = Sentence(*(_on_board(part, after) for part in beat.sentence))
+    caption = Sentence(*(_link_to_board(part, after) for part in beat.sentence))
     known = {part.id: _facts(part, before) for part in before.parts}
     news = [part.id for part in after.parts if _facts(part, after) - known.get(part.id, set())]
-    countdowns = [row.id for row in after.rows if row.card and row.card.ring]  # changed by a wait
-    subjects = with_context(after, [*after.subjects, *news, *caption.elements] or countdowns)
+    ids = [*after.subjects, *news, *caption.elements]
+    if not ids:  # only time has passed, which shows on the countdowns
+        ids = [row.id for row in after.rows if row.card and row.card.ring]
+    subjects = with_context(after, ids)
     return replace(
         beat, caption=caption, flights=(), board=after, board_before=before, subjects=subjects
     )
@@ -65,7 +67,8 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
         case Row():
             return {line.text for line in part.texts if line.tone != "muted"}
         case Tile(text=text, tone=tone, style=style):
-            return {("text", text), *({tone, style} - {"muted", "outline", "dashed"})}
+            emphasis = {tone, style} - {"muted", "outline", "dashed"}
+            return {("text", text), *emphasis}
         case ColumnBand(style="hatched" | "framed"):
             return {board.columns[part.last]}
         case Marker():
@@ -76,17 +79,19 @@ def _facts(part: Part, board: Board) -> set[Hashable]:
 
 
 def _with_refill(row: Row, before: Board) -> Row:
-    """Leave a trace of the old countdown, if the row's has gone up."""
-    old = next(
-        (other.card.ring for other in before.rows if other.id == row.id and other.card), None
-    )
-    if old and row.card and (ring := row.card.ring) and old.fraction < ring.fraction:
-        return replace(row, card=replace(row.card, ring=replace(ring, was=old.fraction)))
-    return row
+    """If a row's countdown has gone up in this beat, mark on its ring where it was before."""
+    if row.card is None or row.card.ring is None:
+        return row
+    old_rings = {other.id: other.card.ring for other in before.rows if other.card}
+    old = old_rings.get(row.id)
+    if old is None or old.fraction >= row.card.ring.fraction:
+        return row
+    ring = replace(row.card.ring, was=old.fraction)
+    return replace(row, card=replace(row.card, ring=ring))
 
 
-def _on_board(part: str | Noun, board: Board) -> str | Noun:
-    """A noun is plain text if the board has no room for what it names."""
+def _link_to_board(part: str | Noun, board: Board) -> str | Noun:
+    """Keep a noun's links to the parts on this board. If it has none, it becomes plain text."""
     if isinstance(part, str):
         return part
     elements = tuple(other.id for other in board.parts if other.id in part.elements)

@@ -18,7 +18,7 @@ from learnetcd.session.ground_truth import EntryStatus
 from learnetcd.simulator.world import World
 from learnetcd.stage.board import Arrow, Board, Card, Line, Marker, Part, Row, Text, Tile, Tone
 from learnetcd.stage.pictures.calls import wording
-from learnetcd.stage.pictures.calls.call import RECENT, Call, recent_calls
+from learnetcd.stage.pictures.calls.call import RECENT, Call, StoreKey, recent_calls
 from learnetcd.stage.pictures.calls.columns import Columns
 from learnetcd.stage.pictures.calls.verdicts import UNSEEN, Point, linearization_points
 from learnetcd.stage.pictures.contents import fit
@@ -43,26 +43,29 @@ class Chart:
         is_complete = len(situation.world.clients) <= RECENT
         self.points = linearization_points(calls, is_complete=is_complete)
         self.point_of = {point.call: point for point in reversed(self.points)}
+        """The first point of each call. A duplicated write has several."""
         # In a scene with named clients, the other requests only set the initial values.
         background = situation.background_until
         calls = [call for call in calls if call.id in self.names or call.id > background]
         typed = situation.typed_requests
         calls.sort(key=lambda call: (call.id in typed, self._last_activity(call)))
         self.calls = calls[-MAX_COLUMNS * 2 :]
-        while not self._lay_out():
+        self._lay_out()
+        while len(self.calls) > 1 and not self._fits():
             del self.calls[0]
+            self._lay_out()
         self.latest_calls = {self.names.get(call.id): call for call in sorted(calls, key=BY_START)}
-        """By client, including the calls that do not fit."""
+        """Each client's latest call, even if it does not fit."""
         self.has_hidden_calls = len(self.calls) < len(calls)
 
     def _last_activity(self, call: Call) -> float:
         point = self.point_of.get(call)
         return max(call.end, point.time) if point and call.has_unknown_outcome else call.end
 
-    def _lay_out(self) -> bool:
-        """Assign rows and columns, and return whether they fit."""
-        keys = dict.fromkeys((call.is_v3, call.key) for call in reversed(self.calls))
-        keys |= dict.fromkeys((p.call.is_v3, p.call.key) for p in reversed(self.points))
+    def _lay_out(self) -> None:
+        """Compute the keys' `changes`, the `columns`, and the `lanes` (the calls on each row)."""
+        keys = dict.fromkeys(call.store_key for call in reversed(self.calls))
+        keys |= dict.fromkeys(point.call.store_key for point in reversed(self.points))
         changes = {key: self._key_changes(key) for key in keys}
         changed_keys = [key for key in keys if changes[key]]
         self.changes = {key: changes[key] for key in changed_keys[:MAX_KEYS]}
@@ -70,16 +73,18 @@ class Chart:
         points = [point for point in self.points if point in shown or point.call in self.calls]
         self.columns = Columns(self.calls, points)
         self.lanes = self._assign_lanes()
-        fits = self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
-        return fits or len(self.calls) <= 1
+
+    def _fits(self) -> bool:
+        return self.columns.now < MAX_COLUMNS and len(self.lanes) <= MAX_CLIENTS
 
     def _assign_lanes(self) -> dict[str, list[Call]]:
         """Put each call on its client's first free row: `Ann`, `Ann 2`, and so on."""
         lanes: dict[str, list[Call]] = {}
         for call in sorted(self.calls, key=BY_START):
             name = self.names.get(call.id)
+            prefix = name or "Client"
             for number in count_from(1):
-                label = name if name and number == 1 else f"{name or 'Client'} {number}"
+                label = name if name and number == 1 else f"{prefix} {number}"
                 lane = lanes.setdefault(label, [])
                 if not lane or self._can_share_row(lane[-1], call, is_named=bool(name)):
                     lane.append(call)
@@ -93,11 +98,11 @@ class Chart:
             return point is not None and max(point.time, earlier.end) < call.start
         return earlier.end < call.start
 
-    def _key_changes(self, key: tuple[bool, str]) -> list[Point]:
+    def _key_changes(self, key: StoreKey) -> list[Point]:
         """The points at which a key changes, starting with the last before the visible calls."""
         changes: list[Point] = []
         for point in self.points:
-            is_own = point.is_valid and (point.call.is_v3, point.call.key) == key
+            is_own = point.is_valid and point.call.store_key == key
             previous = changes[-1].value if changes else UNSEEN
             if is_own and point.value != previous:
                 changes.append(point)
@@ -146,17 +151,23 @@ def draw(situation: BeatContext) -> Board:
     return build_board("time →", columns, parts)
 
 
-def _value_tiles(chart: Chart, key: tuple[bool, str]) -> Iterator[Tile]:
+def _value_tiles(chart: Chart, key: StoreKey) -> Iterator[Tile]:
+    """One tile for each of a key's values, from the change that set it to the next one."""
     _, key_name = key
     changes = chart.changes[key]
     now = chart.columns.now
     starts = [chart.columns.points[point] for point in changes]
-    for number, (point, end) in enumerate(zip(changes, [*starts[1:], now + 1], strict=True)):
+    ends = [*starts[1:], now + 1]
+    for number, (point, start, end) in enumerate(zip(changes, starts, ends, strict=True)):
         copy = sum(other.call is point.call for other in changes[:number])
-        place = f"value {point.call.id} {copy}", f"key {key}", starts[number], end - 1
         text = wording.state_text(key_name, point.value)
         tone: Tone = "good" if end > now else "muted"
-        yield Tile(*place, text, tone)
+        yield Tile(_value_id(point, copy), f"key {key}", start, end - 1, text, tone)
+
+
+def _value_id(change: Point, copy: int = 0) -> str:
+    """The ID of a value's tile. `copy` tells apart the values of a duplicated write."""
+    return f"value {change.call.id} {copy}"
 
 
 def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
@@ -170,9 +181,9 @@ def _client_row(chart: Chart, row: str, name: str, lane: Sequence[Call]) -> Row:
     notes = _open_write_notes(chart, lane)
     evidence = [f"{part} {latest.id}" for part in ("call", "point", "end", "open end")]
     if latest.is_read and (point := chart.point_of.get(latest)):  # the value that it had to return
-        changes = chart.changes.get((latest.is_v3, latest.key), [])
+        changes = chart.changes.get(latest.store_key, [])
         if earlier := [change for change in changes if change.time <= point.time]:
-            evidence.append(f"value {earlier[-1].call.id} 0")
+            evidence.append(_value_id(earlier[-1]))
     return Row(row, name, card, notes=notes, evidence=tuple(evidence))
 
 
@@ -221,7 +232,7 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
         label = f"stale, from {member}" if call.is_read else "fits nowhere"
         yield Marker(id_, row, column, "cross", label, "bad")
         if point.is_stale and (old := _source_of_read(chart, call)):
-            ends = f"value {old.call.id} 0", f"call {call.id}"
+            ends = _value_id(old), f"call {call.id}"
             yield Arrow(f"source {call.id}", *ends, tone="bad", starts_vertically=True)
     elif call.is_rejected:
         yield Marker(id_, row, column, "cross", "rejected")
@@ -232,7 +243,7 @@ def _marks(chart: Chart, row: str, call: Call) -> Iterator[Part]:
 
 def _source_of_read(chart: Chart, read: Call) -> Point | None:
     """The last visible point at which the key got the value that a read returned."""
-    for change in reversed(chart.changes.get((read.is_v3, read.key), [])):
+    for change in reversed(chart.changes.get(read.store_key, [])):
         if read.response and change.value == read.response.found:
             return change
     return None
@@ -245,7 +256,7 @@ def describe(situation: BeatContext) -> str:
     new = [call for call in chart.calls if _last_event_time(call) >= start]
     misfits = [call for call in new if (point := chart.point_of.get(call)) and not point.is_valid]
     if new:
-        call = (misfits or new)[-1]
+        call = misfits[-1] if misfits else new[-1]
         trouble = wording.describe_fault_during_call(situation, call)
         point = chart.point_of.get(call)
         return wording.build_call_caption(chart.actor(call), call, point, trouble)

@@ -62,14 +62,19 @@ MISSING, WRITTEN, SYNCED, COMMITTED, APPLIED = range(5)
 
 
 class RequestPath:
-    """The tiles and arrows of one request, as far as it has come."""
+    """The tiles and arrows of one request, as far as it has come.
+
+    Each tile is a *stage*, such as `append` or `fsync`. `_trace_entry` and `_trace_read` add the
+    stages that follow a given one, and return the ID of the last. Later stages replace the caption.
+    """
 
     def __init__(self, situation: BeatContext) -> None:
         """Choose the request and the member, and follow the request."""
         self.situation = situation
         self.world = situation.world
         records = contents.recent_requests(self.world)
-        records = [record for record in records if situation.member in (0, record.member)]
+        if situation.member:
+            records = [record for record in records if record.member == situation.member]
         self.record = contents.current_request(situation, records)
         leader = world_queries.leader_of_latest_term(self.world)
         default_member = self.record.member if self.record else leader
@@ -81,7 +86,7 @@ class RequestPath:
         self.arrows: list[Arrow] = []
         self.notes: dict[str, Text] = {}
         self.caption = ""
-        """The furthest that the request has come."""
+        """A sentence about the last stage that the request has reached."""
         if self.record is not None:
             self._trace_request(self.record)
 
@@ -100,8 +105,9 @@ class RequestPath:
         tile = Tile(f"{row} {column}", row, column, column, text, tone, style)
         self.tiles.append(tile)
         fans_out = column == 2 and sources == (f"{RAFT} 1",)  # to stages that run in parallel
-        arrows = (Arrow(f"{source} to {tile.id}", source, tile.id) for source in sources)
-        self.arrows += [replace(arrow, starts_vertically=fans_out) for arrow in arrows]
+        for source in sources:
+            id_ = f"{source} to {tile.id}"
+            self.arrows.append(Arrow(id_, source, tile.id, starts_vertically=fans_out))
         return tile.id
 
     def _trace_request(self, record: ClientRecord) -> None:
@@ -109,13 +115,12 @@ class RequestPath:
         response = contents.response_label(record)
         row = contents.client_row(self.situation, record, response).id
         stage = self._add_stage(HTTP, 0, "receive", row)
-        client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
         template = "{member} receives {request}."
         self.caption = compose(template, member=self.name, request=Noun(request, "entry", (stage,)))
         is_answered = record.outcome in ("done", "refused")
         is_local = request_kind(record.request) == "local-read"
-        if located := _find_entry(self.world, record):
-            stage = self._trace_entry(stage, located)
+        if entry := _find_entry(self.world, record):
+            stage = self._trace_entry(stage, entry)
         elif is_local and is_answered:
             stage = self._add_stage(STORE, 1, "read", stage)
             idle = (RAFT, WAL, *map(member_name, self.peers))
@@ -127,22 +132,27 @@ class RequestPath:
             action = "forward" if self.leader else "wait"
             stage = self._add_stage(RAFT, 1, action, stage, is_done=False)
         if is_answered:
-            column = max(tile.first for tile in self.tiles) + 1
-            stage = self._add_stage(HTTP, column, "respond", stage)
-            self._add_stage(row, column, response.text, stage)
-            tone = "bad" if is_stale_read(self.world, record) else response.tone
-            self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
+            self._add_response(stage, record, row, response)
             if not is_local:
-                template = "{member} responds to {client}: {response}."
-                self.caption = compose(
-                    template, member=self.name, client=client, response=response.text
-                )
+                self.caption = self._describe_response(record, row, response)
         elif record.outcome == "unknown":
             self.caption = f"The client gets no response to {request}."
 
+    def _add_response(self, stage: str, record: ClientRecord, row: str, response: Text) -> None:
+        """Add the stages that take the response to the client's row."""
+        column = max(tile.first for tile in self.tiles) + 1
+        stage = self._add_stage(HTTP, column, "respond", stage)
+        self._add_stage(row, column, response.text, stage)
+        tone = "bad" if is_stale_read(self.world, record) else response.tone
+        self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
+
+    def _describe_response(self, record: ClientRecord, row: str, response: Text) -> str:
+        client = Actor(self.situation.client_names.get(record.request_id, "the client"), (row,))
+        template = "{member} responds to {client}: {response}."
+        return compose(template, member=self.name, client=client, response=response.text)
+
     def _trace_entry(self, received: str, entry: Entry) -> str:
         label = entry_label(entry)
-        world = self.world
         self.leader = _leader_of_term(self.situation, entry.term) or self.id
         is_leader = self.leader == self.id
         leader = member_name(self.leader)
@@ -154,18 +164,8 @@ class RequestPath:
         write = Noun(label, "entry", (appended,))
         template = "{leader} appends {write} to its log and replicates it."
         self.caption = compose(template, leader=leader, write=write)
-        synced = []
-        at_commit = self._world_at_commit(entry)
-        for member in (self.id, *self.peers):
-            row = WAL if member == self.id else member_name(member)
-            state = entry_state(world, member, entry)
-            if state == MISSING or (member == self.leader and not is_leader):
-                continue
-            stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
-            was_counted = member in at_commit.member_ids and state >= SYNCED
-            if was_counted and entry_state(at_commit, member, entry) >= SYNCED:
-                synced.append(stage)
-        state = entry_state(world, self.id, entry)
+        synced = self._add_fsyncs(appended, entry)
+        state = entry_state(self.world, self.id, entry)
         if self.record is not None and self.record.outcome == "done":
             state = APPLIED  # even if the member has crashed since
         if state < COMMITTED:
@@ -181,6 +181,22 @@ class RequestPath:
             stage = self._add_stage(STORE, 4, "apply", stage)
         return stage
 
+    def _add_fsyncs(self, appended: str, entry: Entry) -> list[str]:
+        """Add the members' fsync stages, and return those that count toward the commit."""
+        counted = []
+        at_commit = self._world_at_commit(entry)
+        for member in (self.id, *self.peers):
+            row = WAL if member == self.id else member_name(member)
+            state = entry_state(self.world, member, entry)
+            is_remote_leader = member == self.leader and member != self.id
+            if state == MISSING or is_remote_leader:
+                continue
+            stage = self._add_stage(row, 2, "fsync", appended, is_done=state >= SYNCED)
+            may_count = member in at_commit.member_ids and state >= SYNCED
+            if may_count and entry_state(at_commit, member, entry) >= SYNCED:
+                counted.append(stage)
+        return counted
+
     def _explain_missing_commit(self, entry: Entry, write: Noun) -> None:
         """Say what has become of an entry that this member has not committed."""
         world = self.world
@@ -194,7 +210,8 @@ class RequestPath:
             self.notes[RAFT] = Text("committed, but lost", "bad")
             self.caption = compose("{write} was committed, but the leader lacks it.", write=write)
         elif _is_replaced(world, self.id, entry) and (status is EntryStatus.RULED_OUT or not disks):
-            self.tiles[1] = replace(self.tiles[1], text=write.text, tone="bad", style="dashed")
+            raft_stage = self.tiles[1]  # `append` or `forward`, which follows `receive`
+            self.tiles[1] = replace(raft_stage, text=write.text, tone="bad", style="dashed")
             self.notes[RAFT] = Text("overwritten, and never applied", "bad")
             template = "Another entry replaces {write} before it is applied."
             self.caption = compose(template, write=write)
@@ -232,7 +249,8 @@ class RequestPath:
         ]
         if not is_confirmed:
             return asked
-        stage = self._add_stage(RAFT, 3, "catch up", *replies or [asked], is_done=is_answered)
+        sources = replies or [asked]
+        stage = self._add_stage(RAFT, 3, "catch up", *sources, is_done=is_answered)
         self.caption = f"{self.name} waits until its store has every committed entry."
         if is_answered:
             stage = self._add_stage(STORE, 4, "read", stage)
@@ -271,7 +289,8 @@ def entry_state(world: World, member: int, entry: Entry) -> int:
 def _is_replaced(world: World, member: int, entry: Entry) -> bool:
     if not world.alive(member):
         return False
-    return (world.member(member).raft.log.term_at(entry.index) or 0) > entry.term
+    term = world.member(member).raft.log.term_at(entry.index)
+    return term is not None and term > entry.term
 
 
 def _find_entry(world: World, record: ClientRecord) -> Entry | None:
@@ -302,6 +321,7 @@ def draw(situation: BeatContext) -> Board:
     elif machine.member is not None and all(tile.row != STORE for tile in path.tiles):
         keys = format_contents(contents.store_contents(machine.member), contents.TILE_LENGTH)
         path.tiles.append(Tile("contents", STORE, 4, 4, keys, "plain"))
+        # The second stage is dashed if the request's entry has been overwritten.
         if not is_read(path.record.request) and path.tiles[1].style != "dashed":
             notes[STORE] = Text("unchanged", "muted")
     is_syncing = any(tile.row == WAL and tile.style == "outline" for tile in path.tiles)

@@ -21,6 +21,7 @@ from learnetcd.text import count
 
 STORAGE = ("manifest", "volume", "directory", "member", "apiserver", "cache")
 TLS = ("manifest", "certificates", "member", "apiserver", "controllers", "kubectl")
+"""The layers that are shown for an incident with the data, and for one with certificates."""
 
 
 def draw(world: World, alert: World) -> Board:

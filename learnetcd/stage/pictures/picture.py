@@ -25,7 +25,7 @@ class BeatContext:
     earlier: tuple[World, ...]
     """The worlds at the ends of recent beats, oldest first. They still hold what is gone now."""
     client_names: Mapping[int, str]
-    """By request ID, including requests that the scene sends later."""
+    """The name of each request's client, by request ID, including requests not yet sent."""
     member: int
     """The member that the scene asks for, as in `picture: disk S2`; otherwise 0."""
     decision_at: Callable[[int], Decision] | None = None
@@ -37,8 +37,9 @@ class BeatContext:
     typed_since: int = 0
     """The first step of that line; 0 if the beat belongs to none."""
     furthest: Member | None = None
+    """The member that has applied the most, even if it has crashed. See `Memory.furthest`."""
     furthest_before: Member | None = None
-    """`Memory.furthest` at the end and at the start of the beat."""
+    """The same at the start of the beat."""
 
 
 @fast_dataclass(frozen=True, slots=True)

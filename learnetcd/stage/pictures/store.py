@@ -11,12 +11,12 @@ from dataclasses import replace
 from learnetcd.session.ground_truth import GroundTruth
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import reaches_a_quorum
-from learnetcd.stage.board import Board, ColumnBand, Line, Row, Text
+from learnetcd.stage.board import Board, ColumnBand, Line, Part, Row, Text
 from learnetcd.stage.pictures.contents import RECENT_REQUESTS
 from learnetcd.stage.pictures.keys.activity import ClientActivityDrawing
 from learnetcd.stage.pictures.keys.captions import build_caption
 from learnetcd.stage.pictures.keys.clients import Client, Run, build_store_situation
-from learnetcd.stage.pictures.keys.grid import draw_v2, draw_v3
+from learnetcd.stage.pictures.keys.grid import Axis, draw_v2, draw_v3
 from learnetcd.stage.pictures.keys.versions import V3Versions, revision_of
 from learnetcd.stage.pictures.picture import BeatContext, Picture, build_board
 from learnetcd.text import count
@@ -32,18 +32,14 @@ def draw(situation: BeatContext) -> Board:
         down = Row("empty", "", notes=(Text("all members are down", "bad"),))
         return Board("revision", ("",), (down,), description="All members are down.")
     store = run.store
-    world = situation.world
-    cut_off = _cut_off_member(world)
+    cut_off = _cut_off_member(situation.world)
     draw_grid = draw_v3 if isinstance(store, V3Versions) else draw_v2
     key_rows = MAX_ROWS - 1 if cut_off else MAX_ROWS
     axis, parts = draw_grid(run, key_rows)
     if not parts:
         parts.append(Row("empty", "", notes=(Text("no keys yet", "muted"),)))
-    if cut_off:  # a cursor shows how far its store has come
-        row = f"member {cut_off}"
-        last = axis.column(revision_of(world.member(cut_off), store))
-        parts.append(Row(row, f"S{cut_off}", notes=(Text("cut off", "bad"),)))
-        parts.append(Line("behind", row, -1, last, "muted", is_cursor=True))
+    if cut_off:
+        parts += _draw_cut_off_member(run, axis, cut_off)
     is_full = sum(isinstance(part, Row) for part in parts) >= MAX_ROWS
     card_rows = MAX_CARDS if is_full else MAX_CARDS + 1
     clients = _visible_clients(run, card_rows)
@@ -59,6 +55,16 @@ def draw(situation: BeatContext) -> Board:
     parts.insert(0, ColumnBand("now", now, now, "tinted"))
     active = (client.row_id for client in clients if any(map(run.is_new, client.exchanges)))
     return replace(build_board(store.axis, axis.labels, parts, state), subjects=tuple(active))
+
+
+def _draw_cut_off_member(run: Run, axis: Axis, member: int) -> list[Part]:
+    """Draw a row with a cursor that shows how far the member's store has come."""
+    row = f"member {member}"
+    revision = revision_of(run.situation.world.member(member), run.store)
+    return [
+        Row(row, f"S{member}", notes=(Text("cut off", "bad"),)),
+        Line("behind", row, -1, axis.column(revision), "muted", is_cursor=True),
+    ]
 
 
 def _cut_off_member(world: World) -> int:
@@ -79,7 +85,8 @@ def _visible_clients(run: Run, room: int) -> list[Client]:
     def last_request(client: Client) -> int:
         return client.exchanges[-1].record.asked_in if client.exchanges else 0
 
-    recent = {client.name for client in sorted(run.clients, key=last_request)[1 - room :]}
+    cards = room - 1  # the count of the other clients takes a row, too
+    recent = {client.name for client in sorted(run.clients, key=last_request)[-cards:]}
     return [client for client in run.clients if client.name in recent]
 
 

@@ -31,20 +31,21 @@ def measure(world: World, id_: int) -> dict[str, tuple[str, bool]]:
         return {}
     member = world.member(id_)
     config = world.config(id_)
-    fsync_ms = world.machine(id_).disk_ms[1]
+    _, fsync_ms = world.machine(id_).disk_ms  # the fastest and the slowest
     timeout_ms = config.election_ticks * config.tick_ms
+    # A link's minimum and maximum latency add up to its average round trip.
     trip_ms = max(sum(world.network.delay((id_, peer))) for peer in world.member_ids)
-    is_hasty = timeout_ms < 2 * trip_ms
+    is_timeout_too_short = timeout_ms < 2 * trip_ms
     keys = member.v3.store.keys
     size, in_use = database_sizes(member)
-    limit = FULL * config.quota_bytes or float("inf")
+    limit = FULL * config.quota_bytes if config.quota_bytes else float("inf")
     deleted = sum(record.is_tombstone and not keys.get(record.kv.key) for record in keys.changes(0))
     has_alarm = bool(member.v3.store.alarms)
     alarm = "NOSPACE" if has_alarm else "none"
     return {
         "each fsync": (f"{fsync_ms} ms", fsync_ms >= SLOW_FSYNC_MS),
-        "round trip": (f"{trip_ms} ms", is_hasty),
-        "election timeout": (f"{timeout_ms} ms", is_hasty),
+        "round trip": (f"{trip_ms} ms", is_timeout_too_short),
+        "election timeout": (f"{timeout_ms} ms", is_timeout_too_short),
         "keys and history": (f"{in_use // 1000} kB", in_use > limit),
         "file size": (f"{size // 1000} kB", size > limit),
         "alarm": (alarm, has_alarm),

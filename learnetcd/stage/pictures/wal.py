@@ -37,7 +37,7 @@ def read_wal(world: World, member: int) -> WalContents:
     """Read a member's disk, whether or not the member is running."""
     machine = world.machine(member)
     disk = machine.disk
-    true_disk = machine.disk_after_crash
+    true_disk = machine.disk_after_crash  # `disk` may have lied about its fsyncs
     stored = _stored_state(true_disk)
     entries: dict[int, Entry] = {}
     unsynced: list[tuple[int, int]] = []  # (record number, log index)
@@ -77,6 +77,6 @@ def _stored_state(disk: Disk) -> StoredState:
 
 
 def has_torn_record(world: World, member: int) -> bool:
-    """Whether a member's WAL ends in a torn record, which only files can."""
+    """Whether a member's WAL ends in a torn record. Only a `FileDisk` is checked for one."""
     disk = world.disk(member) if member in world.member_ids else None
     return isinstance(disk, FileDisk) and disk.has_torn_record()

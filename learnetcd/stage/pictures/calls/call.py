@@ -24,6 +24,9 @@ from learnetcd.simulator.world_queries import running_members
 RECENT = 40
 """How many requests, and how many log entries, are examined."""
 
+StoreKey = tuple[bool, str]
+"""Whether a key is in the v3 store, and its name. Both stores can have a key of one name."""
+
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
 class Call:
@@ -47,6 +50,11 @@ class Call:
         if self.request is None:
             return ""
         return self.request.path if self.is_v3 else self.request.key.removeprefix("/")
+
+    @property
+    def store_key(self) -> StoreKey:
+        """The key, together with the store that it is in."""
+        return self.is_v3, self.key
 
     @property
     def is_v3(self) -> bool:
@@ -90,13 +98,16 @@ class Call:
         """When the client stopped waiting."""
         if self.is_pending:
             return float("inf")
+        # Half a step gives a length even to a call that is answered at once.
         return max(self.record.answered_in, self.start) + 0.5
 
     def operations(self) -> list[Operation]:
         """What the checker has to place: the call itself, and then each duplicate."""
-        is_open = self.is_pending or self.has_unknown_outcome
-        if self.request is None or (self.response is None and (self.is_read or self.is_rejected)):
+        if self.request is None:
             return []
+        if self.response is None and (self.is_read or self.is_rejected):
+            return []  # it has neither changed the key nor revealed its value
+        is_open = self.is_pending or self.has_unknown_outcome
         end = None if is_open else self.end
         first = Operation(f"c{self.id}", self.start, end, self.request, self.response)
         duplicates = 0 if self.is_read else len(self.applied_at) - 1
@@ -164,9 +175,12 @@ def _to_checkable_request(
     """Like `to_v2_request`, but a serializable read is included, to show whether it is stale."""
     if isinstance(message, RangeRequest) and (message.keys_only or message.count_only):
         return None
-    keys = message.compare if isinstance(message, TxnRequest) else (message,)
+    parts = message.compare if isinstance(message, TxnRequest) else (message,)
     translated = v3_history.to_v2_request(message, plain_reads=True)
-    return translated[1] if translated and all(part.key for part in keys) else None
+    if translated is None or not all(part.key for part in parts):
+        return None
+    _, request = translated
+    return request
 
 
 def may_change_key(other: Call, call: Call) -> bool:

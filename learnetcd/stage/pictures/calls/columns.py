@@ -12,6 +12,7 @@ from learnetcd.stage.pictures.calls.call import Call
 from learnetcd.stage.pictures.calls.verdicts import Point
 
 REQUEST, POINT, RESPONSE = range(3)
+"""The kinds of event, in their order within a column. A point is where a call takes effect."""
 
 
 class Columns:
@@ -21,10 +22,12 @@ class Columns:
         """Pack the events from left to right."""
         events = [(call.start, REQUEST, number) for number, call in enumerate(calls)]
         events += [(point.time, POINT, number) for number, point in enumerate(points)]
-        events += [(call.end, RESPONSE, n) for n, call in enumerate(calls) if not call.is_pending]
+        for number, call in enumerate(calls):
+            if not call.is_pending:
+                events.append((call.end, RESPONSE, number))
         column_of: dict[tuple[int, int], int] = {}
         column = -1
-        previous = RESPONSE + 1
+        previous = RESPONSE + 1  # so that the first event starts a column
         for _, kind, number in sorted(events):
             if kind < previous or kind == previous == POINT:
                 column += 1

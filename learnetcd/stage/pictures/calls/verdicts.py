@@ -2,13 +2,15 @@
 
 The checker stops at the first response that fits nowhere. To judge the rest, we set that call aside
 and check again. Where the clients' view allows several orders of the writes, the log decides.
+
+A write is *open* if it has no response, so that it may take effect at any later time, or never.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import accumulate, chain
+from itertools import accumulate
 
 from learnetcd.core.member.request import Method
 from learnetcd.fast_dataclass import fast_dataclass
@@ -25,7 +27,7 @@ from learnetcd.simulator.histories.linearizability import (
     Linearizable,
     check,
 )
-from learnetcd.stage.pictures.calls.call import Call, may_change_key
+from learnetcd.stage.pictures.calls.call import Call, StoreKey, may_change_key
 
 MAX_SEARCH_STEPS = 3_000
 MARGIN = 0.1
@@ -36,6 +38,7 @@ UNSEEN = SOME_VALUE
 
 State = Value | Present
 INITIAL: tuple[State, int] = (UNSEEN, 0)
+"""The model's first state: the key's value, and the log index of the latest write to it."""
 
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
@@ -56,10 +59,10 @@ class Point:
 
 def linearization_points(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
     """The points in time order. Keys that the checker cannot judge have none."""
-    by_key: dict[tuple[bool, str], list[Call]] = {}
+    by_key: dict[StoreKey, list[Call]] = {}
     for call in calls:
         if call.request:
-            by_key.setdefault((call.is_v3, call.key), []).append(call)
+            by_key.setdefault(call.store_key, []).append(call)
     points: list[Point] = []
     for key_calls in by_key.values():
         if not any(may_change_key(other, key_calls[0]) for other in calls):
@@ -73,23 +76,27 @@ class KeyModel:
     def __init__(self, calls: Sequence[Call], *, is_complete: bool) -> None:
         """`is_complete` says that the run has no earlier calls."""
         self.operations: list[Operation] = []
+        # The duplicates of a write are equal, so these two are keyed by `id(operation)`.
         self.call_of: dict[int, Call] = {}
         self.index_of: dict[int, int] = {}
-        """By the identity of an operation: its call, and the log index of an applied write."""
+        """The log index of an applied write; 0 for any other operation."""
         writes = [call for call in calls if not call.is_read and call.applied_at]
         finished = [call for call in writes if not (call.is_pending or call.has_unknown_outcome)]
         for call in calls:
-            indexes = call.applied_at if call in writes else ()
-            for original, index in zip(call.operations(), chain(indexes, [0]), strict=False):
+            for copy, operation in enumerate(call.operations()):
+                index = call.applied_at[copy] if call in writes else 0
                 # An open write is over by the time that a later entry has been acknowledged.
                 ends = [later.end for later in finished if 0 < index < later.applied_at[0]]
-                is_over = original.returned is None and ends and min(ends) > call.start
-                operation = replace(original, returned=min(ends)) if is_over else original
+                if operation.returned is None and ends and min(ends) > call.start:
+                    operation = replace(operation, returned=min(ends))
                 self.operations.append(operation)
                 self.call_of[id(operation)] = call
                 self.index_of[id(operation)] = index
-        requests = (operation.asked for operation in self.operations)
-        self._written = {r.value for r in requests if r.method is Method.PUT and is_complete}
+        self._written: set[State] = set()
+        """The values that the key cannot have had at first, because a call writes them."""
+        if is_complete:
+            requests = (operation.asked for operation in self.operations)
+            self._written = {request.value for request in requests if request.method is Method.PUT}
 
     def apply(self, state: tuple[State, int], op: Operation) -> tuple[State, int] | Impossible:
         """The value and the latest log index after an operation."""
@@ -97,12 +104,12 @@ class KeyModel:
         index = self.index_of[id(op)]
         if 0 < index < latest:
             return IMPOSSIBLE
-        if isinstance(value, Present):
+        if isinstance(value, Present):  # still unseen, so take the value from the response
             found = op.told.found if op.told else UNSEEN
             if found in self._written:
                 return IMPOSSIBLE
             if isinstance(found, Present) and (op.told or op.asked.options):
-                return state
+                return state  # the operation does not reveal it either
             value = None if isinstance(found, Present) else found
         after = apply_operation(value, op)
         return after if isinstance(after, Impossible) else (after, max(index, latest))
@@ -116,7 +123,8 @@ class KeyModel:
             if isinstance(after, Impossible):
                 return None
             state = after
-            values.append(state[0])
+            value, _ = state
+            values.append(value)
         return values
 
     def actual_order(self, found: Sequence[Operation]) -> list[Operation]:
@@ -148,7 +156,8 @@ def _linearize_calls(calls: Sequence[Call], *, is_complete: bool) -> list[Point]
     if result.finding is Linearizable.UNKNOWN:
         return []
     order = model.actual_order(result.order)
-    placed = zip(order, _assign_point_times(order), model.values(order) or (), strict=True)
+    values = model.values(order) or []
+    placed = zip(order, _assign_point_times(order), values, strict=True)
     points = [Point(model.call_of[id(operation)], time, value) for operation, time, value in placed]
     return [*points, *_violation_points(misfits, points, is_complete=is_complete)]
 

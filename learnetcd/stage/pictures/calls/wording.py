@@ -26,7 +26,8 @@ def state_text(key: str, value: State) -> str:
 def call_text(call: Call) -> str:
     """A request, or the result of a read: `put x=1`, `get x`, `got x=1`."""
     if call.request is None:
-        return fit(" ".join(request_text(call.record.request).removeprefix("v3 ").split()[:2]))
+        words = request_text(call.record.request).removeprefix("v3 ").split()
+        return fit(" ".join(words[:2]))
     if call.is_read and call.response:
         return f"got {state_text(call.key, call.response.found)}"
     if call.request.method is Method.PUT:
@@ -74,7 +75,8 @@ def build_client_card(situation: BeatContext, call: Call, point: Point | None) -
     trouble = describe_fault_during_call(situation, call)
     has_failed = not point.is_valid if point else call.has_unknown_outcome
     if trouble and not describe_member_fault(situation.world, call.record.member):
-        trouble = f"then {trouble.partition(',')[0]}"
+        first_trouble, _, _ = trouble.partition(",")
+        trouble = f"then {first_trouble}"  # the member has recovered since
     tone: Tone = "bad" if has_failed else "plain"
     if trouble:
         source = Text(f"{member}: {trouble}", tone)

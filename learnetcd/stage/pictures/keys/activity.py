@@ -25,13 +25,14 @@ class ClientActivityDrawing:
     """The part of the board that shows one client."""
 
     def __init__(self, run: Run, axis: Axis, tiles: Container[str], client: Client) -> None:
-        """`tiles` has the IDs of the grid's tiles, at which arrows can end."""
+        """Draw into `parts`. `tiles` has the IDs of the grid's tiles, at which arrows can end."""
         self._run = run
         self._axis = axis
         self._tiles = tiles
         self._client = client
         self._notes: list[Text] = []
         self._evidence: list[str] = []
+        """The IDs of the parts that are highlighted along with this row."""
         self.parts: list[Part] = []
         if client.watch:
             self._draw_watch(client.watch)
@@ -39,18 +40,20 @@ class ClientActivityDrawing:
             self._draw_request(client.exchanges[-1])
         card = build_client_card(run, client)
         if card.tone == "bad":
-            self._point_at_truth()
+            self._add_evidence_against_belief()
         latest = self._notes[-MAX_NOTES:]
         notes = tuple(replace(note, text=shorten(note.text, NOTE_WIDTH)) for note in latest)
         evidence = tuple(self._evidence)
         self.parts.append(Row(client.row_id, client.name, card, notes=notes, evidence=evidence))
 
-    def _point_at_truth(self) -> None:
-        """The evidence for a wrong belief is the version that has replaced it."""
+    def _add_evidence_against_belief(self) -> None:
+        """Highlight the outdated versions that the client knows, and their replacements."""
         self._evidence.append(RESTORE)
-        for known in list(beliefs.knowledge(self._client.exchanges).values())[-MAX_ARROWS:]:
-            if (now := latest_version(self._run.store, known.key)) and now.id != known.id:
-                self._evidence += [known.id, now.id]
+        versions = list(beliefs.knowledge(self._client.exchanges).values())
+        for known in versions[-MAX_ARROWS:]:
+            current = latest_version(self._run.store, known.key)
+            if current and current.id != known.id:
+                self._evidence += [known.id, current.id]
 
     def _draw_arrows(
         self, versions: Iterable[Version], label: str, tone: Tone = "active", *, is_outgoing: bool
@@ -117,7 +120,7 @@ class ClientActivityDrawing:
         self._notes.append(note)
 
     def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
-        """A transaction that has written stays in view while another has just lost to it."""
+        """Spell out a transaction that is new, wrote nothing, or made the latest one fail."""
         run = self._run
         self._evidence += [version.id for version in failed_on(run, exchange)]
         reasons = {version.id for version in failed_on(run, run.exchanges[-1])}
@@ -146,6 +149,7 @@ class ClientActivityDrawing:
             self.parts.append(ColumnBand(f"read {revision}", column, column, "framed", label))
 
     def _draw_watch(self, watch: Exchange) -> None:
+        """Draw a cursor at the revision that a watch has reached, and a note on its state."""
         run = self._run
         axis = self._axis
         row = self._client.row_id
@@ -157,6 +161,8 @@ class ClientActivityDrawing:
         position = beliefs.last_seen_revision(watch)
         status = Text(f"watching on S{record.member}", "muted")
         tone: Tone = "active"
+        # A v2 stream that starts in the past gets one event, and then falls behind.
+        is_stalled = watch.message is None and watch.seen and watch.requested_revision
         if watch.is_compacted:
             tone = "bad"
             self._draw_failure(watch)
@@ -169,16 +175,14 @@ class ClientActivityDrawing:
         elif beliefs.find_rolled_back_revision(run, self._client):
             self._notes.append(Text(f"waits for {run.store.unit} {position + 1}", "bad"))
             return
-        elif not (watch.message is None and watch.seen and watch.requested_revision):
-            # A v2 stream that starts in the past gets one event, and then falls behind.
+        elif not is_stalled:
             position = revision_of(world.member(record.member), run.store)
             if position < run.store.revision:
                 status = Text(f"S{record.member} is behind")
         if not self._notes and watch is self._client.exchanges[-1]:
             self._notes.append(status)
-        self.parts.append(
-            Line(f"{row} watch", row, -1, axis.column(position), tone, is_cursor=True)
-        )
+        column = axis.column(position)
+        self.parts.append(Line(f"{row} watch", row, -1, column, tone, is_cursor=True))
         self._draw_events(watch, position, tone)
 
     def _draw_events(self, watch: Exchange, position: int, tone: Tone) -> None:

@@ -35,6 +35,7 @@ from learnetcd.stage.pictures.keys.versions import (
 )
 
 LOCK_WORDS = (b"lock", b"leader", b"election")
+"""The store has no notion of a lock, so we take these words in a key as a sign of one."""
 RECENT_REVISIONS = 10
 """How far back to search for a change that a client has missed."""
 
@@ -46,7 +47,7 @@ def knowledge(exchanges: tuple[Exchange, ...]) -> dict[bytes, Version]:
         if exchange.kind == "read" and exchange.requested_revision:
             continue
         for version in (*exchange.seen, *exchange.written):
-            known.pop(version.key, None)
+            known.pop(version.key, None)  # so that it moves to the end
             known[version.key] = version
     watches = (exchange for exchange in exchanges if exchange.kind == "watch")
     for watch in watches:  # an open watch also reports what happens after later requests
@@ -67,11 +68,12 @@ def superseding_revision(store: Versions, version: Version) -> int:
     newer = [other.revision for other in history if other.revision > version.revision]
     if not newer:
         return 0
+    next_retained = newer[-1]  # the history lists the newest first
     first = max(version.revision + 1, store.revision - RECENT_REVISIONS)
-    for revision in range(first, newer[-1]):
+    for revision in range(first, next_retained):
         if any(change.key == version.key for change in store.changes_at(revision)):
             return revision  # compaction has discarded it
-    return newer[-1]
+    return next_retained
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -99,13 +101,15 @@ def find_lost_update(store: Versions, client: Client) -> LostUpdate | None:
     lost = next(older, None)
     if lost is None or lost.revision <= read.revision:
         return None
-    may_be_its_own = any(
-        exchange.kind in ("write", "transaction")
-        and (exchange.revision == lost.revision or not exchange.revision)
-        and exchange.record.outcome != "refused"
-        for exchange in earlier
-    )
-    return None if may_be_its_own else LostUpdate(read, lost, written)
+    if any(_may_have_written(exchange, lost) for exchange in earlier):
+        return None
+    return LostUpdate(read, lost, written)
+
+
+def _may_have_written(exchange: Exchange, version: Version) -> bool:
+    if exchange.kind not in ("write", "transaction") or exchange.record.outcome == "refused":
+        return False
+    return exchange.revision in (0, version.revision)  # without a response, the revision is 0
 
 
 def find_overwriting_client(run: Run, version: Version) -> Client | None:
@@ -206,10 +210,10 @@ def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
 def _is_queued(store: Versions, lock: Version) -> bool:
     """Whether a lock's directory is a queue of contenders, and holds an older key."""
     directory, _, _ = lock.key.rpartition(b"/")
-    is_etcdctl_lock = lock.key.endswith(b"/%x" % lock.lease)
+    is_etcdctl_lock = lock.key.endswith(b"/%x" % lock.lease)  # it names keys after their leases
     if not is_etcdctl_lock and not directory.endswith(LOCK_WORDS):
         return False
-    rivals = store.current(key_range(directory + b"/", directory + b"0"))
+    rivals = store.current(key_range(directory + b"/", directory + b"0"))  # "0" follows "/"
     return any(rival.created < lock.revision for rival in rivals)
 
 
@@ -255,7 +259,7 @@ def assumed_lease_id(client: Client) -> int:
                     lease = renewed
                 elif renewed == lease:
                     lease = 0
-            case LeaseTimeToLiveResponse(ID=asked, TTL=-1) if asked == lease:
+            case LeaseTimeToLiveResponse(ID=asked, TTL=-1) if asked == lease:  # it has ended
                 lease = 0
         lease = next((version.lease for version in exchange.written if version.lease), lease)
         is_revoked = exchange.is_done and exchange.message == LeaseRevokeRequest(lease)
@@ -268,9 +272,11 @@ def has_expired(run: Run, tombstone: Version, previous: Version | None) -> bool:
     """Whether a key was deleted because its time ran out, and not by a client."""
     if previous is None or not previous.lease:
         return tombstone.is_expiry
-    return previous.lease not in run.store.member.v3.store.leases and not any(
-        exchange.message == LeaseRevokeRequest(previous.lease)
-        or (exchange.kind == "write" and exchange.revision == tombstone.revision)
-        or tombstone in exchange.written
-        for exchange in run.exchanges
-    )
+    if previous.lease in run.store.member.v3.store.leases:
+        return False
+    for exchange in run.exchanges:
+        has_revoked = exchange.message == LeaseRevokeRequest(previous.lease)
+        has_deleted = exchange.kind == "write" and exchange.revision == tombstone.revision
+        if has_revoked or has_deleted or tombstone in exchange.written:
+            return False
+    return True

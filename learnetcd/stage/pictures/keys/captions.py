@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from learnetcd.core.tracing.v3 import LeaseEnded
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnResponse
@@ -21,10 +21,13 @@ from learnetcd.stage.sentence import Actor, Noun, compose
 from learnetcd.text import count
 
 RAFT_NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
-"""Raft's captions describe these best."""
+"""The kinds of step that the Raft picture's captions describe best."""
 
 ROUTINE = frozenset({"ack", "stored", "sync", "follow", "commit-learned"})
-"""These mean nothing to a reader who is looking at the store."""
+"""The kinds of step that mean nothing to a reader who is looking at the store."""
+
+MAX_COMPARED_KEYS = 4
+"""How many of a read's keys are compared with the store, to tell whether it is out of date."""
 
 
 def build_caption(run: Run) -> str:
@@ -34,21 +37,36 @@ def build_caption(run: Run) -> str:
     if not situation.steps:
         state = f"is at {store.unit} {store.revision}" if store.key_count else "has no keys yet"
         return f"The store {state}."
-    kinds = {step.cause.kind for step in situation.steps if step.cause}
+    for caption in _candidate_captions(run):
+        if caption:
+            return caption
+    return ""
+
+
+def _candidate_captions(run: Run) -> Iterator[str]:
+    """Yield what could be said about a beat, the most important first. Some may be empty."""
+    kinds = {step.cause.kind for step in run.situation.steps if step.cause}
     if "violation" in kinds:
-        return ""
-    new = [exchange for exchange in run.exchanges if run.is_new(exchange)]
-    sentences = [_describe_store_change(run), *(_describe_watch(run, c) for c in run.clients)]
-    if new and not (kinds & RAFT_NEWS and new[-1].record.outcome == "pending"):
-        owners = (client for client in run.clients if new[-1] in client.exchanges)
-        client = next(owners, Client(UNNAMED, (new[-1],), is_named=False))
-        sentences.insert(0, _describe_request(run, client, new[-1]))
-    leader = leader_of_latest_term(situation.world)
-    if leader and "elected" in kinds and store.member.v3.store.leases.by_id:
-        sentences.append(f"S{leader} becomes the leader, and restarts every lease.")
+        return
+    if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
+        latest = new[-1]
+        if latest.record.outcome != "pending" or kinds.isdisjoint(RAFT_NEWS):
+            yield _describe_request(run, _sender_of(run, latest), latest)
+    yield _describe_store_change(run)
+    for client in run.clients:
+        yield _describe_watch(run, client)
+    leader = leader_of_latest_term(run.situation.world)
+    if leader and "elected" in kinds and run.store.member.v3.store.leases.by_id:
+        yield f"S{leader} becomes the leader, and restarts every lease."
     if leader and kinds <= ROUTINE:
-        sentences.append("Time passes, and no key changes.")
-    return next(filter(None, sentences), "")
+        yield "Time passes, and no key changes."
+
+
+def _sender_of(run: Run, exchange: Exchange) -> Client:
+    for client in run.clients:
+        if exchange in client.exchanges:
+            return client
+    return Client(UNNAMED, (exchange,), is_named=False)
 
 
 def _actor(client: Client) -> Actor:
@@ -70,7 +88,7 @@ def _key(version: Version) -> Noun:
 def _describe_request(run: Run, client: Client, exchange: Exchange) -> str:
     who = _actor(client)
     record = exchange.record
-    at = exchange.requested_revision
+    revision = exchange.requested_revision
     if record.outcome == "pending":
         action = "run a transaction" if exchange.kind == "transaction" else exchange.text
         template = "{who} {who:ask} S{member} to {action}."
@@ -78,12 +96,12 @@ def _describe_request(run: Run, client: Client, exchange: Exchange) -> str:
     if record.outcome == "unknown":
         template = "{who} {who:get} no response, and cannot know whether the request took effect."
         return compose(template, who=who)
-    if exchange.is_compacted and exchange.message is None:
+    if exchange.is_compacted and exchange.message is None:  # a v2 watch
         template = "{who} {who:need} event {revision}, but the store has dropped it."
-        return compose(template, who=who, revision=at)
+        return compose(template, who=who, revision=revision)
     if exchange.is_compacted and exchange.kind != "other":
         template = "{who} {who:need} revision {revision}, but compaction has discarded it."
-        return compose(template, who=who, revision=at)
+        return compose(template, who=who, revision=revision)
     if exchange.error:
         return compose("{who:'s} request is rejected: {error}.", who=who, error=exchange.error)
     if record.outcome == "refused" and not exchange.seen:
@@ -111,10 +129,11 @@ def _describe_new_watch(run: Run, who: Actor, watch: Exchange) -> str:
 
 def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
     existing = [version for version in read.seen if version.value is not None]
-    total = getattr(read.response, "count", len(existing))
+    total = getattr(read.response, "count", len(existing))  # only v3 reports a count
+    compared = read.seen[:MAX_COMPARED_KEYS]
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
-    elif any(beliefs.superseding_revision(run.store, version) for version in read.seen[:4]):
+    elif any(beliefs.superseding_revision(run.store, version) for version in compared):
         ending = f" on S{read.record.member}, but that is out of date."
     else:
         ending = "."
@@ -125,6 +144,7 @@ def _describe_read(run: Run, who: Actor, read: Exchange) -> str:
 
 
 def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
+    """Describe the effect of a successful request. `at` is a phrase such as `at revision 3`."""
     written = exchange.written
     puts = [version for version in written if version.value is not None]
     match exchange.response, exchange.message:

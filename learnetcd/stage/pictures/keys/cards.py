@@ -34,7 +34,9 @@ def build_client_card(run: Run, client: Client) -> Card:
     """Draw a client's belief. The card is red if any line of it is."""
     if not client.exchanges:
         return Card((Text("no request yet", "muted"),))
-    lines = next(filter(None, (topic(run, client) for topic in TOPICS)))
+    for topic in TOPICS:
+        if lines := topic(run, client):
+            break
     shortened = [replace(line, text=shorten(line.text, LINE_WIDTH)) for line in lines]
     return build_card(*shortened, ring=lease_countdown(run, client))
 
@@ -90,8 +92,10 @@ def _watch(run: Run, client: Client) -> list[Text]:
     else:
         belief = _code(f"{_watch_verb(watch)} {range_text(watch.keys)}")
         status = Text("no events yet", "muted")
-    if known and watch.record.watches and (lost := beliefs.find_rolled_back_revision(run, client)):
-        return [belief, Text(f"but {run.store.unit} {lost} is gone", "bad")]
+    if known and watch.record.watches:
+        lost = beliefs.find_rolled_back_revision(run, client)
+        if lost:
+            return [belief, Text(f"but {run.store.unit} {lost} is gone", "bad")]
     if watch.is_compacted:
         return [belief, Text("must read again", "bad")]
     if missed := beliefs.first_unreported_revision(run.store, watch):
@@ -117,7 +121,8 @@ def _read(run: Run, client: Client) -> list[Text]:
 
 def _result(run: Run, client: Client) -> list[Text]:
     """The result of a successful request that read nothing."""
-    if not (last := client.exchanges[-1]).is_done:
+    last = client.exchanges[-1]
+    if not last.is_done:
         return []
     if last.written:
         return _written_versions(run, last.written)

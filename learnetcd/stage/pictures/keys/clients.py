@@ -41,7 +41,7 @@ def last_step(record: ClientRecord) -> int:
 
 @fast_dataclass(frozen=True, slots=True)
 class Client:
-    """An actor with a card."""
+    """A client of the store and its recent requests, which the picture shows on one card."""
 
     name: str
     exchanges: tuple[Exchange, ...]
@@ -65,7 +65,7 @@ class Client:
 
 @fast_dataclass(frozen=True, slots=True)
 class Run:
-    """A situation, as the store and its clients see it."""
+    """The store and its clients at the end of one beat."""
 
     situation: BeatContext
     store: Versions
@@ -100,9 +100,9 @@ def build_store_situation(situation: BeatContext) -> Run | None:
         return None
     requests = situation.world.clients
     records = {record.request_id: record for record in requests.latest(SCAN_LIMIT)}
-    records |= {
-        id_: requests[id_] for id_ in requests.watching[-MAX_WATCHES:] if id_ not in records
-    }
+    for request_id in requests.watching[-MAX_WATCHES:]:
+        if request_id not in records:
+            records[request_id] = requests[request_id]
     ordered = sorted(records.values(), key=last_step)
     v3 = [record for record in ordered if isinstance(record.request, V3Request)]
     v2 = [record for record in ordered if isinstance(record.request, KeyRequest | WatchRequest)]
@@ -131,6 +131,7 @@ def _shows_v2(
 
 
 def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:
+    """Group the exchanges by client, with the clients in the order of their first requests."""
     names = situation.client_names
     by_name: dict[str, list[Exchange]] = {name: [] for name in names.values()}
     for exchange in exchanges:
@@ -143,11 +144,14 @@ def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[C
     named = set(names.values())
     last_id = situation.world.clients.last_id
     # A new client takes the next row, so that it never moves another one's card.
-    order = {name: id_ for id_, name in sorted(names.items(), reverse=True)}
+    first_request: dict[str, int] = {}
+    for request_id, name in sorted(names.items()):
+        first_request.setdefault(name, request_id)
     for name in by_name.keys() - named:
-        order[name] = min(exchange.record.request_id for exchange in by_name[name])
-    return tuple(
-        Client(name, tuple(by_name[name]), name in named)
-        for number, name in enumerate(sorted(by_name, key=order.__getitem__))
-        if by_name[name] or (number < LEADING_CLIENTS and order[name] > last_id)
-    )
+        first_request[name] = min(exchange.record.request_id for exchange in by_name[name])
+    clients = []
+    for row, name in enumerate(sorted(by_name, key=lambda name: first_request[name])):
+        is_shown_in_advance = row < LEADING_CLIENTS and first_request[name] > last_id
+        if by_name[name] or is_shown_in_advance:
+            clients.append(Client(name, tuple(by_name[name]), is_named=name in named))
+    return tuple(clients)

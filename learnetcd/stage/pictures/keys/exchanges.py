@@ -42,7 +42,7 @@ class Exchange:
     """The request: `put x=1`."""
     message: Message | None = None
     response: Message | None = None
-    """The v3 messages."""
+    """The v3 request and its response. Both are None for a v2 request."""
     keys: KeyRange | None = None
     """What a read, a watch or a v2 write covers."""
     seen: tuple[Version, ...] = ()
@@ -68,9 +68,12 @@ class Exchange:
 
 
 def range_text(keys: KeyRange | None) -> str:
-    """`x`, `jobs/*` or `a to c`."""
-    if keys is None or keys.high is None:
-        return f"keys from {key_text(keys.low)}" if keys and keys.low.strip(b"\0") else "all keys"
+    """Describe a range of keys: `x`, `jobs/*` or `a to c`."""
+    if keys is None:
+        return "all keys"
+    if keys.high is None:
+        has_lower_bound = bool(keys.low.strip(b"\0"))
+        return f"keys from {key_text(keys.low)}" if has_lower_bound else "all keys"
     if keys.high == keys.low + b"\0":
         return key_text(keys.low)
     if keys.high == end_of_prefix(keys.low):
@@ -99,7 +102,7 @@ def exchange_from_record(record: ClientRecord) -> Exchange:
 def _v2_watch_exchange(exchange: Exchange, request: WatchRequest) -> Exchange:
     key = key_of_path(request.key)
     keys = key_range(key, b"")
-    if request.recursive:
+    if request.recursive:  # "0" is the character after "/"
         keys = KeyRange(key + b"/", key + b"0") if key else KeyRange(b"", None)
     notices = exchange.record.notices[-SCAN_LIMIT:]
     answer = exchange.record.answer
@@ -152,7 +155,7 @@ def _v3_exchange(record: ClientRecord, message: Message) -> Exchange:
         seen=tuple(seen),
         written=tuple(written),
         revision=revision,
-        error=error.rpartition(": ")[2],
+        error=error.rpartition(": ")[2],  # without prefixes such as "etcdserver: mvcc: "
         is_compacted="compacted" in error,
     )
     match message:
@@ -165,18 +168,23 @@ def _v3_exchange(record: ClientRecord, message: Message) -> Exchange:
         case kv.TxnRequest():
             return replace(exchange, kind="transaction")
         case WatchCreateRequest():
-            notices = [n for n in record.notices[-SCAN_LIMIT:] if isinstance(n, WatchResponse)]
-            events = [event for notice in notices for event in notice.events[-SCAN_LIMIT:]]
-            return replace(
-                exchange,
-                kind="watch",
-                keys=key_range(message.key, message.range_end),
-                seen=tuple(version_of_kv(event.kv) for event in events[-SCAN_LIMIT:] if event.kv),
-                requested_revision=max(0, message.start_revision),
-                is_compacted=any(notice.canceled for notice in notices),
-            )
+            return _v3_watch_exchange(exchange, message)
         case _:
             return exchange
+
+
+def _v3_watch_exchange(exchange: Exchange, request: WatchCreateRequest) -> Exchange:
+    notices = exchange.record.notices[-SCAN_LIMIT:]
+    responses = [notice for notice in notices if isinstance(notice, WatchResponse)]
+    events = [event for response in responses for event in response.events[-SCAN_LIMIT:]]
+    return replace(
+        exchange,
+        kind="watch",
+        keys=key_range(request.key, request.range_end),
+        seen=tuple(version_of_kv(event.kv) for event in events[-SCAN_LIMIT:] if event.kv),
+        requested_revision=max(0, request.start_revision),
+        is_compacted=any(response.canceled for response in responses),
+    )
 
 
 def request_text(message: Message | None) -> str:
@@ -213,6 +221,7 @@ def _read_and_written_versions(
                 written.append(Version(delete.key, revision, None))
         case kv.TxnRequest() as txn, kv.TxnResponse() as outcome:
             branch = txn.success if outcome.succeeded else txn.failure
+            # Not strict: a branch that is cut short has more responses than operations.
             for op, part in zip(branch[:SCAN_LIMIT], outcome.responses, strict=False):
                 inner = part.response_put or part.response_range or part.response_delete_range
                 reads, writes = _read_and_written_versions(

@@ -66,14 +66,18 @@ class Axis(NamedTuple):
 
 
 def recent_axis(run: Run, first_write: int) -> Axis:
-    """As many revisions as fit. The empty store has a column only while something is in it."""
+    """Return an axis with as many of the latest revisions as fit.
+
+    It starts before the revision `first_write` only if the store or a watch is still there.
+    """
     now = run.store.revision
     watches = [client.watch for client in run.clients if client.watch]
     cursors = [watch.revision for watch in watches if watch.revision]
     oldest = min(first_write, now, *cursors)
     if now - oldest < MAX_COLUMNS:
         return Axis(oldest, now)
-    return Axis(now - MAX_COLUMNS + 2, now, is_cut=True)
+    revisions = MAX_COLUMNS - 1  # the column `…` holds the older ones
+    return Axis(now - revisions + 1, now, is_cut=True)
 
 
 def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[bytes], int]:
@@ -92,14 +96,18 @@ def choose_keys(run: Run, changes: Sequence[Version], room: int) -> tuple[list[b
 
 
 def draw_key(run: Run, axis: Axis, versions: Sequence[Version], was: str = "") -> Iterator[Part]:
-    """Draw the row of a key, given its versions from the oldest to the current one."""
+    """Draw the row of a key, given its versions from the oldest to the current one.
+
+    `was` is the text of the value that this beat has replaced, if that has no tile of its own.
+    """
     current = versions[-1]
     row = current.row_id
     notes = ttl_notes(run, current)
     evidence = (current.id,) if len(versions) == 1 else ()
     yield Row(row, key_text(current.key), notes=notes, is_code=True, evidence=evidence)
     ends = [*(version.revision for version in versions[1:]), axis.last]
-    for previous, version, end in zip([None, *versions], versions, ends, strict=False):
+    predecessors = [None, *versions[:-1]]
+    for previous, version, end in zip(predecessors, versions, ends, strict=True):
         if version.value is None:
             text = "expired" if beliefs.has_expired(run, version, previous) else "deleted"
         else:
@@ -131,11 +139,12 @@ def draw_discarded(run: Run, axis: Axis, label: str) -> Iterator[Part]:
 
 def draw_v3(run: Run, room: int) -> tuple[Axis, list[Part]]:
     """Draw the recent versions of the keys, in at most `room` rows."""
-    axis = recent_axis(run, first_write=2)
+    axis = recent_axis(run, first_write=2)  # an empty v3 store is at revision 1
     parts: list[Part] = []
     changes = changes_since(run.store, axis.first)
     keys, hidden = choose_keys(run, changes, room)
-    histories = [found for key in sorted(keys) if (found := _history(run, axis, key, changes))]
+    histories = [_history(run, axis, key, changes) for key in sorted(keys)]
+    histories = [versions for versions in histories if versions]
     if not axis.is_cut:  # once the columns scroll, rows in order of creation would swap
         histories.sort(key=lambda versions: versions[0].revision)
     if any(beliefs.find_rolled_back_revision(run, client) for client in run.clients):
@@ -187,7 +196,7 @@ def draw_v2(run: Run, room: int) -> tuple[Axis, list[Part]]:
 
 
 def _draw_values(run: Run, axis: Axis, room: int) -> Iterator[Part]:
-    """A value that this beat has replaced is gone from the store, and leaves only a trace."""
+    """Draw each key's current value, noting the old one if this beat has replaced it."""
     keys, hidden = choose_keys(run, changes_since(run.store, axis.last - MAX_COLUMNS), room)
     for key in sorted(keys):
         current, *older = run.store.history(key)
@@ -196,6 +205,7 @@ def _draw_values(run: Run, axis: Axis, room: int) -> Iterator[Part]:
             was = value_text(older[0].value)
         yield from draw_key(run, axis, [current], was)
     if hidden:
+        # Counting stops after `SCAN_LIMIT` nodes, some of which may be directories.
         is_counted = run.store.key_count < SCAN_LIMIT // 2
         text = count(hidden, "more key") if is_counted else "many more keys"
         yield Row("more", "…", notes=(Text(text, "muted"),))

@@ -38,7 +38,7 @@ def lease_countdown(run: Run, client: Client) -> CountdownRing | None:
         return None
     lease = run.store.member.v3.store.leases.by_id.get(lease_id)
     if lease is None:
-        return _countdown_ring(0, 1)
+        return _countdown_ring(left_ns=0, ttl_s=1)
     for then in (world, run.situation.before, *reversed(run.situation.earlier)):
         leader = leader_of_latest_term(then)
         clock = then.member(leader).v3.lease_clock if leader else None

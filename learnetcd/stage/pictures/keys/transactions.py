@@ -24,6 +24,7 @@ MAX_COMPARES = 3
 MAX_OPERATIONS = 4
 RECENT_REVISIONS = 1_000
 FIELDS = {"mod_revision": "'s revision", "create_revision": "'s create revision", "value": ""}
+"""What follows the key in the words for a comparison, by the field that it compares."""
 RELATIONS = {CompareResult.GREATER: ">", CompareResult.LESS: "<", CompareResult.NOT_EQUAL: "is not"}
 
 

@@ -33,14 +33,19 @@ KEY_WIDTH = 14
 
 def key_text(key: bytes) -> str:
     """A key, short and printable. A long key keeps its end, which tells it from its neighbors."""
+    # Decode only the end of a huge key, which still gives more characters than fit.
     text = printable(key[-8 * KEY_WIDTH :].decode(errors="backslashreplace"))
     text = re.sub(r"/0{8,}(?=\d)", "/", text)  # the padding of a v2 in-order key
-    return text if len(text) <= KEY_WIDTH else f"…{text[1 - KEY_WIDTH :]}"
+    if len(text) <= KEY_WIDTH:
+        return text
+    room = KEY_WIDTH - len("…")
+    return "…" + text[-room:]
 
 
 def value_text(value: bytes) -> str:
     """A value, short and printable. A binary value is shown as its size."""
-    text = bytes_to_text(value[: 8 * VALUE_WIDTH])[: VALUE_WIDTH + 1]
+    start = bytes_to_text(value[: 8 * VALUE_WIDTH])  # a character may take several bytes
+    text = start[: VALUE_WIDTH + 1]  # the extra one tells `shorten` that there is more
     if text.isprintable():
         return shorten(text, VALUE_WIDTH) or '""'
     return count(len(value), "byte") if len(value) < 1000 else f"{len(value) // 1000} kB"
@@ -62,7 +67,7 @@ class Version:
 
     @property
     def row_id(self) -> str:
-        """The ID of its key's row."""
+        """The ID of its key's row. A huge key is identified by its end and its length."""
         return f"key {self.key[-200:].hex()} {len(self.key)}"
 
     @property
@@ -95,9 +100,8 @@ def key_of_path(path: str) -> bytes:
 def version_of_node(node: Node) -> Version:
     """Convert an existing v2 node that has a client path."""
     value = b"directory" if node.is_dir else text_to_bytes(node.value or "")
-    return Version(
-        key_of_path(node.key), node.modified_index, value, node.created_index, 0, node.expires_ns
-    )
+    key = key_of_path(node.key)
+    return Version(key, node.modified_index, value, node.created_index, expires_ns=node.expires_ns)
 
 
 def version_of_event(event: Event) -> Version:
@@ -126,11 +130,9 @@ class V3Versions:
     def changes_at(self, revision: int) -> list[Version]:
         """The changes that one revision made, even if they were compacted recently."""
         sources = (self._keys, *self._earlier) if revision < self.compacted else (self._keys,)
-        records = max(
-            (list(islice(keys.changes(revision, revision), SCAN_LIMIT)) for keys in sources),
-            key=len,
-        )
-        return [version_of_kv(record.kv) for record in records]
+        copies = [list(islice(keys.changes(revision, revision), SCAN_LIMIT)) for keys in sources]
+        most_complete = max(copies, key=len)
+        return [version_of_kv(record.kv) for record in most_complete]
 
     def history(self, key: bytes) -> Iterator[Version]:
         """The latest retained versions of a key, newest first."""
@@ -188,11 +190,14 @@ class V2Versions:
         if root is None:
             return
         for node in islice(walk_nodes(root), SCAN_LIMIT):
-            if not node.is_dir and (version := version_of_node(to_client_node(node))).key in keys:
+            if node.is_dir:
+                continue
+            version = version_of_node(to_client_node(node))
+            if version.key in keys:
                 yield version
 
     def is_discarded(self, version: Version) -> bool:
-        """The v2 store is never compacted."""
+        """Return False, because the v2 store is never compacted."""
         return False
 
 
@@ -233,11 +238,11 @@ def most_up_to_date_member(situation: BeatContext) -> Member | None:
 
 def v3_versions(situation: BeatContext, member: Member) -> V3Versions:
     """A member's v3 store, together with what it held before recent compactions."""
-    before_compaction: dict[int, KeySpace] = {}
+    before_compaction: dict[int, KeySpace] = {}  # the newest one for each compact revision
     for world in (*situation.earlier, situation.before):
         for other in world.alive_ids:
             keys = world.member(other).v3.store.keys
             known = before_compaction.setdefault(keys.compact_revision, keys)
             if keys.revision > known.revision:
                 before_compaction[keys.compact_revision] = keys
-    return V3Versions(member, tuple(before_compaction.values())[::-1])
+    return V3Versions(member, tuple(reversed(before_compaction.values())))

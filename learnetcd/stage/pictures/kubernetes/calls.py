@@ -93,7 +93,7 @@ class Access:
 
     @property
     def tone(self) -> Tone:
-        """A conflict is a correct refusal, and any other error is a fault."""
+        """Its color. A conflict is a correct refusal, and any other error is a fault."""
         if not self.error:
             return "active"
         if self.error.startswith("409"):
@@ -154,6 +154,7 @@ class _CallCollector:
         self._names = situation.client_names
         self._open_calls: dict[str, Call] = {}  # by client
         self._typed_list: Call | None = None
+        """The call of a typed list command, which lists of further kinds may join."""
         self._listed_kinds: set[str] = set()
         requests = situation.world.clients
         self._next_id = requests.last_id + 1
@@ -182,12 +183,13 @@ class _CallCollector:
             call.last_step = step
 
     def add_request(self, step: int, record: ClientRecord) -> None:
+        """Add a request to its client's open call, or else start a call for it if it needs one."""
         access = etcd_request_from_record(record)
         name = self._names.get(record.request_id)
         open_call = self._open_calls.get(record.client)
         if access and open_call:
             call = open_call
-        elif access and access.write:
+        elif access and access.write:  # without a note, as in a real cluster
             program = _writer_name(access.key, access.write, self._keys)
             call = Call(program, Intent(program, access.write.verb), step, error=access.error)
             self.calls.append(call)
@@ -196,7 +198,7 @@ class _CallCollector:
             self.calls.append(call)
         else:
             return
-        call.accesses.append(access or Access(record, b""))
+        call.accesses.append(access or Access(record, key=b""))
         call.actor = name or call.actor
         call.last_step = max(step, record.answered_in)
 
@@ -215,7 +217,8 @@ def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | Typ
     events: list[tuple[int, ClientRecord | Note | TypeLine]] = [
         (record.asked_in, record) for record in world.clients.latest(MAX_REQUESTS)
     ]
-    if situation.decision_at and not world.setup.beginnings:
+    is_real_cluster = bool(world.setup.beginnings)
+    if situation.decision_at and not is_real_cluster:
         for step in range(max(0, world.step - MAX_STEPS) + 1, world.step + 1):
             decision = situation.decision_at(step)
             if isinstance(decision, Note | TypeLine):
@@ -237,7 +240,7 @@ def etcd_request_from_record(record: ClientRecord) -> Access | None:
 
 
 def _writer_name(key: bytes, write: Write, keys: KeySpace) -> str:
-    """A deletion and an empty object do not record their writer."""
+    """Name the program behind a write. Deletions and empty objects do not record theirs."""
     before = keys.get(key, write.resource_version)
     old_value = before.value if before else b""
     name = writer_name(write.value, old_value)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from learnetcd.core.kubernetes.keys import key_of, parse_key
+from learnetcd.core.kubernetes.writes import Write
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import MembershipRequest
 from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
@@ -12,6 +13,7 @@ from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeResponse, TxnResponse
+from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.kubernetes.controllers import RENEW_DEADLINE_MS
 from learnetcd.simulator.kubernetes.watch_cache import WatchCache
@@ -64,7 +66,7 @@ def build_call_card(call: Call, keys: KeySpace, world: World, overwritten: Seque
     if is_controller and (known := _controller_card(call, keys)):
         return known
     request = _describe_request(call)
-    if call.error.startswith("5"):
+    if call.error.startswith("5"):  # a 5xx status
         return card(request, call.error, "bad")
     if call.error:  # a 4xx status is a correct refusal
         return Card((Text(request), Text(f"✕ {call.error}", style="refusal")))
@@ -129,41 +131,55 @@ def _describe_request(call: Call) -> str:
 
 def _controller_card(call: Call, keys: KeySpace) -> Card | None:
     """The desired state that a controller read, next to the actual state as it knows it."""
-    if not call.accesses or not (found := call.accesses[0].found):
+    if not call.accesses or not (owners := call.accesses[0].found):
         return None
-    key = found[0].key
-    desired = texts.summarize(found[0].value).replicas
-    writes = [access.write for access in call.accesses if access.write and access.write_revision]
     if call.intent.kind == "Deployment":
-        values = [kv.value for access in call.accesses[1:] for kv in access.found or ()]
-        values += [write.value for write in writes]
-        wants = "wants a ReplicaSet"
-        if values:
-            actual = texts.summarize(values[-1]).replicas
-            has = f"has one, for {texts.count(actual, 'Pod')}"
-            is_done = actual == desired
-        else:
-            has = "has none"
-            is_done = False
-    else:
-        wants = f"wants {texts.count(desired, 'Pod')}"
-        name = parse_key(key)
-        lists = [access.found for access in call.accesses if access.key.endswith(b"/")]
-        if name is None or not lists or lists[-1] is None:
-            return card(wants, "counting…", "active")
-        counted = sum(texts.summarize(kv.value).owner == name.name for kv in lists[-1])
-        verbs = [write.verb for write in writes]
-        counted += verbs.count("create") - verbs.count("delete")
-        has = f"counts {counted}"
-        is_done = counted == desired
-        pods = owned_objects(keys, key, "Pod")
-        if pods is not None and len(pods) != counted and not call.is_waiting:
-            exist = "exists" if len(pods) == 1 else "exist"
-            return card(wants, f"{has}, but {len(pods)} {exist}", "bad")
-    current = keys.get(key)
+        return _deployment_card(call, owners[0], keys)
+    return _replica_set_card(call, owners[0], keys)
+
+
+def _deployment_card(call: Call, deployment: KeyValue, keys: KeySpace) -> Card:
+    wants = "wants a ReplicaSet"
+    replica_sets = [kv.value for access in call.accesses[1:] for kv in access.found or ()]
+    replica_sets += [write.value for write in _successful_writes(call)]
+    if not replica_sets:
+        return _progress_card(deployment, keys, wants, "has none", actual=None)
+    actual = texts.summarize(replica_sets[-1]).replicas
+    has = f"has one, for {texts.count(actual, 'Pod')}"
+    return _progress_card(deployment, keys, wants, has, actual)
+
+
+def _replica_set_card(call: Call, replica_set: KeyValue, keys: KeySpace) -> Card:
+    desired = texts.summarize(replica_set.value).replicas
+    wants = f"wants {texts.count(desired, 'Pod')}"
+    owner = parse_key(replica_set.key)
+    lists = [access.found for access in call.accesses if access.key.endswith(b"/")]
+    if owner is None or not lists or lists[-1] is None:
+        return card(wants, "counting…", "active")
+    counted = sum(texts.summarize(kv.value).owner == owner.name for kv in lists[-1])
+    verbs = [write.verb for write in _successful_writes(call)]
+    counted += verbs.count("create") - verbs.count("delete")
+    has = f"counts {counted}"
+    pods = owned_objects(keys, replica_set.key, "Pod")
+    if pods is not None and len(pods) != counted and not call.is_waiting:
+        exist = "exists" if len(pods) == 1 else "exist"
+        return card(wants, f"{has}, but {len(pods)} {exist}", "bad")
+    return _progress_card(replica_set, keys, wants, has, counted)
+
+
+def _successful_writes(call: Call) -> list[Write]:
+    return [access.write for access in call.accesses if access.write and access.write_revision]
+
+
+def _progress_card(
+    owner: KeyValue, keys: KeySpace, wants: str, has: str, actual: int | None
+) -> Card:
+    """Compare `actual` replicas with those that `owner` asks for, unless that has changed."""
+    desired = texts.summarize(owner.value).replicas
+    current = keys.get(owner.key)
     if current is None or texts.summarize(current.value).replicas != desired:
         return card(wants, "out of date", "bad")
-    if is_done:
+    if actual == desired:
         return card(wants, has)
     return card(wants, has, "active")
 
@@ -193,12 +209,14 @@ def cache_row(kind: str, cache: WatchCache, keys: KeySpace, world: World, error:
     if stored == cache.kvs:
         same = Card((Text(has), Text("same as etcd", "muted")))
         return Row(CACHE_ROW, "Watch cache", same, notes=notes)
-    actual = f"but etcd has {', '.join(map(texts.short_name, stored)) or 'none'}"
+    stored_names = ", ".join(map(texts.short_name, stored)) or "none"
+    actual = f"but etcd has {stored_names}"
     if stored.keys() == cache.kvs.keys() or len(actual) > LINE_LENGTH:
         actual = "out of date"
-    ours = {tile_id(key, kv.mod_revision) for key, kv in cache.kvs.items()}
-    theirs = {tile_id(key, kv.mod_revision) for key, kv in stored.items()}
-    evidence = ("compacted", *sorted(ours ^ theirs), *(f"lost {id_}" for id_ in sorted(ours)))
+    cached_tiles = {tile_id(key, kv.mod_revision) for key, kv in cache.kvs.items()}
+    stored_tiles = {tile_id(key, kv.mod_revision) for key, kv in stored.items()}
+    lost_tiles = [f"lost {id_}" for id_ in sorted(cached_tiles)]  # drawn only if etcd lost them
+    evidence = ("compacted", *sorted(cached_tiles ^ stored_tiles), *lost_tiles)
     return Row(CACHE_ROW, "Watch cache", card(has, actual, "bad"), notes=notes, evidence=evidence)
 
 
@@ -223,8 +241,9 @@ def etcd_row(world: World) -> Row | None:
     newest = max(members, key=lambda member: member.applied_index)
     voters = newest.raft.configuration.voters
     down = [member_name(voter) for voter in voters if voter not in world.alive_ids]
-    up = f"{len(voters) - len(down)} of {len(voters)} members up"
-    if down and len(voters) - len(down) < majority(len(voters)):
+    running = len(voters) - len(down)
+    up = f"{running} of {len(voters)} members up"
+    if down and running < majority(len(voters)):
         notes = [Text(f"waits for {', '.join(down)}", "bad")]
         for record in world.clients.latest(1):
             if isinstance(record.request, MembershipRequest) and record.outcome != "done":
@@ -248,8 +267,11 @@ def _slow_disk_card(world: World) -> Card | None:
 def _database_card(member: Member, world: World) -> Card | None:
     size = member.v3.database_bytes
     quota = member.config.quota_bytes
-    is_tracked = size and quota > 0 and not world.setup.beginnings
-    ring = CountdownRing(min(1, size / quota), f"{100 * size // quota}%") if is_tracked else None
+    is_real_cluster = bool(world.setup.beginnings)
+    ring = None
+    if size and quota > 0 and not is_real_cluster:
+        percent = 100 * size // quota
+        ring = CountdownRing(min(1, size / quota), f"{percent}%")
     if alarms := member.v3.store.alarms:
         return card(f"alarm {alarms[0].alarm.name}", "rejects all puts", "bad", ring)
     return card("database file", f"{ring.text} of its quota", ring=ring) if ring else None

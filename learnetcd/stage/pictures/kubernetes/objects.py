@@ -84,12 +84,20 @@ class ObjectGrid:
         writes = [access for access in accesses if self._is_unapplied(access)]
         self.attempt = writes[-1] if writes else None
         """A write that is waiting or has failed. It gets the column after the last revision."""
+        self.versions = self._choose_objects(situation, accesses)
+        self.revisions = self._columns(cursors)
+
+    def _choose_objects(
+        self, situation: BeatContext, accesses: Sequence[Access]
+    ) -> dict[bytes, list[Record]]:
+        """Return the versions of the objects that get a row, preferring those just accessed."""
+        keys = self.keys
         versions = self._versions(situation)
         involved = {access.key for access in accesses if parse_key(access.key)}
         if self.attempt:
             versions.setdefault(self.attempt.key, [])
         wanted = [key for key in versions if key in involved or not is_system_object(key)]
-        # A deletion stays for a beat.
+        # A deleted object keeps its row for one more beat.
         recent = situation.earlier[-2] if len(situation.earlier) > 1 else situation.before
         seen = newest_key_store(recent).revision
 
@@ -99,16 +107,18 @@ class ObjectGrid:
             return key in involved, is_present, latest
 
         shown = sorted(wanted or versions, key=rank)[-MAX_ROWS:]
-        self.versions = {key: records for key, records in versions.items() if key in shown}
-        self.revisions = self._columns(cursors)
+        return {key: records for key, records in versions.items() if key in shown}
 
     def _is_unapplied(self, access: Access) -> bool:
+        """Whether an access is a write that has failed, or has not reached the store yet."""
         if access.write is None or access.write_revision:
             return False
+        if access.response is not None:
+            return True  # its comparison has failed
         newest = self.keys.newest.get(access.key)
-        is_newer = newest is not None and newest.revision.main > access.write.resource_version
-        is_applied = is_newer and newest is not None and newest.kv.value == access.write.value
-        return not is_applied or access.response is not None
+        if newest is None or newest.revision.main <= access.write.resource_version:
+            return True
+        return newest.kv.value != access.write.value
 
     def _versions(self, situation: BeatContext) -> dict[bytes, list[Record]]:
         """The recent versions by key, including those that only earlier worlds still have."""
@@ -131,18 +141,21 @@ class ObjectGrid:
         return versions
 
     def _columns(self, cursors: Sequence[int]) -> list[int]:
-        """Each row's latest version has a column. The remaining ones go to recent versions."""
+        """Choose the revisions that get a column. `needed` lists them by priority."""
+        is_real_cluster = bool(self._world.setup.beginnings)
         revision = self.keys.revision
         histories = self.versions.values()
         needed = [revision + 1] if self.attempt else []
         needed += [records[-1].revision.main for records in histories if records]
         needed += cursors
-        if not self._world.setup.beginnings or not needed:
+        if not is_real_cluster or not needed:
             needed.append(revision)
-        needed += sorted((r.revision.main for records in histories for r in records), reverse=True)
-        if needed and not self._world.setup.beginnings:
+        changed_at = [record.revision.main for records in histories for record in records]
+        needed += sorted(changed_at, reverse=True)
+        if not is_real_cluster:  # fill the gaps with revisions that changed other keys
             needed += range(revision, max(min(needed), revision - MAX_COLUMNS), -1)
-        return sorted(list(dict.fromkeys(needed))[:MAX_COLUMNS])
+        distinct = list(dict.fromkeys(needed))
+        return sorted(distinct[:MAX_COLUMNS])
 
     def column(self, revision: int) -> int:
         """The last column that is not after a revision, or -1."""
@@ -214,9 +227,8 @@ class ObjectGrid:
     def lines(self) -> Iterator[Line]:
         """The life of each object, up to its deletion or its latest version."""
         for key, records in self.versions.items():
-            shown = [
-                record.revision.main for record in records if record.revision.main in self.revisions
-            ]
+            changed_at = [record.revision.main for record in records]
+            shown = [revision for revision in changed_at if revision in self.revisions]
             if len(shown) > 1:
                 first = self.column(shown[0])
                 last = self.column(shown[-1])

@@ -53,15 +53,16 @@ def draw(situation: BeatContext) -> Board:
     cursors = [cache.resource_version for cache in caches.values()]
     objects = ObjectGrid(situation, keys, current, cursors)
     overwritten = cards.lost_updates(calls)
-    fixed = _status_rows(world, keys, calls, caches)
+    status_rows = _status_rows(world, keys, calls, caches)
+    is_real_cluster = bool(world.setup.beginnings)
     counts_pods = "Pod" in caches or any(call.intent.verb == "reconcile" for call in calls)
-    parts: list[Part] = [*objects.rows(counts_pods=counts_pods or bool(world.setup.beginnings))]
+    parts: list[Part] = [*objects.rows(counts_pods=counts_pods or is_real_cluster)]
     # A real cluster needs room for its other keys and for the progress of the commit.
-    room = 1 if world.setup.beginnings else MAX_CARDS - len(fixed)
+    room = 1 if is_real_cluster else MAX_CARDS - len(status_rows)
     for call in _latest_calls(calls, current, room):
         card = cards.build_call_card(call, keys, world, overwritten)
         parts.append(Row(_row_id(call), fit(call.actor, LINE_LENGTH), card))
-    parts += fixed
+    parts += status_rows
     parts += objects.tiles(overwritten)
     parts += objects.lines()
     parts += objects.bands()
@@ -83,16 +84,20 @@ def describe(situation: BeatContext) -> str:
             is_news = access.write or access.found is not None or call.intent == DIRECT
             if is_news and access.record.answered_in > situation.before.step:
                 return _describe_access(call, access) or STORE.describe(situation)
-        intent = call.intent
         is_new = call.last_step > situation.before.step
-        if intent.program == KUBECTL and call.actor != KUBECTL and is_new and not call.error:
-            who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
-            if call.accesses and not call.is_waiting:
-                return compose("{who} {who:get} the apiserver's response.", who=who)
-            noun = f"{intent.kind}s" if intent.verb == "list" else intent.kind
-            template = "{who} {who:ask} to {verb} the {noun}."
-            return compose(template, who=who, verb=intent.verb, noun=noun)
+        is_named_user = call.intent.program == KUBECTL and call.actor != KUBECTL
+        if is_named_user and is_new and not call.error:
+            return _describe_kubectl_call(call)
     return ""
+
+
+def _describe_kubectl_call(call: Call) -> str:
+    who = Actor(fit(call.actor, LINE_LENGTH), (_row_id(call),))
+    if call.accesses and not call.is_waiting:
+        return compose("{who} {who:get} the apiserver's response.", who=who)
+    intent = call.intent
+    noun = f"{intent.kind}s" if intent.verb == "list" else intent.kind
+    return compose("{who} {who:ask} to {verb} the {noun}.", who=who, verb=intent.verb, noun=noun)
 
 
 def _describe_access(call: Call, access: Access) -> str:
@@ -238,7 +243,8 @@ def _event_arrows(situation: BeatContext, caches: dict[str, WatchCache]) -> Iter
         if before and before.watch_id == cache.watch_id and before.kvs != cache.kvs:
             revision = cache.resource_version
             changed = [key for key, kv in cache.kvs.items() if kv.mod_revision == revision]
-            for key in changed or sorted(before.kvs.keys() - cache.kvs.keys())[-1:]:
+            deleted = sorted(before.kvs.keys() - cache.kvs.keys())
+            for key in changed or deleted[-1:]:
                 yield Arrow(f"event {revision}", tile_id(key, revision), cards.CACHE_ROW, "event")
 
 

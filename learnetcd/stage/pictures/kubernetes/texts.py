@@ -32,7 +32,7 @@ def summarize(value: bytes) -> Summary:
     fields = dict(flatten(to_readable(obj)))
     wanted = fields.get("spec.replicas", "0")
     image = next((text for path, text in fields.items() if path.endswith("[0].image")), "")
-    image = image.rpartition("/")[2]
+    _, _, image = image.rpartition("/")  # without its registry
     match obj["kind"]:
         case "ReplicaSet":
             text = f"{fields.get('status.replicas', '0')} of {wanted}"
@@ -45,13 +45,14 @@ def summarize(value: bytes) -> Summary:
         case _:
             data = (text for path, text in fields.items() if path.startswith("data."))
             text = image or next(data, "")
+    # The value is untrusted, so this field may be any text, or an absurdly long number.
     replicas = int(wanted) if wanted.isdecimal() and len(wanted) < TILE_LENGTH else 0
     owner = fields.get("metadata.ownerReferences[0].name", "")
     return Summary(fit(text), replicas, owner)
 
 
 def short_name(key: bytes) -> str:
-    """`web`."""
+    """An object's name without its kind, such as `web`; "" if the key is not an object's."""
     name = parse_key(key)
     if name is None:
         return ""
@@ -59,22 +60,24 @@ def short_name(key: bytes) -> str:
 
 
 def label(key: bytes) -> str:
-    """`Deployment web`. A long name keeps its end, which tells generated names apart."""
+    """An object's kind and name, such as `Deployment web`."""
     name = parse_key(key)
     if name is None:
         return ""
-    kind = fit(name.kind, LINE_LENGTH - 6)
+    kind = fit(name.kind, LINE_LENGTH - 6)  # leave room for a few characters of the name
     text = printable(name.name)
     room = LINE_LENGTH - len(kind) - 1
     if len(text) > room and kind == "Lease":
         return kind
-    if len(text) > room:
-        text = f"{text[: room // 2 - 1]}…{text[room // 2 - room :]}"
+    if len(text) > room:  # keep the end, which tells generated names apart
+        head = room // 2 - 1
+        tail = room - head - len("…")
+        text = f"{text[:head]}…{text[-tail:]}"
     return f"{kind} {text}"
 
 
 def count(number: int, kind: str) -> str:
-    """`no Pods`, `1 Pod`, `2 Pods`."""
+    """Count the objects of a kind in words: `no Pods`, `1 Pod`, `2 Pods`."""
     if number == 0:
         return f"no {kind}s"
     if number == 1:
