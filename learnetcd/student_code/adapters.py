@@ -27,7 +27,7 @@ from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 
-from learnetcd.core.raft import replication
+from learnetcd.core.raft import replication, roles
 from learnetcd.core.raft.feature_rules import SERVE_READ, START_CHANGE, ChangeFacts, ReadFacts
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.messages import AppendEntries, AppendEntriesReply
@@ -71,6 +71,7 @@ from learnetcd.student_code.values import (
 )
 
 WAL = {function.name for function in PARTS["wal"].functions}
+"""The names of the functions that together replace the write-ahead log."""
 
 ALL_MEMBERS = range(1, 8)
 """Every ID that a simulated member can have."""
@@ -228,7 +229,8 @@ def build_commit_advancer(invoke: Invoker) -> Callable[[Raft], bool]:
         log = raft.log
         hidden = hidden_entry_count(log)
         committed = log.commit_index
-        progress = raft.role.progress  # type: ignore[union-attr]  # only a leader commits by counting
+        assert isinstance(raft.role, roles.Leader), "only a leader commits by counting"
+        progress = raft.role.progress
         match_index = {
             voter: max(0, progress[voter].match_index - hidden)
             for voter in raft.configuration.voters

@@ -24,6 +24,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from itertools import combinations, combinations_with_replacement, product
 
+from learnetcd.etcd.disk.record import RecordType
 from learnetcd.student_code import reference
 from learnetcd.student_code.feedback import CallArguments
 from learnetcd.student_code.values import (
@@ -54,14 +55,14 @@ def make_log(terms: tuple[int, ...], first: int = 1) -> tuple[Entry, ...]:
 
 def vote_cases() -> Iterator[CallArguments]:
     """Yield a voter in term 3 with every previous vote and every pair of last entries."""
-    ends = [(0, 0), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2), (3, 2)]
+    ends = [(0, 0), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2), (3, 2)]  # (last index, last term)
     for voter_end, candidate_end, voted_for in product(ends, ends, (0, 1, 2)):
         voter = Voter(3, voted_for, *voter_end)
         request = VoteRequest(3, 1, *candidate_end)
         if voted_for == request.candidate and _is_voter_ahead(voter, request):
             continue  # it compared the logs before it voted
         yield voter, request
-    for voted_for in (0, 1):
+    for voted_for in (0, 1):  # a request from an earlier term
         yield Voter(3, voted_for, 0, 0), VoteRequest(2, 1, 3, 1)
 
 
@@ -85,6 +86,7 @@ def append_cases() -> Iterator[CallArguments]:
         for commit in range(shared + 1):
             for request in _append_requests(leader_log, shared, commit):
                 yield Follower(3, log, commit), request
+    # A request from an earlier term.
     yield Follower(2, make_log((1,)), 0), AppendRequest(1, 1, 1, (), 1)
 
 
@@ -136,8 +138,10 @@ def read_cases() -> Iterator[CallArguments]:
 
 def membership_change_cases() -> Iterator[CallArguments]:
     """Yield every position of the previous change, with every kind of new change."""
-    for numbers in product(range(4), range(4), (False, True), (False, True)):
-        yield (ChangingLeader(*numbers),)
+    indexes = range(4)
+    flags = (False, True)
+    for last_change, applied, is_joint, leaves_joint in product(indexes, indexes, flags, flags):
+        yield (ChangingLeader(last_change, applied, is_joint, leaves_joint),)
 
 
 def compact_cases() -> Iterator[CallArguments]:
@@ -173,14 +177,14 @@ def sync_cases() -> Iterator[CallArguments]:
 
 
 def record_cases() -> Iterator[CallArguments]:
-    """Records of all lengths modulo 8."""
+    """Yield records of all lengths modulo 8, each with the checksum of the log before it."""
     for size in (*range(1, 18), 120, 200, 300):
-        record_type = 2 if size % 2 else 3
+        record_type = RecordType.ENTRY if size % 2 else RecordType.STATE
         data = bytes(range(1, 1 + size % 200))
         if not data:
             data = b"x" * size
-        yield Record(record_type, data), 0
-        yield Record(5, b"z" * size), 0x1F03314E
+        yield Record(record_type.value, data), 0
+        yield Record(RecordType.SNAPSHOT.value, b"z" * size), 0x1F03314E  # any nonzero checksum
 
 
 def read_log_cases() -> Iterator[CallArguments]:
@@ -189,7 +193,7 @@ def read_log_cases() -> Iterator[CallArguments]:
     running = 0
     data_offsets: list[int] = []
     for size in (3, 8, 13):
-        record = Record(2, bytes([size]) * size)
+        record = Record(RecordType.ENTRY.value, bytes([size]) * size)
         log += reference.write_record(record, running)
         running = crc32c.extend(running, record.data)
         start = log.rindex(record.data)
@@ -199,10 +203,10 @@ def read_log_cases() -> Iterator[CallArguments]:
     yield (log + bytes(64),)
     for end in range(len(log)):
         yield (log[:end],)
-        yield (log[:end] + bytes(len(log) - end + 8),)
+        yield (log[:end].ljust(len(log) + 8, b"\0"),)
     for offset in data_offsets:
         corrupt = bytearray(log)
-        corrupt[offset] ^= 0x40
+        corrupt[offset] ^= 0x40  # flip one bit
         yield (bytes(corrupt),)
 
 

@@ -118,10 +118,13 @@ class StudentDisk(BaseDisk):
         self._synced_checksum = durable[-1].checksum
         self._replay = None
         if len(self._log) >= SEGMENT_BYTES:
-            self._earlier_files, _ = self._read()
-            self._log = b""
-            self._initial_checksum = self._synced_checksum
-            self._first = self.synced + 1
+            self._start_new_file()
+
+    def _start_new_file(self) -> None:
+        self._earlier_files, _ = self._read()
+        self._log = b""
+        self._initial_checksum = self._synced_checksum
+        self._first = self.synced + 1
 
     # -- crashes ------------------------------------------------------------------------------
 
@@ -134,9 +137,9 @@ class StudentDisk(BaseDisk):
         if torn:
             self._log += torn_bytes(rest, torn)
         if self._log:
-            self._start()
+            self._recover()
 
-    def _start(self) -> None:
+    def _recover(self) -> None:
         """Read the log as a member does at startup, and truncate any corrupt tail."""
         self._replay, read = self._read()
         self._log = self._log[: read.end]
@@ -145,7 +148,8 @@ class StudentDisk(BaseDisk):
             running = crc32c.extend(running, record.data)
         self._synced_checksum = running
         # If `read_log` accepts a torn record, it is treated as a valid record afterward.
-        for record in read.records[self.synced + 1 - self._first :]:
+        synced_in_file = self.synced + 1 - self._first
+        for record in read.records[synced_in_file:]:
             try:
                 super().write((self._decode_record(record),))
             except InvalidRecordError:
@@ -220,10 +224,11 @@ class InvalidRecordError(Exception):
 
 
 def torn_bytes(rest: bytes, torn: int) -> bytes:
-    """The bytes that a torn write leaves on the disk."""
-    partial = rest[: draw(torn, TORN_WRITE_STREAM, 1, len(rest) + 1)]
+    """Return what a torn write of `rest` leaves on the disk. `torn` seeds the random choices."""
+    length = draw(torn, TORN_WRITE_STREAM, counter=1, below=len(rest) + 1)
+    partial = rest[:length]
     # A file is either preallocated and filled with zeros, or grows as it is written.
-    is_preallocated = draw(torn, TORN_WRITE_STREAM, 2, 2) == 1
+    is_preallocated = draw(torn, TORN_WRITE_STREAM, counter=2, below=2) == 1
     if is_preallocated:
         return partial.ljust(len(rest) + EXTRA_ZEROS, b"\0")
     return partial

@@ -104,7 +104,14 @@ class Divergence:
         return make_recording(self.setup, self.decisions, title)
 
 
-PAYLOAD = re.compile(r"""payload=b(['"])(?:\\.|(?!\1)[^\\])+\1""")
+PAYLOAD = re.compile(
+    r"""
+    payload=b(['"])           # a bytes literal, with either kind of quote
+    (?: \\. | (?!\1)[^\\] )+  # escapes, and any characters but that quote
+    \1
+    """,
+    re.VERBOSE,
+)
 """Matches an encoded command in an entry's repr, which means nothing to a reader."""
 
 MAX_CALL_LENGTH = 240
@@ -135,6 +142,8 @@ def first_divergence(
     """Return the first difference between your code and the reference, or None.
 
     This searches scenes, random runs and small cases, in that order, and takes less than a second.
+    `own` is your code, and `storms` is the number of random runs.
+
     A lesson can use `without` to exclude kinds of input that it hasn't covered yet;
     `cases.EXCLUDABLE_CASES` lists their names. Each of `extra_seeds` adds a random run.
     """
@@ -243,20 +252,19 @@ def find_divergence_in_run(
             continue
         except DivergenceFound as divergence:
             made.append(decision)
-            separator = ": " if divergence.is_fault else ", "
-            sentence = f"{describe_moment(title, before, made)}{separator}{divergence.description}"
-            if 0 < len(divergence.call) <= MAX_CALL_LENGTH:
-                sentence += f" The call was {divergence.call}."
-            return Divergence(
-                divergence.function,
-                sentence,
-                divergence.is_fault,
-                setup,
-                tuple(made),
-                divergence.results,
-            )
+            return _to_divergence(divergence, describe_moment(title, before, made), setup, made)
         made.append(decision)
     return None
+
+
+def _to_divergence(
+    error: DivergenceFound, moment: str, setup: Setup, made: Sequence[Decision]
+) -> Divergence:
+    separator = ": " if error.is_fault else ", "
+    sentence = f"{moment}{separator}{error.description}"
+    if 0 < len(error.call) <= MAX_CALL_LENGTH:
+        sentence += f" The call was {error.call}."
+    return Divergence(error.function, sentence, error.is_fault, setup, tuple(made), error.results)
 
 
 def describe_moment(title: str, before: World, made: Sequence[Decision]) -> str:

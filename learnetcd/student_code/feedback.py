@@ -171,7 +171,8 @@ def why_quorum(args: CallArguments, yours: int, ours: int) -> str:
 def why_tolerance(args: CallArguments, yours: int, ours: int) -> str:
     """Explain how many members remain after that many failures."""
     size: int = args[0]
-    return f"that leaves {size - max(yours, ours)} of {size}, and a quorum is {majority(size)}"
+    remaining = size - max(yours, ours)
+    return f"that leaves {remaining} of {size}, and a quorum is {majority(size)}"
 
 
 def why_commit_index(args: CallArguments, yours: int, ours: int) -> str:

@@ -67,11 +67,22 @@ def load(path: Path, part: str = "") -> StudentCode:
 
 def load_source(path: Path, text: str, part: str = "") -> StudentCode:
     """Like `load`, but take the file's contents from `text`."""
+    names = _execute(path, text)
+    if part:
+        wanted = [function.name for function in PARTS[part].functions]
+        names = {name: names[name] for name in wanted if name in names}
+        if not names:
+            raise UserError(f"{path} does not define {join_with_and(wanted)}.")
+    return StudentCode(path, _find_part_functions(path, names))
+
+
+def _execute(path: Path, text: str) -> dict[str, object]:
+    """Execute a file's source as a module, and return the names that it defines."""
     module = ModuleType("learnetcd_own_file")
     module.__file__ = str(path)
     sys.modules[module.__name__] = module  # dataclasses look up field types there
     try:
-        with count_steps(str(path), 1) as steps:
+        with count_steps(str(path), line=1) as steps:
             exec(compile(text, str(path), "exec"), vars(module))
     except StepLimitExceeded as error:
         raise UserError(f"{path}, line {steps.last}: {error}, while loading the file.") from None
@@ -84,13 +95,7 @@ def load_source(path: Path, text: str, part: str = "") -> StudentCode:
         line = line_of(error.__traceback__, str(path))
         where = f"{path}, line {line}" if line else str(path)
         raise UserError(f"{where}: {error_text(error)}, while loading the file.") from None
-    names = vars(module)
-    if part:
-        wanted = [function.name for function in PARTS[part].functions]
-        names = {name: names[name] for name in wanted if name in names}
-        if not names:
-            raise UserError(f"{path} does not define {join_with_and(wanted)}.")
-    return StudentCode(path, _find_part_functions(path, names))
+    return vars(module)
 
 
 def _find_part_functions(path: Path, names: Mapping[str, object]) -> dict[str, FunctionType]:
@@ -112,7 +117,7 @@ def _check_arguments(path: Path, yours: FunctionType, ours: Callable[..., object
     """Check that a function accepts the same number of arguments as the reference."""
     wanted = inspect.signature(ours)
     required = [p for p in wanted.parameters.values() if p.default is p.empty]
-    try:
+    try:  # callers may pass the optional arguments, or omit them
         inspect.signature(yours).bind(*wanted.parameters)
         inspect.signature(yours).bind(*required)
     except TypeError:

@@ -49,15 +49,15 @@ def call(
         except StepLimitExceeded as error:
             raise StudentCodeError(format_error(function, steps.last, str(error))) from None
         except RecursionError:
-            deep = "infinite recursion"
-            raise StudentCodeError(format_error(function, steps.last, deep)) from None
+            problem = "infinite recursion"
+            raise StudentCodeError(format_error(function, steps.last, problem)) from None
         except KeyboardInterrupt:
             raise
         except BaseException as error:  # including SystemExit, which must not end the program
             line = line_of(error.__traceback__, code.co_filename)
             raise StudentCodeError(format_error(function, line, error_text(error))) from None
-    if wrong := validate(result):
-        raise StudentCodeError(format_error(function, steps.last, wrong))
+    if problem := validate(result):
+        raise StudentCodeError(format_error(function, steps.last, problem))
     return result
 
 

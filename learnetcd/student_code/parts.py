@@ -80,10 +80,13 @@ def has_type(hint: Any, value: object) -> bool:  # noqa: ANN401 (an annotation)
     if isinstance(hint, UnionType):
         return any(has_type(option, value) for option in get_args(hint))
     if get_origin(hint) is tuple:
-        return isinstance(value, tuple) and all(map(partial(has_type, get_args(hint)[0]), value))
+        item_type = get_args(hint)[0]
+        return isinstance(value, tuple) and all(has_type(item_type, item) for item in value)
     if not isinstance(value, hint) or (hint is int and isinstance(value, bool)):
         return False
-    fields = field_types(hint) if hint.__module__ == values.__name__ else {}
+    if hint.__module__ != values.__name__:  # only the classes in `values` are checked in depth
+        return True
+    fields = field_types(hint)
     return all(has_type(kind, getattr(value, name)) for name, kind in fields.items())
 
 

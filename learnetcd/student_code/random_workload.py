@@ -34,7 +34,7 @@ def random_setup(seed: int) -> Setup:
         seed=seed,
         profile="etcd-3.3",
         network_ms=(10, 150),
-        weather=(30, 60, 150),
+        weather=(30, 60, 150),  # lost, duplicated and reordered messages per thousand
         knobs=(("heartbeat_ticks", 3), *snapshots),
     )
 
@@ -43,15 +43,17 @@ def decisions(world: World, seed: int) -> Iterator[Decision]:
     """Yield the decisions; the caller must apply each one before requesting the next."""
     request_id = 0
     for turn in range(STEPS):
-        member = world.member_ids[draw(seed, WORKLOAD_STREAM, 2 * turn, len(world.member_ids))]
-        chance = draw(seed, WORKLOAD_STREAM, 2 * turn + 1, 100)
+        # Each turn makes two draws, and each draw needs a counter of its own.
+        position = draw(seed, WORKLOAD_STREAM, counter=2 * turn, below=len(world.member_ids))
+        chance = draw(seed, WORKLOAD_STREAM, counter=2 * turn + 1, below=100)
+        member = world.member_ids[position]
         if chance < 10:
             request_id += 1
             yield Submit(member, request_id, random_request(seed, request_id))
         elif chance < 14 and not world.alive(member):
             yield Restart(member)
         elif chance == 14:
-            yield Crash(member, 0)
+            yield Crash(member, kept=0)
         elif chance == 15:
             yield Campaign(member)
         elif (due := world.next_decision()) is not None:
@@ -60,9 +62,10 @@ def decisions(world: World, seed: int) -> Iterator[Decision]:
 
 def random_request(seed: int, number: int) -> KeyRequest:
     """Return a random read, write, conditional write or delete."""
-    key = f"/{'xy'[draw(seed, WORKLOAD_STREAM + 1, number, 2)]}"
+    keys = ("/x", "/y")
+    key = keys[draw(seed, WORKLOAD_STREAM + 1, counter=number, below=len(keys))]
     value = str(number)
-    match draw(seed, WORKLOAD_STREAM + 2, number, 7):
+    match draw(seed, WORKLOAD_STREAM + 2, counter=number, below=7):
         case 0:
             return KeyRequest(Method.DELETE, key)
         case 1:

@@ -41,6 +41,7 @@ def build_store_adapter(invoke: Invoker) -> Callable[..., Event | EtcdError]:
             result = invoke("apply", existing, command)
             if result != reference.apply(existing, command):
                 return apply_divergent_result(store, path, existing, result)
+        # Where you agree with the reference, our store makes the change and builds the event.
         return result_of(store, request, expires_ns=expires_ns, now_ns=now_ns)
 
     return execute

@@ -50,7 +50,8 @@ def signature_and_docstring(function: object) -> str:
     source = inspect.getsource(function)  # type: ignore[arg-type]  # a function, as `object`
     tree = ast.parse(source).body[0]
     assert isinstance(tree, ast.FunctionDef), "a reference is a function"
-    end = tree.body[0].end_lineno
+    docstring = tree.body[0]
+    end = docstring.end_lineno
     return "\n".join(source.splitlines()[:end])
 
 

@@ -72,25 +72,25 @@ def run_isolated(
 
 def set_resource_limits(memory: int, cpu_seconds: int | None = None) -> None:
     """Limit this process's memory (in bytes), file size, and CPU time (in seconds)."""
-    import resource
+    import resource  # it does not exist on every platform
 
     limits = [(resource.RLIMIT_AS, memory), (resource.RLIMIT_FSIZE, MAX_FILE_BYTES)]
     if cpu_seconds is not None:
         limits.append((resource.RLIMIT_CPU, cpu_seconds))
-    for what, maximum in limits:
-        _, hard = resource.getrlimit(what)
+    for kind, maximum in limits:
+        _, hard = resource.getrlimit(kind)
         maximum = maximum if hard == resource.RLIM_INFINITY else min(maximum, hard)
         with suppress(ValueError, OSError):  # the platform doesn't support this limit
-            resource.setrlimit(what, (maximum, hard))
+            resource.setrlimit(kind, (maximum, hard))
 
 
 def leftover_thread_or_process() -> str:
     """Return what this process would leave running: "a thread", "a process" or ""."""
-    if len(sys._current_frames()) > 1:
+    if len(sys._current_frames()) > 1:  # one frame for each thread, however it was started
         return "a thread"
     try:
         os.waitpid(-1, os.WNOHANG)
-    except ChildProcessError:
+    except ChildProcessError:  # this process has no children
         return ""
     return "a process"
 

@@ -47,6 +47,7 @@ ROOT = Path(__file__).parents[2]
 """The folder from which `learnetcd` is imported."""
 
 CHILD = f"import sys; sys.path.insert(0, {str(ROOT)!r}); from {__name__} import child; child()"
+"""The program of the trial process. Its arguments are the options and the path of the report."""
 
 
 def run_trial(
@@ -71,7 +72,7 @@ def run_trial(
         report = Path(folder) / "report.json"
         # -P prevents a module next to your file from shadowing one of ours.
         args = [sys.executable, "-P", "-c", CHILD, options, str(report)]
-        result = run_isolated(args, seconds + TIME_LIMIT_S)
+        result = run_isolated(args, seconds + TIME_LIMIT_S)  # its own watchdog should fire first
         if result.code != 0 or not report.is_file():
             return timeout_divergence(path, result.printed, seconds)
         return parse_report(json.loads(report.read_text(encoding="utf-8")))
@@ -101,7 +102,10 @@ def parse_report(report: dict[str, Any]) -> Divergence | None:
 
 
 def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
-    """Build the divergence for a process that timed out, naming the line that was running."""
+    """Build the divergence for a process that timed out, from its watchdog's traceback.
+
+    Raise `UserError` if the output does not show a timeout in your file.
+    """
     location = re.search(rf'File "{re.escape(str(path))}", line (\d+) in (\S+)', printed)
     if "Timeout" in printed and location is not None:
         line, name = location.groups()
@@ -114,7 +118,8 @@ def timeout_divergence(path: Path, printed: str, seconds: float) -> Divergence:
 
 def child() -> None:
     """The entry point of the trial process."""
-    path, seconds, alone, search = json.loads(sys.argv[1])
+    _, options, report_path = sys.argv
+    path, seconds, alone, search = json.loads(options)
     set_resource_limits(MEMORY_LIMIT)
     faulthandler.dump_traceback_later(seconds, exit=True)
     try:
@@ -126,7 +131,7 @@ def child() -> None:
     except UserError as error:
         report = {"refused": str(error)}
     faulthandler.cancel_dump_traceback_later()
-    Path(sys.argv[2]).write_text(json.dumps(report), encoding="utf-8")
+    Path(report_path).write_text(json.dumps(report), encoding="utf-8")
     exit_immediately()
 
 
