@@ -86,6 +86,7 @@ class Operation:
 
     process: Hashable
     f: str
+    """Jepsen's name for the function: one of `FUNCTIONS`."""
     key: Hashable
     """None if there is only one register."""
     value: Hashable
@@ -124,7 +125,7 @@ def check_each_key(
         unwritten_read = find_unwritten_read(operations, initial)
         if unwritten_read is not None:
             results[key] = LinearizabilityResult(
-                Linearizable.NOT_LINEARIZABLE, (), unwritten_read, 0
+                Linearizable.NOT_LINEARIZABLE, order=(), stuck=unwritten_read, steps=0
             )
         else:
             results[key] = check(operations, apply_operation, initial, steps)
@@ -163,6 +164,18 @@ def find_unwritten_read(operations: Sequence[Operation], initial: Hashable) -> O
     """
     if any(op.f == "append" for op in operations):
         return None  # appends can produce a value that no single operation wrote
+    first_written = _first_write_times(operations, initial)
+    for op in operations:
+        if op.outcome is OperationOutcome.DONE and op.f in ("read", "cas"):
+            seen = op.value if op.f == "read" else op.value[0]  # type: ignore[index]  # a pair
+            assert op.returned is not None, "it is done"
+            if first_written.get(seen, float("inf")) > op.returned:
+                return op
+    return None
+
+
+def _first_write_times(operations: Sequence[Operation], initial: Hashable) -> dict[Hashable, float]:
+    """Return the earliest time at which the register can have held each value."""
     written = [(initial, float("-inf"))]
     for op in operations:
         match op.f, op.outcome, op.value:
@@ -175,13 +188,7 @@ def find_unwritten_read(operations: Sequence[Operation], initial: Hashable) -> O
     first: dict[Hashable, float] = {}
     for value, moment in written:
         first[value] = min(moment, first.get(value, moment))
-    for op in operations:
-        if op.outcome is OperationOutcome.DONE and op.f in ("read", "cas"):
-            seen = op.value if op.f == "read" else op.value[0]  # type: ignore[index]  # a pair
-            assert op.returned is not None, "it is done"
-            if first.get(seen, float("inf")) > op.returned:
-                return op
-    return None
+    return first
 
 
 # -- reading events ------------------------------------------------------------------------------
@@ -266,7 +273,8 @@ def parse_operation(
         key, value = parse_pair(value, "(key, value)", number)
     if f == "cas":
         value = parse_pair(value, "(old, new)", number)
-    return Operation(process, f, freeze(key), freeze(value), OperationOutcome.UNKNOWN, number, None)
+    outcome = OperationOutcome.UNKNOWN
+    return Operation(process, f, freeze(key), freeze(value), outcome, called=number, returned=None)
 
 
 def parse_pair(value: object, expected: str, number: int) -> tuple[Any, Any]:

@@ -53,7 +53,7 @@ class PortableDecision:
                     for (sender, receiver, number, copy), packet in world.network.packets.items()
                     if (sender, receiver) == link
                     and type(packet.message) is self.kind
-                    and (copy > 0) == (decision.copy > 0)
+                    and (copy > 0) == (decision.copy > 0)  # both originals, or both duplicates
                 ]
                 if not matching:
                     return None
@@ -77,13 +77,16 @@ def shrink(setup: Setup, decisions: Sequence[Decision], invariant: str) -> Viola
     """Remove every decision that is not needed to violate this invariant."""
     steps = to_portable(setup, decisions)
     size = len(steps)
-    while size:
-        fewer = remove_blocks(setup, steps, invariant, size)
-        if size > 1 or len(fewer) == len(steps):  # repeat until no single one can be removed
-            size //= 2
-        steps = fewer if size else remove_pair(setup, fewer, invariant)
-        if len(steps) < len(fewer):
-            size = 1
+    while size > 1:
+        steps = remove_blocks(setup, steps, invariant, size)
+        size //= 2
+    while True:  # each removal may make another decision unnecessary
+        fewer = remove_blocks(setup, steps, invariant, size=1)
+        if len(fewer) == len(steps):
+            fewer = remove_pair(setup, steps, invariant)
+        if len(fewer) == len(steps):
+            break
+        steps = fewer
     run = replay_until_violation(setup, steps, invariant)
     assert run is not None, f"replaying the run did not violate {invariant} again"
     return run

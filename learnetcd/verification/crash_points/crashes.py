@@ -107,7 +107,7 @@ class CrashTester:
     def _crash(self, workload: Workload, call: str, rng: RandomStream) -> None:
         """Simulate a power failure at this point, with several possible outcomes."""
         self.call = call
-        outcomes: list[SurvivalChoice] = [lambda: False, lambda: True]
+        outcomes: list[SurvivalChoice] = [_keep_nothing, _keep_everything]
         outcomes += [_random_survival_policy(rng) for _ in range(RANDOM_OUTCOMES)]
         for keeps in outcomes:
             self.points += 1
@@ -117,14 +117,15 @@ class CrashTester:
         self, workload: Workload, surviving: MemoryFiles, rng: RandomStream
     ) -> None:
         """Check recovery from the surviving data, including a second crash during recovery."""
-        image = surviving.after_power_cut(lambda: True) if rng.one_in(10) else None
+        # Recovery changes the files, so a second attempt needs a copy from before the first.
+        copy = surviving.after_power_cut(_keep_everything) if rng.one_in(10) else None
         calls = _restart_and_verify(workload, surviving)
-        if image is not None and calls:
+        if copy is not None and calls:
             self.points += 1
-            image.faults = {rng.below(calls): Fault.POWER}
+            copy.faults = {rng.below(calls): Fault.POWER}
             with suppress(PowerFailureError):
-                _open_after_crash(workload, image)
-            _restart_and_verify(workload, image.after_power_cut(_random_survival_policy(rng)))
+                _open_after_crash(workload, copy)
+            _restart_and_verify(workload, copy.after_power_cut(_random_survival_policy(rng)))
 
     # --- a failing call --------------------------------------------------------------------------
 
@@ -146,6 +147,14 @@ class CrashTester:
         _restart_and_verify(workload, surviving.kill_process())
 
 
+def _keep_nothing() -> bool:
+    return False
+
+
+def _keep_everything() -> bool:
+    return True
+
+
 def _random_survival_policy(rng: RandomStream) -> SurvivalChoice:
     percentage = rng.pick(SURVIVAL_PERCENTAGES)
     return lambda: rng.below(100) < percentage
@@ -163,7 +172,7 @@ def _open_after_crash(workload: Workload, surviving: MemoryFiles) -> tuple[Stora
 def _restart_and_verify(workload: Workload, surviving: MemoryFiles) -> int:
     """Open, verify and append an entry. Return the number of calls that opening took."""
     before = len(surviving.calls)
-    surviving.before_call = lambda call: None
+    surviving.before_call = lambda call: None  # recovery must not call back into the workload
     path = Directory(ROOT).db
     db = surviving.read(path) if surviving.exists(path) else b""
     opened, stored = _open_after_crash(workload, surviving)
@@ -195,7 +204,7 @@ def _verify_next_write(
     storage.write([new_entry], state)
     storage.sync()
     storage.close()
-    later = files.after_power_cut(lambda: False)
+    later = files.after_power_cut(_keep_nothing)
     found = recover(later, Directory(ROOT), workload.segment_bytes).stored
     expected = StoredState(stored.snapshot, state, (*stored.entries, new_entry))
     if not are_equivalent(found, expected):

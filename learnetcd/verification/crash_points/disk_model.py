@@ -27,6 +27,9 @@ from learnetcd.core.store.store import Store
 EMPTY_SNAPSHOT = Snapshot(0, 0, Configuration(()))
 EMPTY_HARD_STATE = HardState()
 
+Batch = tuple[Sequence[Entry], HardState | None]
+"""What a member writes at once: entries, and possibly a new hard state."""
+
 
 @dataclass(frozen=True, slots=True)
 class DiskState:
@@ -78,9 +81,7 @@ class DiskModel:
     """The states since the member last started."""
     acknowledged: int = 0
     """The position of the last durable state."""
-    unsynced: list[tuple[Sequence[Entry], HardState | None] | Snapshot] = field(
-        default_factory=list
-    )
+    unsynced: list[Batch | Snapshot] = field(default_factory=list)
     """The records that no sync has covered yet."""
 
     @property
@@ -99,8 +100,8 @@ class DiskModel:
     def begin_sync(self) -> None:
         """A sync has started, so a crash may now preserve any part of the pending records."""
         unsynced, self.unsynced = self.unsynced, []
-        state: HardState | None = None
-        has_entries = False
+        state: HardState | None = None  # the latest one that has yet to be written
+        has_entries = False  # since the last snapshot marker
         for batch in unsynced:
             if isinstance(batch, Snapshot):
                 self._add_hard_state(state)

@@ -44,6 +44,9 @@ MEMBERS = Configuration((1, 2, 3))
 WORKLOAD_STREAM = 903
 """The random number stream for workloads."""
 
+NO_ENTRIES = range(0)
+"""The indexes of a write that holds only the hard state."""
+
 
 class Workload:
     """One data directory and its member."""
@@ -96,7 +99,7 @@ class Workload:
     # --- steps ---------------------------------------------------------------------------------
 
     def append(self) -> None:
-        """Append some entries and update the commit index."""
+        """Append some entries, along with the current hard state."""
         first = self._last_index + 1
         self._write(range(first, first + self.rng.between(1, 4)))
 
@@ -104,18 +107,18 @@ class Workload:
         """Write a new term and vote, without any entries."""
         self._term += self.rng.between(1, 2)
         self._vote = self.rng.between(0, 3)
-        self._write(range(0))
+        self._write(NO_ENTRIES)
 
     def commit(self) -> None:
         """Write a new commit index, which does not require a sync."""
         self._commit_index = self.rng.between(self._commit_index, self._last_index)
-        self._write(range(0))
+        self._write(NO_ENTRIES)
         self._save_v3()
 
     def overwrite(self) -> None:
         """A leader of a later term replaces entries."""
         if self._commit_index < self._last_index:
-            self._term = self._term + 1
+            self._term += 1
             self._vote = 0
             first = self.rng.between(self._commit_index + 1, self._last_index)
             self._terms = {index: term for index, term in self._terms.items() if index < first}
@@ -140,19 +143,17 @@ class Workload:
         """Take a snapshot of the member's own store at an applied index."""
         if self._snapshot_index < self._commit_index:
             index = self.rng.between(self._snapshot_index + 1, self._commit_index)
-            self._save(index, self._terms[index])
+            self._save_snapshot(index, self._terms[index])
 
     def receive_snapshot(self) -> None:
         """A snapshot from the leader replaces the log."""
-        self._term = self._term + 1
+        self._term += 1
         self._vote = 0
         index = self.rng.between(self._commit_index + 1, self._last_index + 5)
         # The leader's log diverges at that point, and this member never sees those entries.
-        self.entries |= {
-            entry_index: self._entry(entry_index)
-            for entry_index in range(self._commit_index + 1, index + 1)
-        }
-        self._save(index, self._term)
+        for entry_index in range(self._commit_index + 1, index + 1):
+            self.entries[entry_index] = self._random_entry(entry_index)
+        self._save_snapshot(index, self._term)
         self._terms = {index: self._term}
         self._commit_index = index
         if self.rng.one_in(2):  # others sync and purge before its hard state is written
@@ -160,7 +161,7 @@ class Workload:
             self.sync()
             self.purge()
             self._may_write = True
-        self._write(range(0))
+        self._write(NO_ENTRIES)
         if self.rng.one_in(2):
             self.append()
         self.sync()
@@ -178,7 +179,7 @@ class Workload:
             self.storage.close()
         else:
             self.files.kill_process()
-        self.storage = None
+        self.storage = None  # in case opening fails
         self.storage, stored = open_storage(self.files, ROOT, self.segment_bytes)
         assert self.model.allows(stored), f"a new process finds {stored}"
         self.model.restart(stored)
@@ -199,14 +200,14 @@ class Workload:
 
     def _write(self, indexes: range) -> None:
         assert self.storage is not None, "a member writes when it is open"
-        entries = [self._entry(index) for index in indexes]
+        entries = [self._random_entry(index) for index in indexes]
         self._terms |= {entry.index: entry.term for entry in entries}
         self.entries |= {entry.index: entry for entry in entries}
         state = HardState(self._term, self._vote, self._commit_index)
         self.storage.write(entries, state)
         self.model.write(entries, state)
 
-    def _entry(self, index: int) -> Entry:
+    def _random_entry(self, index: int) -> Entry:
         size = self.rng.pick((0, 10, 10, 100, 600, 1400))
         filler = f"{index}@{self._term} ".encode()
         payload = (filler * size)[:size]
@@ -228,7 +229,7 @@ class Workload:
         index = min(self._commit_index, self._durable_index)
         self.storage.save_v3(Snapshot(index, self._term, MEMBERS, v3=self.v3_store_at(index)))
 
-    def _save(self, index: int, term: int) -> None:
+    def _save_snapshot(self, index: int, term: int) -> None:
         assert self.storage is not None, "a member saves when it is open"
         snapshot = Snapshot(index, term, MEMBERS, store_at(index, term), self.v3_store_at(index))
         self.storage.save_snapshot(snapshot)
@@ -253,6 +254,6 @@ STEPS: tuple[Callable[[Workload], None], ...] = (
 @lru_cache(maxsize=256)
 def store_at(index: int, term: int) -> Store:
     """Return a snapshot's store, which is different for each index and term."""
-    store = Store(("0", "1"))
+    store = Store(("0", "1"))  # etcd's namespaces for the cluster and for clients
     store.set("/1/saved", f"{index}@{term}")
     return store

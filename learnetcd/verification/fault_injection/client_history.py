@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from time import time_ns
 from typing import Any
 
@@ -148,19 +149,18 @@ def parse_response(
     """Parse a response at the moment it arrives."""
     headers = dict(response.headers)
     term = int(headers.get("x-raft-term", 0))
-    now = trio.current_time()
+    build = partial(V2Response, client, server, called, trio.current_time(), request, term=term)
     if "errorCode" in body:
         is_empty_read = request.method is Method.GET and body["errorCode"] == KEY_NOT_FOUND
         contents = frozenset[tuple[str, str]]() if is_empty_read else None
-        return V2Response(client, server, called, now, request, body["index"], term, None, contents)
+        return build(index=body["index"], done=None, contents=contents)
     node = body["node"]
     index = int(headers["x-etcd-index"])
     if request.method is Method.GET:
         contents = frozenset((leaf["key"], leaf["value"]) for leaf in leaves(node))
-        return V2Response(client, server, called, now, request, index, term, None, contents)
-    done = parse_event(body)
-    deadline = deadline_of(node)
-    return V2Response(client, server, called, now, request, done.index, term, done, None, deadline)
+        return build(index=index, done=None, contents=contents)
+    event = parse_event(body)
+    return build(index=event.index, done=event, contents=None, deadline=deadline_of(node))
 
 
 def deadline_of(node: Json) -> float | None:

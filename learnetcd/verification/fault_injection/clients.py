@@ -86,7 +86,7 @@ class TestClient:
             self.history.unknown_outcomes += 1
 
     def record_response(self, request: KeyRequest, called: float, data: Json) -> None:
-        """Record a response."""
+        """Do nothing. A subclass can record more about a response than `send` does."""
 
 
 @dataclass(slots=True)
@@ -94,14 +94,14 @@ class KeyClient(TestClient):
     """A client of independent keys."""
 
     last_seen: dict[str, str] = field(default_factory=dict)
-    """The last known values of the keys, for the next comparison."""
+    """The key and value of the latest successful response, for the next comparison."""
 
     async def run(self, began: float) -> None:
         """Send requests until the history is closed."""
         async with HttpClient(RESPONSE_TIMEOUT_S) as client:
             while not self.history.is_closed:
-                request = self.random_request(f"{ROOT}/{epoch(began)}/{self.rng.choice(KEYS)}")
-                await self.send(client, request)
+                path = f"{ROOT}/{epoch(began)}/{self.rng.choice(KEYS)}"
+                await self.send(client, self.random_request(path))
                 await trio.sleep(self.rng.uniform(0.5, 1.5) * PAUSE_S)
 
     def random_request(self, path: str) -> KeyRequest:
@@ -121,9 +121,11 @@ class KeyClient(TestClient):
 
     def record_no_response(self, request: KeyRequest, called: float) -> None:
         """Record that the request may still take effect at any time."""
+        # A bare `super()` fails in a dataclass with slots.
         TestClient.record_no_response(self, request, called)
         if request.method in WRITES:
-            self.history.record_operation(Operation(self.name, called, None, request, None))
+            operation = Operation(self.name, called, returned=None, asked=request, told=None)
+            self.history.record_operation(operation)
 
     def record_response(self, request: KeyRequest, called: float, data: Json) -> None:
         """Record the response and the key's value."""

@@ -88,12 +88,13 @@ def check_refreshes(
 def check_early_expiry(
     responses: Sequence[OrderedResponse], expired: Sequence[Expiration]
 ) -> Iterator[str]:
-    """No client may see an expiry before the deadline."""
+    """No client may see an expiry before the deadline. `expired` must be sorted by index."""
+    # Going backward, this is the time of the first response at or beyond the expiry's index.
     first_response_at = float("inf")
-    later = sorted(responses, key=attrgetter("index"))
+    remaining = sorted(responses, key=attrgetter("index"))
     for expiry in reversed(expired):
-        while later and later[-1].index >= expiry.index:
-            first_response_at = min(first_response_at, later.pop().returned)
+        while remaining and remaining[-1].index >= expiry.index:
+            first_response_at = min(first_response_at, remaining.pop().returned)
         observed_at = min(first_response_at, expiry.seen_at)
         if observed_at < expiry.deadline - CLOCK_TOLERANCE_S:
             yield (
@@ -117,8 +118,8 @@ def check_late_expiry(
         seconds: dict[int, set[int]] = {}
         for response in writes[first:last]:
             second = int(response.called - expiry.deadline)
-            alive = seconds.setdefault(response.term, set())
-            was_always_active = alive.issuperset(range(allowance_s))
+            active_seconds = seconds.setdefault(response.term, set())
+            was_always_active = active_seconds.issuperset(range(allowance_s))
             if second >= allowance_s and was_always_active and response.index < expiry.index:
                 yield (
                     f"{expiry.key} expired late, at index {expiry.index}. Its deadline was "
@@ -127,19 +128,17 @@ def check_late_expiry(
                     f"{response.request}"
                 )
                 break
-            alive.add(second)
+            active_seconds.add(second)
 
 
 def leader_writes(responses: Sequence[OrderedResponse]) -> list[OrderedResponse]:
     """The writes known to be committed by the leader of their term, ordered by call time."""
-    first: dict[tuple[str, int], float] = {}
+    first: dict[tuple[str, int], float] = {}  # when each server first responded in each term
     for response in responses:
         origin = (response.server, response.term)
         first[origin] = min(response.returned, first.get(origin, response.returned))
     writes = (response for response in responses if response.done and response.term)
-    confirmed = (
-        response for response in writes if first[response.server, response.term] <= response.called
-    )
+    confirmed = (write for write in writes if first[write.server, write.term] <= write.called)
     return sorted(confirmed, key=attrgetter("called"))
 
 

@@ -48,10 +48,12 @@ from learnetcd.verification.fault_injection.v3.watchers import watch_prefix
 from learnetcd.verification.fault_injection.watchers import run_stream_watch, run_watch_chain
 
 SIZE = 3
+"""The number of members."""
 CLIENTS = 12
 """The number of clients with independent keys."""
 TTL_CLIENTS = QUEUE_CLIENTS = 3
 CHAINS = 2
+"""The number of watch chains (see `watchers`)."""
 MAX_EXTENSION_FACTOR = 3
 """The factor by which a run may be extended on a busy machine to reach `MinimumActivity`."""
 SETTLE_S = 0.5
@@ -128,7 +130,7 @@ ProgressCallback = Callable[[str], None]
 
 
 class FaultTest:
-    """One run."""
+    """One run: a cluster, the clients and watchers that use it, and the faults that disturb it."""
 
     def __init__(
         self,
@@ -139,6 +141,7 @@ class FaultTest:
         etcds: int = 0,
     ) -> None:
         """Prepare a run in which `etcds` of the three members are real etcd servers."""
+        # Each member has three URLs: for its clients, for its peers, and for its relay.
         urls = [localhost_url(port) for port in free_ports(3 * SIZE)]
         addresses = [Address(*urls[first : first + 3]) for first in range(0, len(urls), 3)]
         rng = Random(seed)
@@ -149,9 +152,8 @@ class FaultTest:
         self._addresses = addresses
         self._members = Members(folder, addresses, client, etcds)
         named = zip(self._members.all, addresses, strict=True)
-        network = RelayNetwork(
-            {process.name: address.public_url for process, address in named}, rng
-        )
+        advertised = {process.name: address.public_url for process, address in named}
+        network = RelayNetwork(advertised, rng)
         self.trial = FaultContext(
             self._members, network, rng, lambda: len(self.history.acknowledged)
         )
@@ -167,9 +169,8 @@ class FaultTest:
                     await self._members.start()
                     await self._inject_faults_under_load(seconds, minimum)
                     stores = await self._wait_until_idle()
-                    await workload.wait_until_idle(
-                        V3Client(*self._client_arguments("v3 end")), self._client
-                    )
+                    v3_writer = V3Client(*self._client_arguments("v3 end"))
+                    await workload.wait_until_idle(v3_writer, self._client)
                     self._members.check_server_logs()
                 finally:
                     await self._members.stop()
@@ -186,9 +187,8 @@ class FaultTest:
     def _start_relays_and_watchers(self, nursery: trio.Nursery) -> None:
         """Start the relays and watchers."""
         for process, address in zip(self._members.all, self._addresses, strict=True):
-            port, target = (
-                int(url.rpartition(":")[2]) for url in (address.public_url, address.peer_url)
-            )
+            port = _port_of(address.public_url)
+            target = _port_of(address.peer_url)
             nursery.start_soon(self.trial.network.relay, process.name, port, target)
         for number in range(1, CHAINS + 1):
             rng = Random(f"{self._seed} watcher {number}")
@@ -210,24 +210,27 @@ class FaultTest:
         """Inject faults under load, then wait for each client's last response."""
         began = trio.current_time()
         async with trio.open_nursery() as nursery:
-            for number in range(1, CLIENTS + 1):
-                nursery.start_soon(KeyClient(*self._client_arguments(f"c{number}")).run, began)
-            for number in range(1, TTL_CLIENTS + 1):
-                nursery.start_soon(TtlClient(*self._client_arguments(f"h{number}")).run)
-            for number in range(1, QUEUE_CLIENTS + 1):
-                nursery.start_soon(QueueClient(*self._client_arguments(f"q{number}")).run, began)
-            for number in range(1, workload.CLIENTS + 1):
-                nursery.start_soon(V3Client(*self._client_arguments(f"v{number}")).run)
-            for number in range(1, workload.LEASE_CLIENTS + 1):
-                nursery.start_soon(LeaseClient(*self._client_arguments(f"l{number}")).run)
-            if not self.history.v3.has_etcds:  # a frozen etcd 3.4 is known to admit two holders
-                for number, kind in enumerate(workload.LOCK_HOLDERS, 1):
-                    nursery.start_soon(kind(*self._client_arguments(f"k{number}")).run)
+            self._start_clients(nursery, began)
             while not self._is_over(trio.current_time() - began, seconds, minimum):
                 await faults.inject_and_recover(self.trial, faults.kill_the_leader)
                 await faults.inject_and_recover(self.trial, self.trial.next_fault())
                 self._on_progress(self._progress_report(trio.current_time() - began))
             self.history.is_closed = True
+
+    def _start_clients(self, nursery: trio.Nursery, began: float) -> None:
+        for number in range(1, CLIENTS + 1):
+            nursery.start_soon(KeyClient(*self._client_arguments(f"c{number}")).run, began)
+        for number in range(1, TTL_CLIENTS + 1):
+            nursery.start_soon(TtlClient(*self._client_arguments(f"h{number}")).run)
+        for number in range(1, QUEUE_CLIENTS + 1):
+            nursery.start_soon(QueueClient(*self._client_arguments(f"q{number}")).run, began)
+        for number in range(1, workload.CLIENTS + 1):
+            nursery.start_soon(V3Client(*self._client_arguments(f"v{number}")).run)
+        for number in range(1, workload.LEASE_CLIENTS + 1):
+            nursery.start_soon(LeaseClient(*self._client_arguments(f"l{number}")).run)
+        if not self.history.v3.has_etcds:  # a frozen etcd 3.4 is known to admit two holders
+            for number, kind in enumerate(workload.LOCK_HOLDERS, 1):
+                nursery.start_soon(kind(*self._client_arguments(f"k{number}")).run)
 
     def _client_arguments(self, name: str) -> tuple[str, list[str], ClientHistory, Random]:
         """The arguments of a client."""
@@ -285,7 +288,7 @@ class FaultTest:
 
     async def _read_store(self, process: MemberProcess) -> Json:
         """Read all keys and their indexes from a member that has caught up."""
-        await self._read(process, f"{END}?quorum=true")
+        await self._read(process, f"{END}?quorum=true")  # it returns once the member has caught up
         response = await self._read(process, f"{ROOT}?recursive=true&sorted=true")
         index = int(dict(response.headers)["x-etcd-index"])
         return {"etcd_index": index, "tree": json.loads(response.body)["node"]}
@@ -299,6 +302,11 @@ class FaultTest:
                 if response.status == 200:
                     return response
             await trio.sleep(SETTLE_S)
+
+
+def _port_of(url: str) -> int:
+    _, _, port = url.rpartition(":")
+    return int(port)
 
 
 def is_idle(stores: dict[str, Json]) -> bool:

@@ -1,8 +1,8 @@
 """The faults that the test injects into a cluster.
 
-Each fault is a function that breaks something, waits, and repairs it. All members must respond
-again before the next fault begins. Every other fault kills the leader with SIGKILL, since surviving
-that is the main purpose of a cluster.
+Each fault is a function that breaks something and waits. `inject_and_recover` then repairs it, and
+all members must respond again before the next fault begins. Every other fault kills the leader with
+SIGKILL, since surviving that is the main purpose of a cluster.
 
 SIGKILL is not a power failure: a killed process loses nothing it has written, synced or not. One
 fault therefore appends a torn record to the WAL directly. To simulate power failures, use
@@ -220,12 +220,13 @@ def append_torn_record(process: MemberProcess) -> None:
     """Append the first sectors of a record to the log of a stopped member."""
     files = RealFiles()
     directory = Directory(str(process.data), "")
-    path = segments(files, directory)[-1]
-    log = files.open(f"{directory.wal}/{path}")
+    last_segment = segments(files, directory)[-1]
+    log = files.open(f"{directory.wal}/{last_segment}")
     try:
         end = end_of_records(log.read(0, log.size()))
         record = pack_record(make_record(RecordType.ENTRY, b"x" * (4 * SECTOR), 0))
-        log.write(end, record[: SECTOR - end % SECTOR + SECTOR])
+        rest_of_sector = SECTOR - end % SECTOR
+        log.write(end, record[: rest_of_sector + SECTOR])  # a disk tears between two sectors
     finally:
         log.close()
 

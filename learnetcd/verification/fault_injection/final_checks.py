@@ -73,7 +73,8 @@ def check_v2_history(history: ClientHistory, stores: dict[str, Json]) -> Iterato
     yield from check_index_order(history.responses, events)
     yield from check_deadlines(history, stores)
     yield from compare_stores(stores)
-    yield from check_store_contents(events, next(iter(stores.values()))["tree"])
+    any_store = next(iter(stores.values()))
+    yield from check_store_contents(events, any_store["tree"])
 
 
 def check_event_order(name: str, observed: Sequence[ObservedEvent]) -> Iterator[str]:
@@ -106,7 +107,7 @@ def check_stream_gaps(
     expected = [event for event in events if observed[0].index <= event.index <= observed[-1].index]
     if expected == list(observed):
         return
-    pairs = zip(observed, expected, strict=False)
+    pairs = zip(observed, expected, strict=False)  # the stream may lack or repeat events
     differences = ((actual, wanted) for actual, wanted in pairs if actual != wanted)
     difference = next(differences, observed[-1:])
     yield (

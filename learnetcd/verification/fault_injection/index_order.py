@@ -24,10 +24,11 @@ from learnetcd.verification.fault_injection.client_history import (
 from learnetcd.verification.fault_injection.ordered_response import OrderedResponse
 
 NAME_DIGITS = 20
+"""The length of an in-order key's name, which is an index padded with zeros."""
 
 
 class ReplayedKeys:
-    """The keys that result from the events so far. All are in top-level directories."""
+    """The keys that result from the events so far, grouped by their parent directories."""
 
     def __init__(self) -> None:
         self.directories: dict[str, dict[str, ObservedEvent]] = {}
@@ -44,7 +45,8 @@ class ReplayedKeys:
 
     def subtree(self, key: str) -> frozenset[tuple[str, str | None]]:
         """The key and all keys below it, with their values."""
-        exact = self._directory_of(key).get(key)
+        parent, _, _ = key.rpartition("/")
+        exact = self.directories.get(parent, {}).get(key)
         events = self.directories.get(key, {}).values() if exact is None else [exact]
         return frozenset((event.key, event.value) for event in events)
 
@@ -58,7 +60,9 @@ class ReplayedKeys:
         }
 
     def _directory_of(self, key: str) -> dict[str, ObservedEvent]:
-        return self.directories.setdefault(key.rpartition("/")[0], {})
+        """Return the directory that holds a key, creating it if necessary."""
+        parent, _, _ = key.rpartition("/")
+        return self.directories.setdefault(parent, {})
 
 
 def check_index_order(
@@ -81,14 +85,15 @@ def check_unique_indexes(responses: Sequence[OrderedResponse]) -> Iterator[str]:
 
 def check_monotonic_indexes(responses: Sequence[OrderedResponse]) -> Iterator[str]:
     """A request that starts after another has completed must not get a lower index."""
-    returned = sorted(responses, key=attrgetter("returned"))
-    latest = None
-    count = 0
+    by_return = sorted(responses, key=attrgetter("returned"))
+    completed = 0
+    latest = None  # the completed request with the highest index
     for response in sorted(responses, key=attrgetter("called")):
-        while returned[count].returned < response.called:
-            if latest is None or returned[count].index > latest.index:
-                latest = returned[count]
-            count += 1
+        # This stops at `response` at the latest, which cannot return before it is called.
+        while by_return[completed].returned < response.called:
+            if latest is None or by_return[completed].index > latest.index:
+                latest = by_return[completed]
+            completed += 1
         if latest is None:
             continue
         # A write increments the index, whereas a read may repeat it.

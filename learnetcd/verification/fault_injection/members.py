@@ -141,6 +141,7 @@ class Members:
         """Prepare the members without starting them. The first `etcds` are real etcds."""
         self._client = client
         real = local_members(folder, addresses, ETCD, OPTIONS)[:etcds]
+        # "serve" is a placeholder for the program, which `learnetcd_process` replaces.
         ours = local_members(folder, addresses, ("serve",), OPTIONS)[etcds:]
         self.all = [etcd_process(folder, member) for member in real]
         self.all += [learnetcd_process(folder, member) for member in ours]
@@ -181,10 +182,9 @@ class Members:
         )
 
     async def _is_leader(self, process: MemberProcess) -> bool:
+        url = process.member.client_url
         try:
-            response = await self._client.request(
-                process.member.client_url, "GET", "/v2/stats/self"
-            )
+            response = await self._client.request(url, "GET", "/v2/stats/self")
         except NoResponseError:
             return False
         return response.status == 200 and json.loads(response.body)["state"] == LEADER_STATE
@@ -210,7 +210,8 @@ def learnetcd_process(folder: Path, member: LocalMember) -> MemberProcess:
     faults = folder / f"{member.name}.faults"
     faults.mkdir()
     launcher = (sys.executable, "-m", f"{__package__}.launcher", str(faults))
-    started = LocalMember(member.name, member.client_url, (*launcher, *member.command[1:]))
+    _, *options = member.command
+    started = LocalMember(member.name, member.client_url, (*launcher, *options))
     return MemberProcess(started, folder / member.name, faults, folder / f"{member.name}.journal")
 
 

@@ -28,6 +28,7 @@ from learnetcd.server.local.local_member import LOOPBACK
 CHUNK_BYTES = 1 << 16
 MAX_HEAD_BYTES = 1 << 14
 TOKEN = "etcd-cluster"
+"""etcd's default cluster token. A member's ID is derived from it and the member's peer URL."""
 
 
 class RelayLink:
@@ -44,7 +45,7 @@ class RelayLink:
     def cut(self) -> None:
         """Block all traffic."""
         if self._is_open.is_set():
-            self._is_open = trio.Event()
+            self._is_open = trio.Event()  # an event cannot be cleared
 
     def heal(self) -> None:
         """Remove all faults from the link."""
@@ -101,6 +102,7 @@ class RelayNetwork:
             sender = ""
 
             def forward_link(chunk: bytes) -> RelayLink:
+                # A connection may start with an anonymous probe, and name its sender later.
                 nonlocal sender
                 sender = sender or self._names.get(sender_of(chunk), "")
                 return self.links[sender, receiver]
@@ -129,7 +131,7 @@ async def read_request_head(stream: trio.SocketStream) -> bytes:
 
 
 def sender_of(head: bytes) -> str:
-    """The sender's name in the head of a request; "" if there is none."""
+    """The sender's member ID in the head of a request; "" if there is none."""
     for line in head.decode("latin-1").split("\r\n"):
         name, _, value = line.partition(": ")
         if name.lower() == FROM.lower():

@@ -40,7 +40,7 @@ class QueueClient(TestClient):
                 await self.run_round(client, f"{QUEUES}/{epoch(began)}")
 
     async def run_round(self, client: HttpClient, queue: str) -> None:
-        """One round: post as many entries as are taken, so that the queue is sometimes empty."""
+        """Post an entry, list the queue, usually take its first entry, and sometimes clear it."""
         await self.send(client, KeyRequest(Method.POST, queue, self.new_value()))
         await trio.sleep(self.rng.uniform(0.5, 1.5) * PAUSE_S)
         listing = KeyRequest(Method.GET, queue, read=ReadKind.QUORUM, recursive=True)
@@ -52,7 +52,7 @@ class QueueClient(TestClient):
 
     async def take_first(self, client: HttpClient, listing: Json) -> None:
         """Take the first entry of the list, unless another client has taken it meanwhile."""
-        for first in leaves(listing["node"]):
+        first = next(leaves(listing["node"]), None)
+        if first is not None:
             request = KeyRequest(Method.DELETE, first["key"], prev_value=first["value"])
             await self.send(client, request)
-            return

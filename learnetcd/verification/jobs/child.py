@@ -35,10 +35,14 @@ from learnetcd.verification.mutation.patching import patch
 if TYPE_CHECKING:
     from learnetcd.student_code.file import StudentCode
 
+# As in a shell: 128 plus the number of the signal.
+EXIT_INTERRUPTED = 130
+EXIT_BROKEN_PIPE = 141
+
 
 def main(args: Sequence[str]) -> int:
     """Load the mutant, run the check, and report."""
-    student_code: tuple[StudentCode, ...] = ()
+    student_code: tuple[StudentCode, ...] = ()  # an extra argument, which not all checks accept
     report_stream = sys.stdout
     if args[0] == "--own":
         _, file, *args = args
@@ -55,17 +59,18 @@ def main(args: Sequence[str]) -> int:
 
             exit_immediately()
     except KeyboardInterrupt:
-        return 130
+        return EXIT_INTERRUPTED
     except BrokenPipeError:
-        os._exit(141)  # the parent has exited, so leave without a traceback
+        os._exit(EXIT_BROKEN_PIPE)  # the parent has exited, so leave without a traceback
     return 0
 
 
 def reserve_report_stream() -> TextIO:
     """Reserve the pipe to the parent for reports, redirecting anything student code prints."""
-    stream = os.fdopen(os.dup(1), "w", encoding="utf-8")
+    stdout_descriptor = 1
+    stream = os.fdopen(os.dup(stdout_descriptor), "w", encoding="utf-8")
     devnull = os.open(os.devnull, os.O_WRONLY)
-    os.dup2(devnull, 1)
+    os.dup2(devnull, stdout_descriptor)
     os.close(devnull)
     return stream
 
@@ -84,13 +89,13 @@ def run_seeds(
     check: str, args: Sequence[str], student_code: StudentCode | None = None
 ) -> Iterator[Report]:
     """Try every `stride`-th seed, until one finds something or time is up."""
-    from learnetcd.verification.jobs.seeds import CHECKS
+    from learnetcd.verification.jobs import seeds
 
     first, end, stride, seconds, *hint = args
     for seed in range(int(first), int(end), int(stride)):
         if cpu_seconds() > float(seconds):
             return
-        report = CHECKS[check](seed, student_code, *hint)
+        report = seeds.CHECKS[check](seed, student_code, *hint)
         yield report | {"cpu": cpu_seconds()}
         if "found" in report:
             return
@@ -135,8 +140,9 @@ def run_tests(args: Sequence[str]) -> Iterator[Report]:
         passed = 0
 
         def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-            """Record the first failure."""
-            self.passed += report.when == "call" and report.passed
+            """Count the tests that pass, and record the first failure."""
+            if report.when == "call" and report.passed:
+                self.passed += 1
             if report.failed and not self.failed:
                 self.failed = report.nodeid
 

@@ -200,10 +200,10 @@ def shorten(sentence: str) -> str:
 
 def narrate(setup: Setup, decisions: Sequence[Decision]) -> list[tuple[str, ...]]:
     """The sentences of each decision."""
-    runner = SceneRunner(setup)
+    scene_runner = SceneRunner(setup)
     for decision in decisions:
-        runner.decide(decision)
-    return [moment.sentences for moment in runner.moments]
+        scene_runner.decide(decision)
+    return [moment.sentences for moment in scene_runner.moments]
 
 
 def describe_control_run(setup: Setup, decisions: Sequence[Decision]) -> str:
@@ -236,7 +236,8 @@ def save_for_replay(
         path.write_text(make_recording(shrunk.setup, decisions, title).text(), encoding="utf-8")
     except OSError as error:
         return f"{replay_command}\n  Cannot write {path}: {error.strerror}."
-    tui_command = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
+    step_before_violation = len(decisions) - 1
+    tui_command = f"  learnetcd tui --recording {path} --step {step_before_violation}"
     if student_code:
         return f"{tui_command} --impl {student_code.path}"
     return f"{tui_command}\n{replay_command}"

@@ -8,6 +8,8 @@
 An empty report is yielded a few times per second, so that the caller can check its time limit.
 Local runs use child processes, which exit when the check ends (`child_process`). A browser can't
 start processes, so there the runs take turns in a single process.
+
+Throughout, `own` is the path of a file with student code, and `on` is a scheduler's address.
 """
 
 from __future__ import annotations
@@ -52,7 +54,8 @@ def run_seeds(check: str, seeds: range, *, own: str = "", on: str = "") -> Itera
         return workers.run_seeds(on, check, seeds)
     # Not `len(seeds)`: where integers have 32 bits, it can't count an endless range.
     processes = min(PROCESSES, seeds.stop - seeds.start)
-    shares = [seeds[number::processes] for number in range(processes)]
+    shares = [seeds[number::processes] for number in range(processes)]  # dealt out in turn
+    # The last argument is the child's time limit. Here the caller decides when to stop.
     args = [[str(share.start), str(share.stop), str(share.step), "inf"] for share in shares]
     return stream_reports(check, args, own)
 
@@ -78,10 +81,9 @@ def run_interleaved(check: str, args: Sequence[Sequence[str]], own: str) -> Iter
     from learnetcd.verification.jobs.child import CHECKS
 
     student_code = [load(Path(own))] if own else []
-    for child_reports in zip_longest(
-        *(CHECKS[check](run_args, *student_code) for run_args in args)
-    ):
-        yield from filter(None, child_reports)
+    runs = [CHECKS[check](run_args, *student_code) for run_args in args]
+    for reports in zip_longest(*runs):
+        yield from filter(None, reports)  # a run that has ended contributes None
 
 
 # -- in children ---------------------------------------------------------------------------------
@@ -95,13 +97,15 @@ def child_process(
     mutant: str, check: str, args: Sequence[str], own: str = ""
 ) -> Iterator[subprocess.Popen[str]]:
     """Run a child for the duration of the block, then stop it even if it is unfinished."""
-    # -P: don't import a folder of that name from the working directory.
     own_args = ["--own", os.path.abspath(own)] if own else []
     child_args = [*own_args, mutant, check, *args]
+    # -P: don't import a folder named `learnetcd` from the working directory.
     command = [sys.executable, "-P", "-m", "learnetcd.verification.jobs.child", *child_args]
-    # A mutant is our source with an edit, and a learner's code replaces functions.
+    # Mutants and student code need the interpreted modules, whose code they replace.
     is_compiled = compiled.is_enabled() and mutant == UNMODIFIED and not own
-    path = os.pathsep.join([str(ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
+    path = str(ROOT)
+    if inherited_path := os.environ.get("PYTHONPATH"):
+        path += os.pathsep + inherited_path
     process = subprocess.Popen(
         command,
         stdout=subprocess.PIPE,
@@ -138,7 +142,7 @@ def read_reports(process: subprocess.Popen[str]) -> Iterator[Report]:
 
 def run_in_children(check: str, args: Sequence[Sequence[str]], own: str) -> Iterator[Report]:
     """Execute each run in its own child process."""
-    inbox: Queue[Report | BaseException | None] = Queue()
+    inbox: Queue[Report | BaseException | None] = Queue()  # None means that a child has ended
 
     def listen(process: subprocess.Popen[str]) -> None:
         try:
@@ -151,9 +155,8 @@ def run_in_children(check: str, args: Sequence[Sequence[str]], own: str) -> Iter
     # Stop the children first, which also ends the threads that read from them.
     with ThreadPoolExecutor(len(args)) as threads, ExitStack() as children:
         for run_args in args:
-            threads.submit(
-                listen, children.enter_context(child_process(UNMODIFIED, check, run_args, own))
-            )
+            process = children.enter_context(child_process(UNMODIFIED, check, run_args, own))
+            threads.submit(listen, process)
         running = len(args)
         while running:
             try:

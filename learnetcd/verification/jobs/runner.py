@@ -7,6 +7,7 @@
     run_model_search(...)  the model checker, in two ways: one level by level, one at random
 
 A `pool` executes the runs. They are deterministic, so each finding can be reproduced from its seed.
+Throughout, `own` is the path of a file with student code, and `on` is a scheduler's address.
 """
 
 from __future__ import annotations
@@ -84,7 +85,7 @@ def check_mutant(mutant: Mutant, seconds: float) -> MutantResult:
         if "found" in report:
             seed = report["seed"]
             where = f"seed {seed}, {steps:,} steps"
-            repeat_args = ("swarm", str(seed), str(seed + 1), "1", "inf", mutant.hint)
+            repeat_args = ("swarm", *_seed_args(seed, seed + 1, float("inf")), mutant.hint)
             return MutantResult(
                 mutant.id, report["found"], report["sentence"], where, spent, repeat_args
             )
@@ -96,18 +97,27 @@ def check_mutant(mutant: Mutant, seconds: float) -> MutantResult:
         spent += report["cpu"]
         if "found" in report:
             where = f"after {seeds} seeds"
+            # For a test, the sentence is its pytest node ID.
             name = report["scene"] if check == "scenes" else report["sentence"]
             return MutantResult(
                 mutant.id, report["found"], report["sentence"], where, spent, (check, name)
             )
-    return MutantResult(mutant.id, "", "", f"{seeds} seeds", spent)
+    return MutantResult(
+        mutant.id, detected_by="", sentence="", where=f"{seeds} seeds", seconds=spent
+    )
 
 
 def _swarm_reports(mutant: Mutant, seconds: float) -> Iterable[Report]:
     """One report for each seed, or none if random runs cannot reach the mutant."""
     if mutant.hint == NO_RUN:
         return ()
-    return child_reports(mutant.id, "swarm", ("1", str(ENDLESS), "1", str(seconds), mutant.hint))
+    return child_reports(mutant.id, "swarm", (*_seed_args(1, ENDLESS, seconds), mutant.hint))
+
+
+def _seed_args(first: int, end: int, seconds: float) -> tuple[str, ...]:
+    """The arguments that make a child try each seed in a range, within a CPU time limit."""
+    stride = 1
+    return str(first), str(end), str(stride), str(seconds)
 
 
 def _merge_until_finding(reports: Iterable[Report]) -> Report:
@@ -133,22 +143,23 @@ def check_unmodified_code(seconds: float) -> MutantResult:
     """Run all checks on the unmodified code, where none may fail."""
     from learnetcd.simulator.language.library import scene_names
 
-    plans = [
-        ("swarm", "1", str(ENDLESS), "1", str(seconds)),
-        ("scenes", *scene_names()),
-        ("tests", *all_targeted_tests()),
-    ]
-    return run_on_unmodified_code([plan for plan in plans if len(plan) > 1])
+    checks: dict[str, Sequence[str]] = {
+        "swarm": _seed_args(1, ENDLESS, seconds),
+        "scenes": scene_names(),
+        "tests": all_targeted_tests(),
+    }
+    return run_on_unmodified_code([(check, *args) for check, args in checks.items() if args])
 
 
 def repeat_on_unmodified_code(futures: Sequence[Future[MutantResult]]) -> MutantResult:
     """Wait for all mutants, then run each detecting check once on the unmodified code."""
     detecting_checks = (future.result().repeat_args for future in futures)
-    return run_on_unmodified_code(dict.fromkeys(filter(None, detecting_checks)))
+    distinct_checks = dict.fromkeys(args for args in detecting_checks if args)
+    return run_on_unmodified_code(distinct_checks)
 
 
 def run_on_unmodified_code(plans: Iterable[tuple[str, ...]]) -> MutantResult:
-    """Run checks on the unmodified code, stopping at the first failure."""
+    """Run checks on the unmodified code until one fails. A plan is a check and its arguments."""
     spent = 0.0
     tried = Counter[str]()
     for check, *args in plans:
@@ -162,7 +173,7 @@ def run_on_unmodified_code(plans: Iterable[tuple[str, ...]]) -> MutantResult:
                 )
         spent += last["cpu"]
     where = ", ".join(count(total, unit) for unit, total in tried.items())
-    return MutantResult(UNMODIFIED, "", "", where, spent)
+    return MutantResult(UNMODIFIED, detected_by="", sentence="", where=where, seconds=spent)
 
 
 WORK_UNITS = {"swarm": "seed", "scenes": "scene", "tests": "test"}
@@ -190,6 +201,7 @@ def check_mutants(mutants: Sequence[Mutant], seconds: float) -> Iterator[MutantR
                 yield future.result()
         except BaseException:
             threads.shutdown(wait=False, cancel_futures=True)
+            # A thread that is still running may start another child, so keep killing them.
             while not all(future.done() for future in (*futures, unmodified)):
                 for process in list(RUNNING):
                     process.kill()
@@ -253,11 +265,14 @@ class CrashStatistics:
 def run_crash_points(
     first: int, points: int, *, workloads: int = -1, on: str = ""
 ) -> Iterator[CrashStatistics]:
-    """Try workloads starting at seed `first`, yielding the tally a few times per second."""
+    """Try workloads starting at seed `first`, yielding the tally a few times per second.
+
+    Stop at a loss, after `points` crashes, or after `workloads` workloads unless that is negative.
+    """
     began = time.monotonic()
     tally = CrashStatistics()
-    count = ENDLESS if workloads < 0 else workloads
-    for report in run_seeds("crashes", range(first, first + count), on=on):
+    seeds = ENDLESS if workloads < 0 else workloads
+    for report in run_seeds("crashes", range(first, first + seeds), on=on):
         tally.elapsed = time.monotonic() - began
         if report:
             tally.workloads += 1
@@ -272,7 +287,7 @@ def run_crash_points(
 
 SPREAD = "spread"
 RANDOM_WALK = "random_walk"
-"""The two search strategies, each of which runs in its own child."""
+"""The two search strategies, breadth-first and random. Each runs in its own child."""
 
 SHORT_S = 10.0
 """The duration of a search on a remote worker, which limits the work lost if the worker dies."""
@@ -325,17 +340,18 @@ def run_model_search(
     for report in incoming:
         statistics.elapsed = time.monotonic() - began
         if report:
+            strategy = report["how"]  # also the name of its field in `statistics`
             if on:
                 statistics.searches += 1
-                report = add_totals(report, getattr(statistics, report["how"]))
-            setattr(statistics, report["how"], report)
+                report = add_totals(report, getattr(statistics, strategy))
+            setattr(statistics, strategy, report)
             statistics.found = report if "found" in report else None
         yield statistics
         if statistics.found is not None:
             break
-        # Children exit on their own. Workers continue until time is up and both strategies have
-        # run.
-        if on and statistics.spread and statistics.random_walk and statistics.elapsed > seconds:
+        # Children exit on their own, but workers continue until we stop them.
+        have_both_run = bool(statistics.spread and statistics.random_walk)
+        if on and have_both_run and statistics.elapsed > seconds:
             break
 
 

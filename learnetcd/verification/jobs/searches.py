@@ -26,6 +26,8 @@ from learnetcd.verification.model.start_states import (
     start_states,
 )
 
+REPORT_INTERVAL_S = 0.5
+
 
 def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
     """Search until an invariant is violated, no state is left, or time is up."""
@@ -33,7 +35,7 @@ def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Repo
     strategy, rule, members, depth, seconds, seed, *scene = args
     broken = () if rule == UNMODIFIED else (rule,)
     setup = Setup(members=tuple(range(1, int(members) + 1)), broken_rules=broken)
-    starts = [scene_start_state(name, broken) for name in scene] or start_states(setup)
+    starts = [scene_start_state(name, broken) for name in scene] if scene else start_states(setup)
     if not (scene or broken or own):
         starts += server_start_states(setup)
     if own is not None:
@@ -44,7 +46,7 @@ def search(args: Sequence[str], own: StudentCode | None = None) -> Iterator[Repo
     for _ in checker.rounds(starts, bounds, int(seed)):
         if cpu_seconds() > began + float(seconds):
             break
-        if cpu_seconds() > reported_at + 0.5:
+        if cpu_seconds() > reported_at + REPORT_INTERVAL_S:
             reported_at = cpu_seconds()
             yield search_report(checker, strategy)
     report = search_report(checker, strategy)

@@ -39,13 +39,16 @@ SEEDS_PER_THREAD = 2
 def run_seeds(address: str, check: str, seeds: range, *arguments: object) -> Iterator[Report]:
     """Run seeds remotely, yielding their reports and a few empty ones per second."""
     with connect(address) as client:
-        left = iter(seeds)
+        remaining = iter(seeds)
         running: dict[Future, int] = {}
         checked: set[str] = set()
         while True:
-            room = SEEDS_PER_THREAD * count_worker_threads(client, address, checked) - len(running)
-            for seed in islice(left, max(0, room)):
-                running[client.submit(CHECKS[check], seed, *arguments, pure=False)] = seed
+            threads = count_worker_threads(client, address, checked)
+            room = max(0, SEEDS_PER_THREAD * threads - len(running))
+            for seed in islice(remaining, room):
+                # Without `pure=False`, Dask could reuse the result of an identical call.
+                future = client.submit(CHECKS[check], seed, *arguments, pure=False)
+                running[future] = seed
             if not running:
                 return
             for future in wait_for_finished(running):
@@ -54,7 +57,7 @@ def run_seeds(address: str, check: str, seeds: range, *arguments: object) -> Ite
 
 
 def count_worker_threads(client: Client, address: str, checked: set[str]) -> int:
-    """Count the workers' threads, and check the version of any new workers."""
+    """Count the workers' threads. Check any new workers' versions, and add them to `checked`."""
     while not (threads := client.nthreads()):
         wait_for_worker(client, address, WORKER_TIMEOUT_S)
     if not threads.keys() <= checked:

@@ -30,13 +30,13 @@ from learnetcd.verification.fault_injection.v3.watchers import EVERYTHING
 def check_v3_history(history: V3History) -> Iterator[str]:
     """Run all v3 checks, and yield a message for each error."""
     changes = history.watched.get(EVERYTHING, [])
-    states: list[Keys] = [{}, {}]  # an empty store has revision 1
+    states: list[Keys] = [{}, {}]  # indexed by revision; an empty store has revision 1
     yield from replay(changes, states)
     for prefix, observed in history.watched.items():
         yield from check_watcher(prefix, observed, changes)
-    yield from check_duplicate_writes(
-        [change for change in changes if not change.pair.key.startswith(f"{LOCK}/")]
-    )
+    # Lock holders write the same value each time that they take the lock.
+    unique_changes = [change for change in changes if not change.pair.key.startswith(f"{LOCK}/")]
+    yield from check_duplicate_writes(unique_changes)
     yield from check_unexplained_deletes(history, changes, states)
     yield from check_unique_indexes(history.responses)
     yield from check_monotonic_indexes(history.responses)
@@ -47,12 +47,13 @@ def check_v3_history(history: V3History) -> Iterator[str]:
 
 
 def replay(changes: Sequence[Change], states: list[Keys]) -> Iterator[str]:
-    """Compute the state at each revision, and report any errors in the order of events."""
+    """Append the state at each revision to `states`, and report errors in the order of events."""
     for change in changes:
         pair = change.pair
         key = to_bytes(change.pair.key)
-        if not len(states) - 1 <= pair.mod_revision <= len(states):
-            yield f"a v3 watcher saw revision {pair.mod_revision} after {len(states) - 1}"
+        latest = len(states) - 1
+        if pair.mod_revision not in (latest, latest + 1):  # a transaction's events share one
+            yield f"a v3 watcher saw revision {pair.mod_revision} after {latest}"
         while len(states) <= pair.mod_revision:
             states.append(dict(states[-1]))
         keys = states[pair.mod_revision]
@@ -83,10 +84,13 @@ def check_watcher(
 
 def check_duplicate_writes(changes: Sequence[Change]) -> Iterator[str]:
     """Each value belongs to one request, which must be applied at most once."""
-    done: dict[str, int] = {}
+    first_revisions: dict[str, int] = {}  # by value
     for change in changes:
+        if change.is_removal:
+            continue
         revision = change.pair.mod_revision
-        if not change.is_removal and done.setdefault(change.pair.value, revision) != revision:
+        first_revision = first_revisions.setdefault(change.pair.value, revision)
+        if revision != first_revision:
             yield f"the request that writes {change.pair.value} was applied twice"
 
 
@@ -100,6 +104,7 @@ def check_unexplained_deletes(
         if isinstance(response.request, DeleteRangeRequest)
     )
     requested_revisions = {response.index for response in deletes if response.done}
+    # Each delete that got no response can explain one removal of its key.
     unknown_deletes = history.unknown_deletes.copy()
     for change in changes:
         revision = change.pair.mod_revision

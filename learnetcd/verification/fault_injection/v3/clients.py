@@ -111,25 +111,25 @@ class V3Client(TestClient):
         self, client: HttpClient, request: Request, server: str = ""
     ) -> V3Exchange | None:
         """Send a key-value request to a random member. Record and return any response."""
-        path, kind = CALLS[type(request)]
+        path, response_type = CALLS[type(request)]
         server = server or self.rng.choice(self.urls)
         called = trio.current_time()
-        response = await self.call(client, server, path, request, kind)
+        response = await self.call(client, server, path, request, response_type)
         if response is None:
             return None
         if response.header is None:
             raise GuaranteeViolatedError(f"{server} responded without a header: {response}")
         write = response if has_changed_keys(response) else None
         result = V3Exchange(
-            self.name,
-            server,
-            called,
-            trio.current_time(),
-            request,
-            response.header.revision,
-            response.header.raft_term,
-            write,
-            without_headers(response),
+            client=self.name,
+            server=server,
+            called=called,
+            returned=trio.current_time(),
+            request=request,
+            index=response.header.revision,
+            term=response.header.raft_term,
+            done=write,
+            response=without_headers(response),
         )
         self.history.v3.record_response(result)
         return result

@@ -82,7 +82,8 @@ class V3History:
     def record_response(self, response: V3Exchange) -> None:
         """Record a response."""
         self.responses.append(response)
-        self.writes += response.done is not None
+        if response.done is not None:
+            self.writes += 1
 
     def record_event(self, change: Change) -> None:
         """Record the time of an event."""

@@ -51,7 +51,8 @@ class LeaseClient(V3Client):
         granted = await self.call(client, server, "lease/grant", request, LeaseGrantResponse)
         if granted is None:
             return
-        record = LeaseRecord(granted.TTL, [Renewal(called, trio.current_time(), 0)])
+        grant = Renewal(called, trio.current_time(), term=0)  # a grant counts in any term
+        record = LeaseRecord(granted.TTL, [grant])
         self.history.v3.leases[key] = record
         await self.execute(client, put(key, key, lease=granted.ID))
         # Another client may overwrite this key, in which case the lease must not delete it.

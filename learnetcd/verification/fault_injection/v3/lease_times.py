@@ -19,6 +19,7 @@ during its lifetime.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from learnetcd.client.v3.results import Change
 from learnetcd.verification.fault_injection.client_history import Expiration
@@ -42,21 +43,22 @@ def check_leases(history: V3History, changes: Sequence[Change]) -> Iterator[str]
     latest_expiries = []
     for key, lease in history.leases.items():
         end = earliest_expiry(lease, last_write_times)
-        is_safe = not history.has_etcds or had_one_leader(history.responses, lease.renewals[0], end)
-        if is_safe:
+        grant = lease.renewals[0]
+        must_last = not history.has_etcds or had_one_leader(history.responses, grant, end)
+        if must_last:
             yield from check_not_expired_early(key, lease, end)
         yield from check_revoked_key(key, lease, gone)
         if key in gone and not lease.revoke_attempted:
             revision = gone[key]
             seen = history.first_seen[revision]
-            if is_safe:
-                earliest_expiries.append(Expiration(key, revision, 0, end, seen))
+            expiry = Expiration(key, revision, modified_index=0, deadline=end, seen_at=seen)
+            if must_last:
+                earliest_expiries.append(expiry)
             if not lease.is_uncertain:
                 last = lease.renewals[-1].returned + lease.ttl_s
-                latest_expiries.append(Expiration(key, revision, 0, last, seen))
-    yield from check_early_expiry(
-        history.responses, sorted(earliest_expiries, key=lambda expiry: expiry.index)
-    )
+                latest_expiries.append(replace(expiry, deadline=last))
+    earliest_expiries.sort(key=lambda expiry: expiry.index)
+    yield from check_early_expiry(history.responses, earliest_expiries)
     yield from check_late_expiry(history.responses, latest_expiries, ALLOWANCE_S + TTL_S)
 
 

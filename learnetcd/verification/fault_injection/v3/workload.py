@@ -34,16 +34,18 @@ async def wait_until_idle(writer: V3Client, client: HttpClient) -> None:
     agree.
     """
     with trio.move_on_after(TIMEOUT_S):
-        end = await put_all(writer, client)
-        while not all(
-            [is_final_state(await read_all(writer, client, url), end) for url in writer.urls]
-        ):
-            await trio.sleep(SETTLE_S)
+        while True:
             end = await put_all(writer, client)
-        watched = writer.history.v3.watched.values()
-        if await poll_until(
-            lambda: all(events and events[-1].pair.mod_revision >= end for events in watched)
-        ):
+            reads = [await read_all(writer, client, url) for url in writer.urls]
+            if all(is_final_state(read, end) for read in reads):
+                break
+            await trio.sleep(SETTLE_S)
+
+        def have_watchers_caught_up() -> bool:
+            watched = writer.history.v3.watched.values()
+            return all(events and events[-1].pair.mod_revision >= end for events in watched)
+
+        if await poll_until(have_watchers_caught_up):
             return
     raise GuaranteeViolatedError(
         f"the v3 stores or their watchers did not converge within {TIMEOUT_S} s"
