@@ -67,6 +67,7 @@ SEARCH_STREAM = 1_000
 """The first random number stream. Each start state has its own."""
 
 ENDED = object()
+"""Marks a finished search. None can't, because a running search yields it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,13 +120,13 @@ class Search:
         self.transitions = 0
         self.skipped = 0
         """The number of moves skipped because they commute with others."""
-        self._complete: dict[str, int] = {}
+        self._exhaustive_depths: dict[str, int] = {}
         self.counterexample: Counterexample | None = None
 
     @property
     def exhaustive_depth(self) -> int:
         """The depth to which the bounded search is exhaustive, from every start state."""
-        return min(self._complete.values(), default=0)
+        return min(self._exhaustive_depths.values(), default=0)
 
     def rounds(
         self, starts: Sequence[StartState], bounds: Bounds | None, seed: int
@@ -133,7 +134,7 @@ class Search:
         """Search from several start states in turn, either breadth first or at random.
 
         The searches don't overlap, because a later start state has the same bounds but a higher
-        term.
+        term. Without `bounds`, they are random walks.
         """
         searches = []
         for number, start_state in enumerate(starts):
@@ -156,37 +157,38 @@ class Search:
         self, start_state: StartState, bounds: Bounds, rng: RandomStream
     ) -> Iterator[None]:
         """Search breadth first, yielding after each state so that the caller can stop."""
-        world, before = start_state.reach()
-        if self._check_violation(world, before):
+        world, prefix = start_state.reach()
+        if self._record_violation(world, prefix):
             return
         symmetric = not (bounds.changes or has_membership_change(world))
         key, cache = key_of(world, bounds, {}, symmetric=symmetric)
         self._mark_visited(key)
-        self._complete[start_state.name] = 0
+        self._exhaustive_depths[start_state.name] = 0
         level = [State(world, bounds, None, cache, symmetric)]
         is_exhaustive = True
         for depth in range(1, self.depth + 1):
-            following: list[State] = []
-            arrived = 0
+            next_level: list[State] = []
+            discovered = 0
             for state in level:
-                for child in self._unvisited_successors(state, before):
-                    arrived += 1
-                    if len(following) < WIDTH:
-                        following.append(child)
-                    elif (position := rng.below(arrived)) < WIDTH:  # uniform reservoir sampling
-                        following[position] = child
+                for child in self._unvisited_successors(state, prefix):
+                    discovered += 1
+                    if len(next_level) < WIDTH:
+                        next_level.append(child)
+                    elif (position := rng.below(discovered)) < WIDTH:  # uniform reservoir sampling
+                        next_level[position] = child
                 if self.counterexample is not None:
                     return
                 yield
             if is_exhaustive:
-                self._complete[start_state.name] = depth
-            is_exhaustive = is_exhaustive and arrived <= WIDTH
-            level = following
+                self._exhaustive_depths[start_state.name] = depth
+            is_exhaustive = is_exhaustive and discovered <= WIDTH
+            level = next_level
 
-    def _unvisited_successors(self, state: State, before: list[Decision]) -> Iterator[State]:
-        """Generate the successors of a state that have not been visited yet."""
+    def _unvisited_successors(self, state: State, prefix: list[Decision]) -> Iterator[State]:
+        """Generate the new successors of a state, and mark them as visited."""
+        # The quiet moves tried so far (see "Moves that commute"), each with its member and rank.
         quiet: list[tuple[Decision, int, Rank]] = []
-        ghosts = cluster_checker_state(state.world.judge)
+        judge_memory = cluster_checker_state(state.world.judge)
         ranked = [
             (move_sort_key(state.world, move), move) for move in moves(state.world, state.bounds)
         ]
@@ -198,13 +200,13 @@ class Search:
             if not self._try_move(world, decision):
                 continue
             path = Path(state.path, decision)
-            if self._check_violation(world, before, path):
+            if self._record_violation(world, prefix, path):
                 return
             bounds = state.bounds.after(decision)
             key, cache = key_of(world, bounds, state.cache, symmetric=state.symmetric)
             mover = affected_member(decision)
             skipped: frozenset[Decision] = frozenset()
-            if mover and cluster_checker_state(world.judge) == ghosts:
+            if mover and cluster_checker_state(world.judge) == judge_memory:
                 skipped = frozenset(
                     earlier
                     for earlier, member, rank in quiet
@@ -218,8 +220,8 @@ class Search:
 
     def random_walk(self, start_state: StartState, rng: RandomStream) -> Iterator[None]:
         """Perform runs with random moves, yielding after each run."""
-        start, before = start_state.reach()
-        if self._check_violation(start, before):
+        start, prefix = start_state.reach()
+        if self._record_violation(start, prefix):
             return
         while self.counterexample is None:
             world = start.fork()
@@ -238,7 +240,7 @@ class Search:
                     continue
                 path = Path(path, decision)
                 bounds = bounds.after(decision)
-                if self._check_violation(world, before, path):
+                if self._record_violation(world, prefix, path):
                     return
                 key, cache = key_of(world, bounds, cache, symmetric=False)
                 self._mark_visited(key)
@@ -256,7 +258,7 @@ class Search:
         return True
 
     def _mark_visited(self, key: Key) -> bool:
-        """Whether this state is new."""
+        """Remember a state, and return whether it is new."""
         if key in self.keys:
             return False
         if len(self.keys) >= MAX_KEYS:
@@ -264,15 +266,18 @@ class Search:
         self.keys.add(key)
         return True
 
-    def _check_violation(
-        self, world: World, before: list[Decision], path: Path | None = None
+    def _record_violation(
+        self, world: World, prefix: list[Decision], path: Path | None = None
     ) -> bool:
-        """Whether the path to this state violated an invariant, which ends the search."""
+        """If an invariant is violated, save the run as the counterexample and return True.
+
+        The run consists of `prefix`, which leads to the start state, and `path` from there.
+        """
         assert world.judge is not None, "a search is judged"
         if not world.judge.violations:
             return False
         since_start = [] if path is None else path.decisions()
-        decisions = (*before, *since_start)
+        decisions = (*prefix, *since_start)
         self.counterexample = Counterexample(world.setup, decisions, world.judge.violations[0])
         return True
 
@@ -280,6 +285,7 @@ class Search:
 # -- the order of moves --------------------------------------------------------------------------
 
 Rank = tuple[int, str, int]
+"""A move's priority (syncs, applies, deliveries, all others), type name and message term."""
 
 
 def move_sort_key(world: World, decision: Decision) -> Rank:

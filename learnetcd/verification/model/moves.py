@@ -40,6 +40,7 @@ from learnetcd.simulator.decisions import (
     Submit,
     Sync,
 )
+from learnetcd.simulator.network import PacketKey
 from learnetcd.simulator.setup import FILES
 from learnetcd.simulator.world import World
 
@@ -96,13 +97,15 @@ KINDS: dict[type[Decision], str] = {
 
 
 def bound_kind_of(decision: Decision) -> str:
-    """Return the bound that a decision counts against, or "" if there is none."""
+    """Return the field of `Bounds` that a decision counts against, or "" if there is none."""
     if not isinstance(decision, Submit):
         return KINDS.get(type(decision), "")
     request = decision.request
     if isinstance(request, MembershipRequest):
         return "changes"
-    return "reads" if getattr(request, "method", None) is Method.GET else "writes"
+    if isinstance(request, KeyRequest) and request.method is Method.GET:
+        return "reads"
+    return "writes"
 
 
 def moves(world: World, bounds: Bounds) -> list[Decision]:
@@ -130,11 +133,11 @@ def progress_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
             yield Duplicate(sender, receiver, number, copy)
 
 
-def oldest_packets(world: World) -> list[tuple[int, int, int, int]]:
+def oldest_packets(world: World) -> list[PacketKey]:
     """The oldest message on each link, plus all duplicates."""
     keys = []
     last_sender = last_receiver = 0
-    for key in sorted(world.network.packets):
+    for key in sorted(world.network.packets):  # by link, and then oldest first
         sender, receiver, _, copy = key
         if copy:
             keys.append(key)
@@ -190,7 +193,7 @@ def fault_moves(world: World, bounds: Bounds) -> Iterator[Decision]:
         if bounds.crashes:
             yield Crash(member)
             if world.setup.disks == FILES:
-                yield from (Crash(member, 0, torn) for torn in range(1, TEARS + 1))
+                yield from (Crash(member, torn=torn) for torn in range(1, TEARS + 1))
         if bounds.clocks:
             ahead = world.setup.wall_ms + world.clock(member) + HOUR_MS
             yield SetWallClock(member, ahead)

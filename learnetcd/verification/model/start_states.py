@@ -72,18 +72,25 @@ STAGES = {
 
 def start_states(setup: Setup) -> list[StartState]:
     """All start states for a cluster of this size."""
-    names = [name for name in STAGES if len(setup.members) == 3 or "cut" not in STAGES[name]]
-    if len(setup.members) < 2:
-        names = ["nothing yet", "a leader"]
     on_files = StartState(
         "a leader, on files", replace(setup, disks=FILES), parse_commands(["elect S1"])
     )
+    # The index of the first write, which follows the leader's no-op if there is one.
     first_write = 2 if setup.config(setup.members[0]).empty_entry else 1
     starts = []
-    for name in names:
+    for name in _stage_names(len(setup.members)):
         commands = STAGES[name].format(first_write=first_write).split("; ")
         starts.append(StartState(name, setup, parse_commands(commands)))
     return [*starts, on_files]
+
+
+def _stage_names(cluster_size: int) -> list[str]:
+    """The stages that work at this size. Their partitions name exactly three members."""
+    if cluster_size < 2:
+        return ["nothing yet", "a leader"]
+    if cluster_size == 3:
+        return list(STAGES)
+    return [name for name, commands in STAGES.items() if "cut" not in commands]
 
 
 def server_start_states(setup: Setup) -> list[StartState]:

@@ -96,6 +96,7 @@ def key_of(
         sent = message_hashes[member]
         parts.append(facts.anonymous)
         for name in facts.names:
+            # Positions start at 1, so that 0 still means "no member".
             renamed = order.index(name) + 1 if name in facts_by_member else name
             parts.append(renamed)
         for other in order:
@@ -150,7 +151,7 @@ def name_independent_hash(member: int, facts: MemberFacts, message_hashes: Messa
 
 
 def compute_member_facts(machine: Machine, checker: InvariantChecker) -> MemberFacts:
-    """Compute the facts of one member."""
+    """Compute the facts of one member. Each `add_` function appends to the lists that it gets."""
     anonymous: list[object] = []
     names: list[int] = []
     add_checker_state(checker, machine.id, anonymous, names)
@@ -162,7 +163,7 @@ def compute_member_facts(machine: Machine, checker: InvariantChecker) -> MemberF
     names.append(stored.hard_state.vote)
     anonymous.append(disk_facts(stored))
     member = machine.member
-    if member is None:
+    if member is None:  # it is down, so only its disk remains
         return MemberFacts(hash(tuple(anonymous)), names, {})
     unsynced = [record for _, record in disk.last_records(disk.written - disk.synced)]
     names += [record.vote for record in unsynced if isinstance(record, HardState)]
@@ -172,7 +173,7 @@ def compute_member_facts(machine: Machine, checker: InvariantChecker) -> MemberF
         sync_sizes = tuple([task.written - disk.synced for task in syncs])
     apply_through = None if machine.apply is None else machine.apply.number
     raft = member.raft
-    log = member.raft.log
+    log = raft.log
     names += [raft.vote, raft.leader]
     anonymous += [
         tuple(map(record_facts, unsynced)),
@@ -284,17 +285,17 @@ def hash_messages(world: World) -> MessageHashes:
             copies.append((packet.sender, packet.receiver, hash(facts)))
         else:
             sent[packet.receiver] = hash((sent.get(packet.receiver), facts))
-    for sender, receiver, copy in sorted(copies):  # they may arrive in any order
-        message_hashes[sender][receiver] = hash(
-            (message_hashes[sender].get(receiver), "copy", copy)
-        )
+    for sender, receiver, copy_hash in sorted(copies):  # they may arrive in any order
+        sent = message_hashes[sender]
+        sent[receiver] = hash((sent.get(receiver), "copy", copy_hash))
     return message_hashes
 
 
 def message_facts(message: Message) -> tuple[object, ...]:
     """A message, without its sender and receiver."""
     kind = type(message)
-    return (kind, message_content_getter(kind)(message))  # type: ignore[arg-type]  # a class has a hash
+    content_of = message_content_getter(kind)  # type: ignore[arg-type]  # a class has a hash
+    return (kind, content_of(message))
 
 
 @cache
@@ -314,15 +315,15 @@ def add_checker_state(
     for invariant in checker.invariants:
         if isinstance(invariant, ElectionSafety):
             terms = range(invariant.leaders.start, invariant.leaders.end)
-            anonymous.append(tuple([term for term in terms if invariant.leaders[term] == member]))
+            terms_led = [term for term in terms if invariant.leaders[term] == member]
+            anonymous.append(tuple(terms_led))
         elif isinstance(invariant, OneVotePerTerm):
             term, candidate = invariant.votes.get(member, (0, 0))
             anonymous.append(term)
             names.append(candidate)
         elif isinstance(invariant, LinearizableReads):
-            anonymous.append(
-                tuple([floor for owner, floor in invariant.pending.values() if owner == member])
-            )
+            floors = [floor for owner, floor in invariant.pending.values() if owner == member]
+            anonymous.append(tuple(floors))
 
 
 def cluster_checker_state(checker: InvariantChecker | None) -> tuple[object, ...]:

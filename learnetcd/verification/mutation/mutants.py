@@ -8,7 +8,7 @@
     V01 to V30    the v3 store                                    `v3_mutants`
     E01 to E10    bugs that etcd has had                          `etcd_mutants`
 
-`mutant` defines what a mutant is, and `runner` describes how the checks detect one.
+`mutant` defines what a mutant is, and `jobs.runner` describes how the checks detect one.
 """
 
 from __future__ import annotations

@@ -2,9 +2,11 @@
 
 Two of the known bugs can't be reproduced exactly in this design, so their mutants approximate them:
 
-    S25  a leader whose disk hangs keeps its followers quiet. Ours may: they commit without its
-         copy (scene commit-by-followers). The mutant sends nothing that it has not written itself.
-    S28  a lock that is believed to be exclusive. No lock is; the mutant leaves out the fence.
+    S25  A leader with a hung disk keeps sending heartbeats, so it is never replaced. That is
+         harmless here, because entries commit without its copy (scene commit-by-followers).
+         The mutant therefore sends only entries that are on its own disk.
+    S28  A program assumes that its lock is exclusive, which no distributed lock can guarantee.
+         The mutant omits the check of the fencing token, which protects against a former holder.
 
 Source: the issues named at each mutant.
 """

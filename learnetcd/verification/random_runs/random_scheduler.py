@@ -7,7 +7,8 @@ Usually the next decision is the one that is due soonest. At intervals set by th
 sends a request or a fault occurs. The target member is random, with a bias toward leaders because
 most rules concern them.
 
-Impossible disturbances, such as crashing a member that is already down, are skipped.
+Impossible disturbances, such as crashing a member that is already down, are skipped. A value
+that is listed several times in `rng.pick` is that much more likely.
 """
 
 from __future__ import annotations
@@ -61,6 +62,12 @@ LEASES = ("/lease/a", "/lease/b")
 TREE = ("/t", "/t/a", "/t/a/b", "/t/_hidden")
 
 NEVER = 1 << 62
+"""A time that no run reaches."""
+
+MAX_MEMBER_ID = 7
+
+MAX_LEAP = 20
+"""Only this many of the upcoming decisions may jump the queue."""
 
 
 class RandomScheduler:
@@ -88,7 +95,9 @@ class RandomScheduler:
         return natural
 
     def _pick_disturbance(self, world: World) -> Decision | None:
+        """Draw the disturbance that is due first, and schedule the next one of its kind."""
         kind = next(kind for kind, due in self._due.items() if due == self._soonest)
+        # A delay of up to twice the interval has that interval as its mean.
         delay_ms = self._rng.below(2 * self.plan.intervals_ms[kind] + 1)
         self._due[kind] = max(world.now, self._due[kind]) + delay_ms
         self._soonest = min(self._due.values())
@@ -182,7 +191,7 @@ def watch(world: World, rng: RandomStream) -> Decision | None:
     """A one-shot or streaming watch, for new events or starting at an earlier index."""
     since = rng.pick((0, 0, 0, 1, rng.between(1, 200)))
     key = rng.pick((*KEYS, *LEASES, *TREE, "/"))
-    request = WatchRequest(key, rng.one_in(2), rng.one_in(3), since)
+    request = WatchRequest(key, recursive=rng.one_in(2), stream=rng.one_in(3), since_index=since)
     return submit(world, pick_member(world, rng), request)
 
 
@@ -208,10 +217,11 @@ def change(world: World, rng: RandomStream) -> Decision | None:
         return None
     configuration = world.member(member).raft.configuration
     if configuration.joint and not configuration.auto_leave and rng.one_in(2):
-        return submit(world, member, MembershipRequest(ConfigChange(())))
+        leave_joint = ConfigChange(())
+        return submit(world, member, MembershipRequest(leave_joint))
     how_many = rng.pick((1, 1, 1, 2, 3))
     kinds = [kind for kind in ChangeKind if kind is not ChangeKind.UPDATE]
-    changes = tuple(Change(rng.pick(kinds), rng.between(1, 7)) for _ in range(how_many))
+    changes = tuple(Change(rng.pick(kinds), rng.between(1, MAX_MEMBER_ID)) for _ in range(how_many))
     transition = rng.pick((Transition.AUTO, Transition.AUTO, *Transition))
     return submit(world, member, MembershipRequest(ConfigChange(changes, transition)))
 
@@ -261,12 +271,14 @@ def crash(world: World, rng: RandomStream) -> Decision | None:
     kept = rng.pick((0, 0, 1, 3))
     if world.setup.disks != FILES or rng.one_in(3):
         return Crash(member, kept)
+    # Only unsynced records can be torn, so prefer a member that has some.
     writing = [
         member_id
         for member_id in running
         if world.disk(member_id).written > world.disk(member_id).synced
     ]
-    return Crash(rng.pick(writing or [member]), 0, torn=rng.between(1, 1_000_000))
+    victim = rng.pick(writing or [member])
+    return Crash(victim, torn=rng.between(1, 1_000_000))
 
 
 def restart(world: World, rng: RandomStream) -> Decision | None:
@@ -347,22 +359,24 @@ def resume(world: World, rng: RandomStream) -> Decision | None:
 
 def slow_disk(world: World, rng: RandomStream) -> Decision | None:
     """A disk becomes fast for a while, or slows down again."""
-    return SlowDisk(rng.pick(world.member_ids), 1, rng.pick((3, world.setup.disk_ms[1])))
+    _, slowest_ms = world.setup.disk_ms
+    return SlowDisk(rng.pick(world.member_ids), low=1, high=rng.pick((3, slowest_ms)))
 
 
 def change_apply_speed(world: World, rng: RandomStream) -> Decision | None:
     """A store keeps up for a while, or lags again."""
-    return SlowApply(rng.pick(world.member_ids), 1, rng.pick((3, world.setup.apply_ms[1])))
+    _, slowest_ms = world.setup.apply_ms
+    return SlowApply(rng.pick(world.member_ids), low=1, high=rng.pick((3, slowest_ms)))
 
 
 def skew(world: World, rng: RandomStream) -> Decision | None:
-    """A clock runs fast or slow."""
+    """A clock runs fast or slow. A rate of 1000 is accurate."""
     return Skew(rng.pick(world.member_ids), rng.pick((500, 900, 1000, 1100, 2000)))
 
 
 def run_event_early(world: World, rng: RandomStream) -> Decision | None:
     """A later decision jumps the queue, making all earlier ones overdue."""
-    choices = world.choices()[:20]
+    choices = world.choices()[:MAX_LEAP]
     return rng.pick(choices).decision if choices else None
 
 

@@ -31,6 +31,9 @@ from learnetcd.verification.random_runs.swarm_plans import SwarmPlan
 ASSERTION = "assertion"
 """The name used for findings that come from a failed assertion."""
 
+MAX_IDLE = 1_000
+"""How often the scheduler may have no decision to offer before the faults end early."""
+
 
 @dataclass(frozen=True, slots=True)
 class SwarmFinding:
@@ -82,9 +85,10 @@ class SwarmRun:
     # -- the two halves -----------------------------------------------------------------------
 
     def _run_with_faults(self) -> None:
+        """Execute random decisions for as many steps as the plan says."""
         scheduler = RandomScheduler(self.plan)
         idle = 0
-        while self.world.step < self.plan.steps and idle < 1_000:
+        while self.world.step < self.plan.steps and idle < MAX_IDLE:
             decision = scheduler.next_decision(self.world)
             if decision is None:
                 idle += 1
@@ -97,12 +101,17 @@ class SwarmRun:
             raise CheckFailedError("progress", problem)
 
     def _settle(self) -> None:
-        world = self.world
-        election_ms = self.plan.election_ms
-        if problem := verdict.check_disks_readable(world):
+        """Repair all faults, let the cluster recover, and check the result."""
+        if problem := verdict.check_disks_readable(self.world):
             raise CheckFailedError("crash recovery", problem)
-        self._execute_decisions(verdict.repair_faults(world))
-        since = world.clients.last_id
+        self._execute_decisions(verdict.repair_faults(self.world))
+        last_request_id = self.world.clients.last_id
+        self._run_until_settled(since=last_request_id)
+        self._run_final_checks(since=last_request_id)
+
+    def _run_until_settled(self, since: int) -> None:
+        """Run until a write after the request `since` reaches all members, or time is up."""
+        world = self.world
         deadline = world.now + verdict.timeout_ms(self.plan, world)
         next_round = world.now
         last_step = world.step + verdict.MAX_STEPS
@@ -110,7 +119,7 @@ class SwarmRun:
             if world.now >= next_round:
                 if verdict.is_settled(world, since):
                     break
-                next_round = world.now + 2 * election_ms
+                next_round = world.now + 2 * self.plan.election_ms
                 members = world.member_ids
                 self._execute_decisions(verdict.reconcile_members(world))
                 if world.member_ids != members:  # a new member has the whole log to copy
@@ -120,7 +129,6 @@ class SwarmRun:
             if decision is None:
                 break
             self._execute_decision(decision)
-        self._run_final_checks(since)
 
     def _run_final_checks(self, since: int) -> None:
         if not verdict.is_settled(self.world, since):
@@ -137,7 +145,7 @@ class SwarmRun:
     # -- deciding -----------------------------------------------------------------------------
 
     def _execute_decisions(self, decisions: Iterable[Decision]) -> None:
-        for decision in list(decisions):
+        for decision in list(decisions):  # generate them all before the first changes the world
             self._execute_decision(decision)
 
     def _execute_decision(self, decision: Decision) -> None:

@@ -127,6 +127,16 @@ def limit_disturbance_interval(plan: SwarmPlan, kind: str, tenths_of_election: i
     plan.intervals_ms[kind] = min(plan.intervals_ms.get(kind, interval_ms), interval_ms)
 
 
+def _set_loss_rate(plan: SwarmPlan, rate: int) -> None:
+    _, duplication, reordering = plan.network_faults
+    plan.network_faults = (rate, duplication, reordering)
+
+
+def _set_reordering_rate(plan: SwarmPlan, rate: int) -> None:
+    loss_rate, duplication, _ = plan.network_faults
+    plan.network_faults = (loss_rate, duplication, rate)
+
+
 # -- features ------------------------------------------------------------------------------------
 
 
@@ -147,12 +157,12 @@ def elections(plan: SwarmPlan) -> None:
     limit_disturbance_interval(plan, "campaign", plan.rng.pick((10, 30)))
     limit_disturbance_interval(plan, "cut leader", plan.rng.pick((20, 40)))
     limit_disturbance_interval(plan, "heal", 30)
-    plan.network_faults = (plan.rng.pick((0, 50, 100)), *plan.network_faults[1:])
+    _set_loss_rate(plan, plan.rng.pick((0, 50, 100)))
 
 
 def loss(plan: SwarmPlan) -> None:
     """Messages are lost."""
-    plan.network_faults = (plan.rng.pick((10, 50, 150)), *plan.network_faults[1:])
+    _set_loss_rate(plan, plan.rng.pick((10, 50, 150)))
 
 
 def duplicates(plan: SwarmPlan) -> None:
@@ -165,7 +175,7 @@ def duplicates(plan: SwarmPlan) -> None:
 
 def enable_reordering(plan: SwarmPlan) -> None:
     """Messages are reordered, sometimes drastically."""
-    plan.network_faults = (*plan.network_faults[:2], plan.rng.pick((50, 200, 400)))
+    _set_reordering_rate(plan, plan.rng.pick((50, 200, 400)))
     limit_disturbance_interval(plan, "hold", 5)
     limit_disturbance_interval(plan, "release", 10)
 
@@ -201,7 +211,7 @@ def snapshots(plan: SwarmPlan) -> None:
     """Logs are compacted, so that a lagging member needs a snapshot."""
     plan.settings["snapshot_entries"] = plan.rng.pick((3, 10))
     plan.settings["keep_entries"] = plan.rng.pick((0, 1, 5))
-    plan.network_faults = (*plan.network_faults[:2], plan.rng.pick((0, 300)))
+    _set_reordering_rate(plan, plan.rng.pick((0, 300)))
     limit_disturbance_interval(plan, "hold", 5)
     limit_disturbance_interval(plan, "release", 10)
     limit_disturbance_interval(plan, "cut", 30)
@@ -312,7 +322,7 @@ HINTS = ("any", "healthy", FILES, KEYS, V3, *FEATURES)
 
 
 def draw_plan(seed: int, hint: str = "any") -> SwarmPlan:
-    """Draw a plan."""
+    """Draw the plan of a seed. `hint` is one of `HINTS`."""
     rng = RandomStream(seed, PLAN_STREAM)
     plan = SwarmPlan(seed, rng)
     plan.members = rng.pick((1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 7))
@@ -328,7 +338,7 @@ def draw_plan(seed: int, hint: str = "any") -> SwarmPlan:
     plan.features = _draw_features(rng, hint)
     for name in plan.features:
         FEATURES[name](plan)
-    plan.learners = min(plan.learners, 7 - plan.members)
+    plan.learners = min(plan.learners, 7 - plan.members)  # at most seven members in all
     # Also a separate stream, so that these clients don't change the faults.
     if hint == KEYS or RandomStream(seed, KEY_CLIENTS_STREAM).one_in(3):
         keys(plan)

@@ -5,6 +5,8 @@
 
 Keeping the two groups separate means that the first group's histories can be checked
 (`learnetcd.simulator.histories.v3_history`) regardless of what happens to the second.
+
+A request that is listed several times is that much more likely to be picked.
 """
 
 from __future__ import annotations
@@ -31,6 +33,9 @@ from learnetcd.verification.random_runs.swarm_plans import RandomStream
 KEYS = (b"a", b"b", b"c")
 LEASES = (1, 2, 3)
 LEASED = b"lease/"
+"""The prefix of the second group's keys."""
+LEASED_END = b"lease0"
+"""The end of that prefix's range: `0` is the byte after `/`."""
 
 
 def single_key_request(number: int, rng: RandomStream) -> V3Request:
@@ -47,7 +52,7 @@ def single_key_request(number: int, rng: RandomStream) -> V3Request:
         RangeRequest(key),
         RangeRequest(key),
         DeleteRangeRequest(key, prev_kv=True),
-        TxnRequest((is_old,), (RequestOp(request_put=put),), (read,)),
+        TxnRequest(compare=(is_old,), success=(RequestOp(request_put=put),), failure=(read,)),
     )
     return V3Request(rng.pick(messages))
 
@@ -56,21 +61,22 @@ def multi_key_request(number: int, rng: RandomStream) -> V3Request:
     """A request that involves leases and their keys, multiple keys or an earlier revision."""
     lease = rng.pick(LEASES)
     value = b"%d" % number
-    key = LEASED + value[-1:]
+    key = LEASED + value[-1:]  # the last digit selects one of ten keys
     put = PutRequest(key, value, lease=rng.pick((0, lease)))
-    read = RangeRequest(LEASED, b"lease0", revision=rng.pick((0, rng.between(1, number))))
+    revision = rng.pick((0, rng.between(1, number)))  # 0 is the current one
+    read = RangeRequest(LEASED, LEASED_END, revision=revision)
     messages: tuple[LoggedRequest | UnloggedRequest, ...] = (
-        LeaseGrantRequest(rng.between(1, 5), lease),
-        LeaseGrantRequest(rng.between(1, 5), lease),
+        LeaseGrantRequest(TTL=rng.between(1, 5), ID=lease),
+        LeaseGrantRequest(TTL=rng.between(1, 5), ID=lease),
         LeaseKeepAliveRequest(lease),
         LeaseRevokeRequest(lease),
         put,
         put,
         put,
-        DeleteRangeRequest(LEASED, b"lease0"),
+        DeleteRangeRequest(LEASED, LEASED_END),
         read,
-        TxnRequest((), (RequestOp(request_put=put), RequestOp(request_range=read))),
+        TxnRequest(success=(RequestOp(request_put=put), RequestOp(request_range=read))),
         CompactionRequest(rng.between(1, number)),
-        WatchCreateRequest(LEASED, b"lease0", start_revision=rng.between(0, number)),
+        WatchCreateRequest(LEASED, LEASED_END, start_revision=rng.between(0, number)),
     )
     return V3Request(rng.pick(messages))

@@ -13,12 +13,15 @@ others indefinitely (Raft §6).
 
 The run's responses must also be linearizable (`linearizability`). If that search takes too long, it
 reports nothing, and only the check of acknowledged writes applies.
+
+Each `check_` function describes the problem that it finds, or returns an empty string.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.quorum import majority
@@ -49,6 +52,9 @@ MAX_STEPS = 50_000
 FAST = (1, 3)
 """The latency of a fast disk and a fast store, in milliseconds."""
 
+ACCURATE_RATE = 1000
+"""The rate of a clock without skew, in thousandths of real time."""
+
 LINEARIZABILITY = "linearizability"
 """The name used for findings about responses that are not linearizable."""
 
@@ -57,12 +63,23 @@ LAST_WRITE = KeyRequest(Method.PUT, "/settled", "yes")
 
 def timeout_ms(plan: SwarmPlan, world: World) -> int:
     """How long to wait for progress, allowing extra for a slow store or a long log to replicate."""
-    last = max((world.member(m).raft.log.last_index for m in world.alive_ids), default=0)
-    applied = min((world.member(m).applied_index for m in world.alive_ids), default=0)
+    members = _alive_members(world)
+    last_index = max((member.raft.log.last_index for member in members), default=0)
+    applied_index = min((member.applied_index for member in members), default=0)
     # At worst the entries are copied one by one, with a round trip and a sync for each.
-    each_ms = 2 * plan.network_ms[1] + FAST[1]
-    begun_ms = 10 * (plan.disk_ms[1] + plan.apply_ms[1])
-    return TIMEOUT_ELECTIONS * plan.election_ms + begun_ms + (last - applied) * each_ms
+    entry_ms = 2 * max(plan.network_ms) + max(FAST)
+    catch_up_ms = (last_index - applied_index) * entry_ms
+    # Syncs and applies that began before the repair are still slow.
+    slow_tasks_ms = 10 * (max(plan.disk_ms) + max(plan.apply_ms))
+    return TIMEOUT_ELECTIONS * plan.election_ms + slow_tasks_ms + catch_up_ms
+
+
+def _alive_members(world: World) -> list[Member]:
+    return [world.member(member) for member in world.alive_ids]
+
+
+def _most_advanced_member(world: World) -> Member:
+    return max(_alive_members(world), key=lambda member: member.applied_index)
 
 
 # -- recovery ------------------------------------------------------------------------------------
@@ -71,10 +88,10 @@ def timeout_ms(plan: SwarmPlan, world: World) -> int:
 def repair_faults(world: World) -> Iterator[Decision]:
     """The decisions that repair all faults."""
     yield decisions.Heal()
-    yield decisions.SetWeather(0, 0, 0)
+    yield decisions.SetWeather(loss=0, duplicates=0, overtaking=0)
     for member in world.member_ids:
-        if world.clock_rate(member) != 1000:
-            yield decisions.Skew(member, 1000)
+        if world.clock_rate(member) != ACCURATE_RATE:
+            yield decisions.Skew(member, ACCURATE_RATE)
         if world.paused(member):
             yield decisions.Resume(member)
         if not world.alive(member):
@@ -96,8 +113,7 @@ def restore_speed(world: World, member: int) -> Iterator[Decision]:
 
 def newest_configuration(world: World) -> Configuration:
     """The configuration of the member that has applied the most entries."""
-    living = [world.member(member) for member in world.alive_ids]
-    return max(living, key=lambda member: member.applied_index).raft.configuration
+    return _most_advanced_member(world).raft.configuration
 
 
 def reconcile_members(world: World) -> Iterator[Decision]:
@@ -110,13 +126,13 @@ def reconcile_members(world: World) -> Iterator[Decision]:
             yield decisions.SlowApply(member, *FAST)
         elif not world.alive(member):
             yield decisions.Restart(member)
-    known = {
-        member: world.member(member).raft.configuration.members
-        for member in needed
-        if world.alive(member)
-    }
+    # A removed member keeps running while any current member still counts on it.
+    in_use = set(needed)
+    for member in needed:
+        if world.alive(member):
+            in_use.update(world.member(member).raft.configuration.members)
     for member in world.alive_ids:
-        if member not in needed and all(member not in members for members in known.values()):
+        if member not in in_use:
             yield decisions.Crash(member)
 
 
@@ -128,7 +144,7 @@ def submit_final_writes(world: World, since: int) -> Iterator[Decision]:
 
 
 def final_write_entries(world: World, since: int) -> list[int]:
-    """The entries of all finished writes after the request `since`."""
+    """The log indexes of the acknowledged `LAST_WRITE` requests after the request `since`."""
     return [
         record.answer.raft_index
         for record in world.clients.latest(world.clients.last_id - since)
@@ -164,24 +180,27 @@ def is_unrecoverable(world: World) -> bool:
     configurations = [
         world.member(member).raft.configuration for member in voters if world.alive(member)
     ]
-    return any(
-        half and len(voters.intersection(half)) < majority(len(half))
-        for configuration in configurations
-        for half in (configuration.voters, configuration.outgoing)
-    )
+    for configuration in configurations:
+        for half in (configuration.voters, configuration.outgoing):
+            if half and len(voters.intersection(half)) < majority(len(half)):
+                return True
+    return False
 
 
 def describe_unsettled(world: World, since: int) -> str:
     """Describe each member's state to explain the lack of progress."""
-    members = ", ".join(
-        f"{member_name(m)} is {type(world.member(m).raft.role).__name__.lower()} of term "
-        f"{world.member(m).raft.term} and has applied {world.member(m).applied_index}"
-        for m in world.alive_ids
-    )
+    members = ", ".join(map(_describe_member, _alive_members(world)))
     return (
         f"{TIMEOUT_ELECTIONS} election timeouts after all faults ended, no new write has reached "
         f"all members: {members}"
     )
+
+
+def _describe_member(member: Member) -> str:
+    raft = member.raft
+    name = member_name(raft.id)
+    role = type(raft.role).__name__.lower()
+    return f"{name} is {role} of term {raft.term} and has applied {member.applied_index}"
 
 
 # -- looking back --------------------------------------------------------------------------------
@@ -189,7 +208,7 @@ def describe_unsettled(world: World, since: int) -> str:
 
 def check_stores_equal(world: World) -> str:
     """Describe any difference between stores that have applied the same entries."""
-    first: dict[int, tuple[int, str]] = {}
+    first: dict[int, tuple[int, str]] = {}  # by applied index: a member, and its digest
     for member_id in world.alive_ids:
         member = world.member(member_id)
         digest = f"{member.store.digest()} {member.v3.store.digest()}"
@@ -204,9 +223,9 @@ def check_stores_equal(world: World) -> str:
 
 def check_acknowledged_writes(world: World) -> str:
     """Check that every acknowledged write is either present or has been overwritten."""
-    newest = max(
-        (world.member(m) for m in world.alive_ids), key=lambda member: member.applied_index
-    )
+    newest = _most_advanced_member(world)
+    _, duplication_rate, _ = world.setup.weather
+    has_duplicates = duplication_rate > 0
     by_key: dict[str, list[ClientRecord]] = {}
     for record in world.clients.values():
         if isinstance(record.request, KeyRequest) and record.request.method is not Method.GET:
@@ -215,7 +234,7 @@ def check_acknowledged_writes(world: World) -> str:
     for key, records in by_key.items():
         if any(paths_overlap(key, other) for other in entangled):
             continue  # it may have expired, or been affected by an operation on another key
-        if problem := _check_key(key, records, newest.node_at(key), world.setup.weather[1] > 0):
+        if problem := _check_key(key, records, newest.node_at(key), has_duplicates):
             return problem
     return ""
 
@@ -243,6 +262,7 @@ def check_linearizability(world: World, recorder: ApplyRecorder) -> str:
 def _check_key(
     key: str, records: list[ClientRecord], node: Node | None, has_duplicates: bool
 ) -> str:
+    """Check that a key's final `node` is no older than its last acknowledged write."""
     done = [record for record in records if _has_outcome(record, Outcome.DONE)]
     if not done:
         return ""
@@ -280,8 +300,9 @@ def _is_delete(record: ClientRecord) -> bool:
 
 
 def check_leader_count(checker: InvariantChecker) -> str:
-    """Without faults one election is enough; a split vote may need a second one."""
-    safety = next(one for one in checker.invariants if isinstance(one, ElectionSafety))
+    """Check that a run without faults elected at most two leaders."""
+    safety = next(check for check in checker.invariants if isinstance(check, ElectionSafety))
+    # One election is enough, but a split vote may need a second one.
     elected = sum(1 for leader in safety.leaders if leader)
     return f"{elected} leaders were elected in a run without faults" if elected > 2 else ""
 

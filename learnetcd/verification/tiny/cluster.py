@@ -53,6 +53,7 @@ class Disk:
 
     def __init__(self, edition: Edition, random: Random) -> None:
         self.types = edition.raft
+        """The module that defines this edition's record classes."""
         self.random = random
         self.records: list[Record] = []
         self.log: Log = Log()
@@ -90,6 +91,7 @@ class Cluster:
         self.edition = edition
         self.nursery = nursery
         self.random = cache(lambda purpose: Random(f"{seed} {purpose}"))
+        """Returns the generator for a purpose, such as "disk m1": the same one on every call."""
         self.disks = {name: Disk(edition, self.random(f"disk {name}")) for name in NAMES}
         self.members: dict[str, Member] = {}
         """The running members."""
@@ -161,7 +163,8 @@ class Cluster:
             self.report(name, verb, subject)
 
         peers = [peer for peer in NAMES if peer != name]
-        async with trio.open_nursery() as self._tasks[name]:
+        async with trio.open_nursery() as nursery:
+            self._tasks[name] = nursery
             disk = self.disks[name]
             random = self.random(name)
             member = self.edition.member.Member(name, peers, disk, self._send, trace, random)
@@ -177,6 +180,7 @@ class Cluster:
         max_delay_s = 0.5 if random.random() < self.loss else 0.03
         delay_s = random.uniform(0.001, max_delay_s)
         receiver = self.members[message.receiver]
+        # The delivery runs in the receiver's nursery, so that a crash loses the message.
         self._tasks[message.receiver].start_soon(_deliver, message, receiver, delay_s)
 
 
@@ -199,6 +203,7 @@ def simulate(
     try:
         return trio.run(main, clock=MockClock(autojump_threshold=0))
     except ExceptionGroup as group:
+        # Each nursery wraps an error in a group, but callers expect the error itself.
         error: Exception = group
         while isinstance(error, ExceptionGroup):
             error = error.exceptions[0]

@@ -2,6 +2,9 @@
 
 The harness (`stage.py`) and the Raft lab (`learnetcd.raft_lab.film`) choose the steps and word the
 captions. An `Animation` draws the members and messages, and connects the frames into beats.
+
+A *frame* is a picture of the cluster, and a *beat* leads from one frame to the next. A *flight* is
+the movement of a message during a beat, and a *tile* is a log entry.
 """
 
 import json
@@ -11,7 +14,7 @@ from itertools import combinations
 from typing import Any, Protocol
 
 from learnetcd import stage
-from learnetcd.stage.model import EntryState, MessageKind
+from learnetcd.stage.model import EntryState, Fate, MessageKind
 from learnetcd.tiny.raft import Entry, Message, Snapshot
 
 MAX_TILES = 12
@@ -68,7 +71,7 @@ class Animation:
             after = _with_replaced_entries(after, before)
         moving = {flight.message.id for flight in flights}
         resting = (
-            stage.Flight(message, 0, 1, MIDWAY, MIDWAY, "travels")
+            stage.Flight(message, departs=0, arrives=1, start=MIDWAY, end=MIDWAY, fate="travels")
             for message in after.messages
             if message.id not in moving
         )
@@ -100,16 +103,16 @@ class Animation:
         """Draw the cluster, with only the end of the logs."""
         last = max(member.last_index for member in members)
         first = max(1, last - MAX_TILES + 1)
+        trimmed = []
+        for member in members:
+            tail = tuple(tile for tile in member.log if tile.index >= first)
+            trimmed.append(replace(member, log=tail))
+        pairs = combinations(self.ids.values(), 2)
         return stage.Frame(
             step=0,
             now_ms=now_ms,
-            members=tuple(
-                replace(member, log=tuple(tile for tile in member.log if tile.index >= first))
-                for member in members
-            ),
-            links=tuple(
-                stage.Link(a, b, True, True) for a, b in combinations(self.ids.values(), 2)
-            ),
+            members=tuple(trimmed),
+            links=tuple(stage.Link(a, b, a_to_b=True, b_to_a=True) for a, b in pairs),
             groups=(),
             messages=tuple(messages),
             clients=(),
@@ -170,14 +173,13 @@ class Animation:
 
 def departure(message: stage.Message, is_lost: bool, starts: float = 0) -> stage.Flight:
     """The flight from the sender onto the link, which `starts` after this share of the beat."""
-    if is_lost:
-        return stage.Flight(message, starts, 1, 0, MIDWAY, "lost")
-    return stage.Flight(message, starts, 1, 0, MIDWAY, "travels")
+    fate: Fate = "lost" if is_lost else "travels"
+    return stage.Flight(message, departs=starts, arrives=1, start=0, end=MIDWAY, fate=fate)
 
 
 def arrival(message: stage.Message, ends: float = 1) -> stage.Flight:
     """The flight from the link to the receiver, which `ends` after this share of the beat."""
-    return stage.Flight(message, 0, ends, MIDWAY, 1, "arrives")
+    return stage.Flight(message, departs=0, arrives=ends, start=MIDWAY, end=1, fate="arrives")
 
 
 def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
@@ -205,9 +207,12 @@ def message_kind_and_label(message: Message) -> tuple[MessageKind, str]:
 
 
 def command_text(command: object) -> str:
-    """`x=1`, or `no-op`. The lab's commands are plain text, and a student's may be anything."""
+    """Summarize a log entry's command, as in `x=1` or `no-op`.
+
+    A tiny member's command is a JSON list. The lab's is plain text, and a student's is arbitrary.
+    """
     try:
-        [_, _, key, value, *_] = json.loads(str(command))
+        [_request_id, _method, key, value, *_] = json.loads(str(command))
     except (ValueError, TypeError):
         return str(command or "no-op")
     return f"{key}={value}".removeprefix("/")

@@ -59,7 +59,9 @@ def load(folder: Path) -> Edition:
     for name in ("raft.py", "store.py", "member.py"):
         if not (folder / name).is_file():
             raise UserError(f"{folder} has no {name}. Expected a copy of {FOLDER}.")
-    spec = ModuleSpec(f"tiny_copy_{next(_package_numbers)}", None, is_package=True)
+    # Register an empty package, whose modules Python then looks for in the folder.
+    number = next(_package_numbers)
+    spec = ModuleSpec(f"tiny_copy_{number}", loader=None, is_package=True)
     spec.submodule_search_locations = [str(folder.resolve())]
     sys.modules[spec.name] = module_from_spec(spec)
     return _import(spec.name)
@@ -82,4 +84,8 @@ def load_with_bug(name: str, folder: Path = FOLDER) -> Edition:
 
 
 def _import(package: str) -> Edition:
-    return Edition(*(import_module(f"{package}.{name}") for name in ("raft", "store", "member")))
+    return Edition(
+        raft=import_module(f"{package}.raft"),
+        store=import_module(f"{package}.store"),
+        member=import_module(f"{package}.member"),
+    )

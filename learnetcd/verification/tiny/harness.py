@@ -20,6 +20,8 @@ FAULTS = 12
 CLIENTS = 2
 KEYS = ("/x", "/y", "/z")
 KEY_NOT_FOUND = 100
+READ_ATTEMPTS = 10
+"""How often a key is read after the faults end before the cluster counts as stuck."""
 
 
 @dataclass
@@ -87,8 +89,9 @@ async def inject_faults(cluster: Cluster) -> None:
     cluster.observers.append(isolate_new_leader)
     for _ in range(FAULTS):
         await trio.sleep(random.uniform(0.3, 1.5))
-        await cluster.start()
-        victim = random.choice([cluster.leader() or NAMES[0], random.choice(NAMES)])
+        await cluster.start()  # restart the members that are down
+        leader = cluster.leader() or NAMES[0]
+        victim = random.choice([leader, random.choice(NAMES)])
         match random.choice(["crash", "reboot", "power failure", "partition", "heal", "heal"]):
             case "crash":
                 cluster.crash(victim)
@@ -116,13 +119,15 @@ async def run_client(cluster: Cluster, result: Run, number: int) -> None:
         await trio.sleep(random.uniform(0.05, 0.3))
         name = random.choice(NAMES)
         key = random.choice(KEYS)
-        value = random.choice([None, str(len(result.history))])
+        unique_value = str(len(result.history))
+        value = random.choice([None, unique_value])  # None makes it a read
         if name in cluster.members and cluster.members[name].raft.leader:
             await call(cluster, result, name, key, value)
 
 
 async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | None) -> bool:
     """Write a value, or read if there is none. Record it, and return whether it completed."""
+    # Each call is a new process of the history, because one that times out never completes.
     process = len(result.history)
     action = "read" if value is None else "write"
     method = "GET" if value is None else "PUT"
@@ -130,9 +135,13 @@ async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | 
     response = await cluster.request(name, method, key, value or "")
     if response is None:
         return False
-    if isinstance(response, int) and (response, action) != (KEY_NOT_FOUND, "read"):
+    seen: str | None
+    if not isinstance(response, int):
+        seen = response.node.value
+    elif response == KEY_NOT_FOUND and action == "read":
+        seen = None
+    else:
         raise ViolationError(f"A {action} of {key} failed with error {response}.")
-    seen = None if isinstance(response, int) else response.node.value
     result.history.append((process, "ok", action, (key, seen)))
     return True
 
@@ -140,13 +149,7 @@ async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | 
 async def check_recovery(cluster: Cluster, result: Run) -> None:
     """Without faults, the cluster must serve every key and end up with equal stores."""
     for key in KEYS:
-        for _ in range(10):
-            if not await cluster.wait_until(cluster.leader):
-                raise ViolationError("Liveness: no leader was elected after the faults ended.")
-            if await call(cluster, result, cluster.leader(), key, None):
-                break
-        else:
-            raise ViolationError("Liveness: reads still time out after the faults ended.")
+        await _read_with_retries(cluster, result, key)
     if check_history(result.history, keyed=True) is Linearizable.NOT_LINEARIZABLE:
         raise ViolationError("Linearizability: a client read a stale value, or a write was lost.")
     stores = [member.store for member in cluster.members.values()]
@@ -156,3 +159,12 @@ async def check_recovery(cluster: Cluster, result: Run) -> None:
 
     if not await cluster.wait_until(have_converged):
         raise ViolationError("Convergence: the stores still differ after the faults ended.")
+
+
+async def _read_with_retries(cluster: Cluster, result: Run, key: str) -> None:
+    for _ in range(READ_ATTEMPTS):
+        if not await cluster.wait_until(cluster.leader):
+            raise ViolationError("Liveness: no leader was elected after the faults ended.")
+        if await call(cluster, result, cluster.leader(), key, value=None):
+            return
+    raise ViolationError("Liveness: reads still time out after the faults ended.")

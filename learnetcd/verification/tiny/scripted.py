@@ -29,7 +29,10 @@ SNAPSHOT_COUNT = 5
 
 
 class ScriptedCluster:
-    """Each public coroutine is an action of a script. trio's clock must stand still."""
+    """A cluster whose public coroutines are a script's actions. trio's clock must stand still."""
+
+    connection: trio.abc.Stream
+    """The client's end of the connection that the last `put` opened."""
 
     def __init__(
         self, directory: Path, seed: int, nursery: trio.Nursery, calls: list[Call]
@@ -40,12 +43,8 @@ class ScriptedCluster:
         self.all_calls = calls
         """The tracer's list, which `calls` divides among the members."""
         self.calls: dict[str, list[Call]] = {name: [] for name in NAMES}
-        package = editions.load(editions.FOLDER).member.__package__  # a copy that we may adjust
-        self.code: Any = SimpleNamespace(
-            **{name: import_module(f"{package}.{name}") for name in ("member", "wal", "server")}
-        )
-        self.code.member.SNAPSHOT_COUNT = SNAPSHOT_COUNT
-        self.code.wal.trio = SimpleNamespace(to_thread=SimpleNamespace(run_sync=self._write))
+        self.code: Any = self._load_code()
+        """A private copy of the modules `member`, `wal` and `server`."""
         self.members: dict[str, Member] = {}
         self.running: dict[str, trio.Nursery] = {}
         self.writes: dict[str, trio.Event] = {}
@@ -58,7 +57,20 @@ class ScriptedCluster:
         self.clients: list[stage.Client] = []
         self.now_ms = 0
         self.active = ""
-        """The member that runs at the moment. No two run at once."""
+        """The member that runs at the moment, and so calls `_write`. No two run at once."""
+
+    def _load_code(self) -> SimpleNamespace:
+        """Import a copy of the tiny edition, and patch it so that the script controls its disk."""
+        package = editions.load(editions.FOLDER).member.__package__
+        code = SimpleNamespace(
+            member=import_module(f"{package}.member"),
+            wal=import_module(f"{package}.wal"),
+            server=import_module(f"{package}.server"),
+        )
+        code.member.SNAPSHOT_COUNT = SNAPSHOT_COUNT
+        # The WAL writes with `trio.to_thread.run_sync`. Our replacement waits for `sync`.
+        code.wal.trio = SimpleNamespace(to_thread=SimpleNamespace(run_sync=self._write))
+        return code
 
     async def start(self, name: str) -> None:
         """Start a member from its data directory."""
@@ -70,18 +82,19 @@ class ScriptedCluster:
             try:
                 member = self.code.member.Member(name, peers, wal, self._send, _ignore, random)
                 self.members[name] = member
-                async with trio.open_nursery() as self.running[name]:
+                async with trio.open_nursery() as nursery:
+                    self.running[name] = nursery
                     await member.run()
             finally:
                 os.close(wal.directory)  # as the end of its process would
 
         self.nursery.start_soon(run)
-        await self._run(name)
+        await self._run_until_blocked(name)
 
     async def crash(self, name: str) -> None:
         """Cut a member's power."""
         self.running.pop(name).cancel_scope.cancel()
-        await self._run(name)
+        await self._run_until_blocked(name)
 
     async def tick(self) -> None:
         """Let one heartbeat interval pass."""
@@ -91,7 +104,7 @@ class ScriptedCluster:
 
     async def timeout(self, name: str) -> None:
         """Let time pass until a member starts an election. It must be the first to do so."""
-        while not self.writes:
+        while not self.writes:  # an election begins by saving the new term and vote
             await self.tick()
         assert [*self.writes] == [name], f"the seed lets {[*self.writes]} time out, not {name}"
 
@@ -99,7 +112,7 @@ class ScriptedCluster:
         """Let a member's pending write reach its disk."""
         self.synced_index[name] = self.members[name].raft.log.last.index
         self.writes.pop(name).set()
-        await self._run(name)
+        await self._run_until_blocked(name)
 
     async def deliver(self, sender: str, receiver: str) -> None:
         """Deliver the messages that are on a link."""
@@ -127,8 +140,10 @@ class ScriptedCluster:
         self.running[name].start_soon(self.code.server.serve_connection, handler, far_end)
         client_id = next(self.numbers)
         member = NAMES.index(name) + 1
-        self.clients = [stage.Client(client_id, member, f"put {assignment}", "waiting", "")]
-        await self._run(name)
+        self.clients = [
+            stage.Client(client_id, member, f"put {assignment}", "waiting", response="")
+        ]
+        await self._run_until_blocked(name)
 
     async def respond(self) -> None:
         """Let the client read its response."""
@@ -147,9 +162,10 @@ class ScriptedCluster:
 
     async def _feed(self, name: str, item: Tick | Message) -> None:
         self.running[name].start_soon(self.members[name].inbox.send, item)
-        await self._run(name)
+        await self._run_until_blocked(name)
 
-    async def _run(self, name: str) -> None:
+    async def _run_until_blocked(self, name: str) -> None:
+        """Let a member's tasks run, and attribute the traced calls to it."""
         self.active = name
         earlier_calls = len(self.all_calls)
         await wait_all_tasks_blocked()
@@ -169,4 +185,4 @@ class ScriptedCluster:
 
 
 def _ignore(*_: object) -> None:
-    """The trace hook."""
+    """A trace hook that does nothing."""

@@ -51,9 +51,10 @@ class Recorder:
         self.beats = animation.beats
         self.rafts = {name: member.raft for name, member in cluster.members.items()}
         self.in_flight: list[tuple[Message, stage.Message]] = []
+        """Each message that is shown on a link, with its drawing."""
         self.got_heartbeat: dict[str, bool] = {}
         """By member: whether the last message that it received is left out."""
-        self.add(Step(0, "", "start"), "Three followers wait for a leader.")
+        self.add(Step(time_s=0, name="", verb="start"), "Three followers wait for a leader.")
 
     def __call__(self, step: Step) -> None:
         """Add a beat, unless the step is routine."""
@@ -62,6 +63,7 @@ class Recorder:
         name = step.name
         subject = step.subject
         term = self.rafts[name].term
+        # Each edition has record classes of its own, so they are matched by name.
         match step.verb, type(subject).__name__:
             case "sends", _:
                 self.send(step)
@@ -95,19 +97,24 @@ class Recorder:
         is_lost = message.receiver not in self.cluster.members
         if not is_lost:
             self.in_flight.append((message, drawn))
-        flights = [departure(drawn, is_lost)]
-        last = self.beats[-1]
-        if (last.kind, last.focus) == ("sends", (drawn.sender,)):
-            earlier = [flight for flight in last.flights if flight.start == 0]
-            if all(
-                flight.message.kind == kind and flight.message.receiver != drawn.receiver
-                for flight in earlier
-            ):
-                flights = [*earlier, *flights]
-                self.beats.pop()
+        earlier = self._broadcast_so_far(drawn)
+        if earlier:
+            self.beats.pop()  # the new beat replaces it
+        flights = [*earlier, departure(drawn, is_lost)]
         receivers = " and ".join(NAMES[flight.message.receiver - 1] for flight in flights)
         noun = NOUNS.get(kind, drawn.label)
         self.add(step, f"{step.name} sends {noun} to {receivers}.", *flights)
+
+    def _broadcast_so_far(self, message: stage.Message) -> list[stage.Flight]:
+        """Return the last beat's departures if this message is part of the same broadcast."""
+        last = self.beats[-1]
+        if last.kind != "sends" or last.focus != (message.sender,):
+            return []
+        departures = [flight for flight in last.flights if flight.start == 0]
+        for flight in departures:
+            if flight.message.kind != message.kind or flight.message.receiver == message.receiver:
+                return []
+        return departures
 
     def receive(self, step: Step) -> None:
         """Move a message from its link to the receiver."""
@@ -142,10 +149,10 @@ class Recorder:
         """The cluster as it is now."""
         running = [self.rafts[name] for name in NAMES if name in self.cluster.members]
         return self.animation.frame(
-            [self.member(self.rafts[name]) for name in NAMES],
-            (drawn for _, drawn in self.in_flight),
-            (meter(raft, self.animation.ids) for raft in running if raft.role != "follower"),
-            round(1000 * trio.current_time()),
+            members=[self.member(self.rafts[name]) for name in NAMES],
+            messages=(drawn for _, drawn in self.in_flight),
+            meters=(meter(raft, self.animation.ids) for raft in running if raft.role != "follower"),
+            now_ms=round(1000 * trio.current_time()),
         )
 
     def member(self, raft: Raft) -> stage.Member:
@@ -185,15 +192,17 @@ def meter(raft: Raft, ids: dict[str, int]) -> stage.Meter:
     if raft.role != "leader":
         voters = supporters(raft.votes)
         text = f"{len(voters)} of {size} votes: needs {QUORUM}"
-        return stage.Meter("votes", own_id, size, QUORUM, voters, (), False, text)
+        return stage.Meter("votes", own_id, size, QUORUM, voters, no=(), reached=False, text=text)
     index = raft.log.last.index
     holders = supporters({peer for peer, match in raft.match_index.items() if match >= index})
     is_committed = raft.commit_index >= index
     state = "committed" if is_committed else "not committed"
     text = f"{len(holders)} of {size} confirm entry {index}: {state}"
-    return stage.Meter("commit", own_id, size, QUORUM, holders, (), is_committed, text, index)
+    return stage.Meter(
+        "commit", own_id, size, QUORUM, holders, no=(), reached=is_committed, text=text, index=index
+    )
 
 
 def entry_text(entry: Entry) -> str:
-    """`entry 2, x=1`."""
+    """Name an entry for a caption, as in `entry 2, x=1`."""
     return f"entry {entry.index}, {command_text(entry.command)}"

@@ -1,4 +1,8 @@
-"""A guided walk as a film: each step runs some actions, and shows one line of the code that ran."""
+"""A guided walk through the tiny edition, recorded for the stage.
+
+Each step of the walk runs the actions in its `do` field, such as `sync S1; deliver S1 S2`. It then
+shows the cluster beside a `line` of code that a `member` ran, with a `caption` and a `why`.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -21,19 +25,25 @@ def record(steps: Sequence[Mapping[str, str]], seed: int) -> list[stage.Beat]:
     """Run the steps of a walk, and return a beat for each."""
     animation = Animation(NAMES)
 
-    async def main() -> None:
+    async def main(directory: Path, calls: list[code_view.Call]) -> None:
         async with trio.open_nursery() as nursery:
-            cluster = ScriptedCluster(Path(directory), seed, nursery, calls)
+            cluster = ScriptedCluster(directory, seed, nursery, calls)
             for step in steps:
-                for action in filter(None, step.get("do", "").split(";")):
-                    verb, *arguments = action.split()
-                    await getattr(cluster, verb)(*arguments)
+                await _run_actions(cluster, step.get("do", ""))
                 add_beat(animation, cluster, step)
             nursery.cancel_scope.cancel()
 
     with TemporaryDirectory() as directory, code_view.record([FOLDER]) as calls:
-        trio.run(main, clock=MockClock())
+        trio.run(main, Path(directory), calls, clock=MockClock())
     return animation.beats
+
+
+async def _run_actions(cluster: ScriptedCluster, actions: str) -> None:
+    """Run actions that are separated by semicolons. Each verb is a method of the cluster."""
+    for action in actions.split(";"):
+        if action:
+            verb, *arguments = action.split()
+            await getattr(cluster, verb)(*arguments)
 
 
 def add_beat(animation: Animation, cluster: ScriptedCluster, step: Mapping[str, str]) -> None:
@@ -60,7 +70,7 @@ def draw(animation: Animation, cluster: ScriptedCluster) -> stage.Frame:
     links = []
     for link in frame.links:
         is_up = {frame.name(link.a), frame.name(link.b)} not in cluster.cut_links
-        links.append(stage.Link(link.a, link.b, is_up, is_up))
+        links.append(stage.Link(link.a, link.b, a_to_b=is_up, b_to_a=is_up))
     return replace(frame, links=tuple(links), clients=tuple(cluster.clients))
 
 
@@ -92,4 +102,4 @@ def flights(before: stage.Frame, after: stage.Frame) -> Iterator[stage.Flight]:
             message = client_message(client, "request")
         else:
             message = client_message(client, "response")
-        yield stage.Flight(message, 0, 1, 0, 1, "arrives")
+        yield stage.Flight(message, departs=0, arrives=1, start=0, end=1, fate="arrives")
