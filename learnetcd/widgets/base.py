@@ -15,5 +15,6 @@ class Widget(anywidget.AnyWidget):
 
     def __init__(self, **state: object) -> None:
         """Open the connection to the browser, with the initial values of the traits."""
+        # Choose the model's ID here, so that the initial state can already tell it to the script.
         comm_id = uuid4().hex
         super().__init__(model_id=comm_id, _comm_id=comm_id, **state)

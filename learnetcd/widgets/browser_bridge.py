@@ -6,7 +6,8 @@
     bridge.display_state()["panes"]       the page, pane by pane
 
 Keys behave as they do in the TUI, because both use the same key table. Tab, Ctrl-P, quitting and
-the light/dark switch are left to the browser.
+the light/dark switch are left to the browser. A *pulse* is a periodic message from the browser,
+which lets time pass.
 """
 
 from __future__ import annotations
@@ -126,7 +127,7 @@ class BrowserBridge:
         return True
 
     def press(self, name: str) -> None:
-        """Handle a key press."""
+        """Handle a key press. Pressing the key of an open prompt or list again closes it."""
         if self.open is None and name.upper() in self.answer_letters():
             self.controller.do("predict", name)
             return

@@ -62,8 +62,8 @@ class Cluster(ClusterMethods, HasStill, Widget):
         reads, as keys and clicks do. Without it they use v2, unless a scene of your own says
         `api v3`.
         """
-        is_modified = (members, profile, seed, session) != (None, None, None, None) or api == V2
-        is_new = (scene, recording, session) == (None, None, None)
+        is_modified = _any_given(members, profile, seed, session) or api == V2
+        is_new = not _any_given(scene, recording, session)
         if session is None:
             session = open_session(members, scene, recording, profile, seed, api)
         ClusterMethods.__init__(self, session)
@@ -90,7 +90,7 @@ class Cluster(ClusterMethods, HasStill, Widget):
 
     def close(self) -> None:
         """Remove the widget from the page, if it was ever displayed."""
-        if hasattr(self, "bridge"):
+        if hasattr(self, "bridge"):  # `__del__` calls this even if the constructor failed
             self._close_session()
             super().close()
 
@@ -112,7 +112,7 @@ class Cluster(ClusterMethods, HasStill, Widget):
 
     def _stage_still(self, script: dict[str, Any]) -> list[Markup]:
         stage = self.bridge.stage.stage
-        if script["poster"]:
+        if script["poster"]:  # the preview that a scene shows until the reader starts it
             number = script["poster"]["number"]
             beat = stage.beats(first=number, last=number)[0]
         else:
@@ -135,6 +135,10 @@ class Cluster(ClusterMethods, HasStill, Widget):
         if scene and scene.incident:
             return scene.summary
         return draw_current_step(self.session).text
+
+
+def _any_given(*arguments: object) -> bool:
+    return any(argument is not None for argument in arguments)
 
 
 def _prompt_excerpt(prompt: dict[str, Any] | None) -> str:
@@ -169,7 +173,7 @@ def open_session(
     check_members_and_seed(members, seed)
     if recording is None:
         return Session.open(scene, members=members, profile=profile, seed=seed, api=api)
-    if (members, scene, profile, seed, api) != (None, None, None, None, None):
+    if _any_given(members, scene, profile, seed, api):
         raise UserError(
             "A recording includes its cluster's settings, so it cannot be combined with other "
             "arguments."

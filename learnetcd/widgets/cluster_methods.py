@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import sys
 import warnings
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from pathlib import Path
 from threading import RLock
 
@@ -225,9 +225,9 @@ class ClusterMethods:
             before = self.view()
             lines = self.bridge.controller.prompt.run(require_str(line, "A command"))
             self._refresh(before)
-            self._print_note(
-                text for kind, text, _ in lines if kind == "hint" and "v2 store" in text
-            )
+            store_hints = [text for kind, text, _ in lines if kind == "hint" and "v2 store" in text]
+            if store_hints:
+                self._print_store_note(store_hints[0])
         return Output("\n".join(text for kind, text, _ in lines if kind in ("output", "error")))
 
     def delete(self, member: int | str, key: str) -> ActionResult:
@@ -281,7 +281,8 @@ class ClusterMethods:
         """
         if picture not in PICTURES:
             raise unknown_name_error("picture", require_str(picture, "A picture"), PICTURES)
-        last = last or self.view().step or None
+        if not last:
+            last = self.view().step or None  # step 0 would end the range before it begins
         return draw_requested_figure(
             self.session, ExportRequest("svg", picture, first, last, of, axis)
         )
@@ -308,9 +309,10 @@ class ClusterMethods:
             result = action(*arguments)
             self._refresh(before)
             request_id = 0
-            if isinstance(result, int):
+            if isinstance(result, int):  # an action that sends a request returns its ID
                 request_id = result
-                self._print_note([self.session.other_store_note(request_id)])
+                if note := self.session.other_store_note(request_id):
+                    self._print_store_note(note)
             after = self.view()
             sentences: tuple[Narration, ...] = ()
             if after.step > before.step and after.branch == before.branch:
@@ -318,12 +320,11 @@ class ClusterMethods:
             position = f"At step {after.step} of branch {after.branch}."
             return ActionResult(sentences, position, request_id)
 
-    def _print_note(self, notes: Iterable[str]) -> None:
+    def _print_store_note(self, note: str) -> None:
         """Explain a read that looked in the wrong store. Its result stays as it is."""
-        if note := next(filter(None, notes), ""):
-            if self.session.history.timeline.setup.api == V2:
-                note += USE_V3
-            print(f"Note: {note}", file=sys.stderr)
+        if self.session.history.timeline.setup.api == V2:
+            note += USE_V3
+        print(f"Note: {note}", file=sys.stderr)
 
     def _refresh(self, before: ClusterView) -> None:
         """Update the controller and the display after an action."""

@@ -12,8 +12,9 @@ from learnetcd.widgets.still import publish
 def display_cluster(runner: Runner, picture: str | None) -> None:
     """Add a cluster to the output of the running cell."""
     if find_spec("anywidget") is None:
-        publish(drawing.draw(runner.session, picture or drawing.STAGE)._repr_mimebundle_())
+        figure = drawing.draw(runner.session, picture or drawing.STAGE)
+        publish(figure._repr_mimebundle_())
         return
-    from learnetcd.widgets.linked_stage import LinkedStage
+    from learnetcd.widgets.linked_stage import LinkedStage  # needs anywidget, which is optional
 
     LinkedStage(runner, picture)._ipython_display_()

@@ -11,7 +11,7 @@ from learnetcd.figures.svg import Markup, element
 
 
 def button(text: str | Markup, **attributes: str | None) -> Markup:
-    """A button."""
+    """A button that does not submit its form."""
     return element("button", text, type="button", **attributes)
 
 
@@ -40,5 +40,5 @@ def _as_markup(text: str) -> Markup:
 
 
 def html_list(items: Sequence[Markup], name: str = "ul") -> Markup:
-    """A list."""
+    """A list of items. `name` is its tag: `ul` or `ol`."""
     return element(name, *(element("li", item) for item in items))

@@ -29,14 +29,15 @@ class LinkedStage(Cluster):
         self.lock = runner.session.lock  # two locks could be taken in opposite orders
         self.runner = runner
         self.cell = notebook.running_cell()
-        self._drawn_at = runner.cursor.position
+        self._drawn_position = runner.cursor.position
         self._moved_at = monotonic()
         if picture is not None:
             self.bridge.stage.stage.show(picture)
             self.show()
-        runner.on_move.append(self._notice_move)
+        runner.on_move.append(self._redraw_after_pause)
         OPEN_STAGES.append(self)
         shell = notebook.running_shell()
+        # IPython keeps each callback only once, however many stages register it.
         shell.events.register("post_execute", redraw_stages)
         shell.events.register("pre_run_cell", close_stages_of_cell)
 
@@ -44,15 +45,15 @@ class LinkedStage(Cluster):
         """Send the current state to the browser."""
         with self.lock:
             super().show()
-            self._drawn_at = self.runner.cursor.position
+            self._drawn_position = self.runner.cursor.position
 
     def redraw(self) -> None:
         """Show what the program or another stage has done, if anything."""
         with self.lock:
-            if self._drawn_at != self.runner.cursor.position:
+            if self._drawn_position != self.runner.cursor.position:
                 self._refresh(self.view())
 
-    def _notice_move(self) -> None:
+    def _redraw_after_pause(self) -> None:
         if monotonic() - self._moved_at >= PAUSE_S:
             self.redraw()
         self._moved_at = monotonic()
@@ -68,7 +69,8 @@ class LinkedStage(Cluster):
             controller = self.bridge.controller
             if lines := output.getvalue().splitlines():
                 print(*lines, sep="\n")  # for JupyterLab's log console
-                controller.notice = controller.notice or " · ".join(lines[-MAX_PRINTED_LINES:])
+                if not controller.notice:
+                    controller.notice = " · ".join(lines[-MAX_PRINTED_LINES:])
             if has_changed:
                 self.show()
 
@@ -76,7 +78,7 @@ class LinkedStage(Cluster):
         """Let go of the cluster, which the program may still use."""
         if self in OPEN_STAGES:
             OPEN_STAGES.remove(self)
-            self.runner.on_move.remove(self._notice_move)
+            self.runner.on_move.remove(self._redraw_after_pause)
 
 
 OPEN_STAGES: list[LinkedStage] = []

@@ -64,7 +64,7 @@ class LiveCluster(Cluster):
 
     def close(self) -> None:
         """Stop the members and close their ports."""
-        if hasattr(self, "_live"):
+        if hasattr(self, "_live"):  # `__del__` calls this even if the constructor failed
             self._live.close()
             super().close()
 
@@ -82,17 +82,23 @@ def current_cell() -> tuple[str, str]:
     except ImportError:
         return ("", "")
     shell = get_ipython()
-    parent = shell.get_parent() if hasattr(shell, "get_parent") else {}
-    cell = parent.get("metadata", {}).get("cellId", "")
-    return (cell, parent.get("header", {}).get("msg_id", ""))
+    if not hasattr(shell, "get_parent"):
+        return ("", "")
+    request = shell.get_parent()  # the message that asked the kernel to run the cell
+    cell = request.get("metadata", {}).get("cellId", "")
+    execution = request.get("header", {}).get("msg_id", "")
+    return (cell, execution)
 
 
 def close_previous_clusters() -> None:
     """Close the clusters created by earlier executions of this cell."""
-    cell, run = current_cell()
-    for key in [key for key in RUNNING_CLUSTERS if cell and key[0] == cell and key[1] != run]:
-        for cluster in RUNNING_CLUSTERS.pop(key):
-            cluster.close()
+    this_cell, this_execution = current_cell()
+    if not this_cell:
+        return
+    for cell, execution in list(RUNNING_CLUSTERS):
+        if cell == this_cell and execution != this_execution:
+            for cluster in RUNNING_CLUSTERS.pop((cell, execution)):
+                cluster.close()
 
 
 @atexit.register

@@ -192,7 +192,8 @@ def render_narration(state: ViewState) -> Markup:
         return Markup("".join(map(paragraph, INTRO_LINES)))
     relevant = without_asides(state.narration)
     new = [event for event in relevant if event.step > state.since]
-    visible = relevant[-max(MAX_SENTENCES, len(new)) :]
+    limit = max(MAX_SENTENCES, len(new))  # a new sentence is never cut off
+    visible = relevant[-limit:]
     return html_list([render_sentence(event, event.step > state.since) for event in visible])
 
 
@@ -200,11 +201,11 @@ def render_sentence(event: Narration, is_new: bool) -> Markup:
     """Render a sentence, which the user can click for an explanation, and its citation."""
     marker = "*" if is_new else " "
     button_class = "sentence new" if is_new else "sentence"
-    number = " ".join(map(str, (*event.event_id, event.step)))
+    member, number, ordinal = event.event_id
     label = button(
         Markup(line_marker(marker) + span(event.text, _sentence_class(event))),
         class_=button_class,
-        data_target=f"event {number}",
+        data_target=f"event {member} {number} {ordinal} {event.step}",
     )
     return join_markup(label, span(event.citation, "cite")) if event.citation else label
 
@@ -267,6 +268,7 @@ OUTCOME_CLASSES = {
     "refused": "fault",
     "unknown": "leader",
 }
+"""The CSS class of each outcome. A role's name stands only for its color here."""
 
 
 def render_clients(requests: Sequence[ClientView]) -> Markup:
@@ -275,10 +277,10 @@ def render_clients(requests: Sequence[ClientView]) -> Markup:
         return paragraph("no requests yet: P puts a key, G gets one", "dim")
     items = []
     for client in requests:
-        request = span(f"c{client.id} {client.text.replace('->', '→')}", "strong")
-        response = span(
-            client_response_text(client), OUTCOME_CLASSES.get(client.outcome, "candidate")
-        )
+        text = client.text.replace("->", "→")
+        request = span(f"c{client.id} {text}", "strong")
+        outcome_class = OUTCOME_CLASSES.get(client.outcome, "candidate")
+        response = span(client_response_text(client), outcome_class)
         truth = f"actually: {client.truth}" if client.truth else ""
         label = join_markup(request, response, span(truth, "dim"))
         items.append(button(label, class_="choice", data_target=f"client {client.id}"))
@@ -330,7 +332,8 @@ def render_keyspace(member: MemberView) -> Markup:
     for key in view.keys:
         label = f"{key.path}/" if key.is_dir else f"{key.path} = {key.value}"
         ttl = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
-        lines.append(element("p", join_markup(label, span(f"{key.modified_index}{ttl}", "when"))))
+        details = span(f"{key.modified_index}{ttl}", "when")
+        lines.append(element("p", join_markup(label, details)))
     lines += [paragraph(watcher, "candidate") for watcher in view.watchers]
     if view.events:
         lines.append(paragraph(" · ".join(view.events), "dim"))

@@ -74,13 +74,14 @@ class PlaygroundBridge:
         return self.state() | {"notice": notice}
 
     def state(self) -> dict[str, Any]:
-        """What the browser draws (`SandboxState` in `stage/types.d.ts`)."""
+        """Return what the browser draws (`SandboxState` in `stage/types.d.ts`).
+
+        This empties the sandbox's list of sent messages, so that each is animated only once.
+        """
         sandbox = self.sandbox
         world = sandbox.world
         settings = sandbox.settings
-        if settings != self._shared_settings:
-            self._share_code = sandbox.share_code()
-            self._shared_settings = settings
+        self._update_share_code()
         frame = frame_from_world(world)
         members = tuple(replace(member, log=()) for member in frame.members)
         flights = list(sandbox.flights)
@@ -108,6 +109,13 @@ class PlaygroundBridge:
             "prompt": self._prompt_state(),
         }
 
+    def _update_share_code(self) -> None:
+        """Recompute the code in the page's link if the settings have changed."""
+        settings = self.sandbox.settings
+        if settings != self._shared_settings:
+            self._share_code = self.sandbox.share_code()
+            self._shared_settings = settings
+
     def _prompt_state(self) -> dict[str, Any]:
         shell = self.sandbox.shell
         lines = shell.transcript.up_to(END_OF_RUN)[-MAX_LINES:]
@@ -122,9 +130,11 @@ class PlaygroundBridge:
     def _machine(self, member: MemberSettings) -> dict[str, Any]:
         """A member's settings, the entries that wait for its disk, and the end of its fsync."""
         world = self.sandbox.world
-        log = world.member(member.id).raft.log if member.is_up else None
+        queue = 0
+        if member.is_up:
+            log = world.member(member.id).raft.log
+            queue = max(0, log.last_index - log.durable_index)
         sync = world.machine(member.id).sync
-        queue = max(0, log.last_index - log.durable_index) if log else 0
         busy_until_ms = sync.due if sync else 0
         return {**to_json(member), "queue": queue, "busy_until_ms": busy_until_ms}
 

@@ -35,10 +35,11 @@ class Predictions(HasStill, Widget):
         first: int,
         answers: dict[int, tuple[str, bool]],
     ) -> None:
-        """Open the question `first`. `on_answer` gets a question's number and the chosen letter.
+        """Open the question with the number `first`.
 
-        It returns a warning if it could not save the answer. `answers` has the letters that were
-        chosen earlier, and whether they are correct. `picture_of` draws a question as SVG.
+        Given a question's number, `question_of` returns it and `picture_of` draws it as SVG.
+        `on_answer` saves the letter chosen for a question, and returns a warning if it can't.
+        `answers` has the letters that were chosen earlier, and whether they are correct.
         """
         self._question_of = question_of
         self._on_answer = on_answer
@@ -60,6 +61,7 @@ class Predictions(HasStill, Widget):
         return "   ".join(parts)
 
     def _receive(self, _widget: object, message: dict[str, Any], _buffers: object) -> None:
+        """Handle an answer, a move to another question, or a request to resend the open one."""
         match message:
             case {"number": int(number), "letter": str(letter)}:
                 warning = self._on_answer(number, letter)
@@ -75,7 +77,7 @@ class Predictions(HasStill, Widget):
     def still(self) -> list[Markup]:
         """The reader's answers so far, and the open question."""
         question = self.question
-        options = zip(ascii_uppercase, question["options"], strict=False)
+        options = zip(ascii_uppercase, question["options"], strict=False)  # letters are left over
         return [
             sentence(f"{question['number']} of {question['count']}  {question['text']}"),
             sentence(self._summary()),

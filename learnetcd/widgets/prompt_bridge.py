@@ -18,8 +18,10 @@ from learnetcd.widgets.transcript import Transcript
 MAX_LINES = 300
 """How far the browser can scroll back."""
 
-
 PS1 = "$ "
+"""What the shell shows while it waits for a command, rather than for a command's input."""
+
+NOT_IN_HISTORY = ("", "^C", "^Z", "^D")
 
 
 class PromptBridge:
@@ -30,7 +32,7 @@ class PromptBridge:
         self._controller = controller
         self.is_open = False
         self._transcript = Transcript("", ())
-        self._received = 0
+        self._lines_received = 0
         self._typed_at = 0
         """The step at which the last line was typed."""
         self._history: list[str] = []
@@ -52,10 +54,11 @@ class PromptBridge:
     def run(self, line: str) -> None:
         """Run a line, replacing the transcript's example IDs with the real ones."""
         line = self._with_real_ids(line)
-        self._received += 1
+        self._lines_received += 1
         self._typed_at = self._step
         self.is_open = True
-        if line.strip() not in ("", "^C", "^Z", "^D", *self._history[-1:]):
+        is_repeat = line.strip() in self._history[-1:]
+        if not is_repeat and line.strip() not in NOT_IN_HISTORY:
             self._history.append(line)
         self._controller.prompt.enter(line)
 
@@ -92,7 +95,7 @@ class PromptBridge:
             "ps1": prompt.ps1,
             "history": self._history[-MAX_LINES:],
             "is_exercise": self._controller.session.full().history.check_goal is not None,
-            "received": self._received,
+            "received": self._lines_received,
             "typed_at": self._typed_at,
             "commands": [with_real_ids(line.removeprefix(INPUT), ids) for line in script],
             "inputs": [index for index, line in enumerate(script) if line.startswith(INPUT)],
@@ -113,6 +116,7 @@ class PromptBridge:
         return with_real_ids(line, ids)
 
     def _progress(self) -> tuple[int, dict[str, str]]:
+        """The index of the transcript's next command, and the real ID for each example ID."""
         if not self._transcript.commands:
             return 0, {}
         return self._transcript.progress(self._controller.prompt.lines_at(with_cleared=True))
@@ -126,7 +130,8 @@ class PromptBridge:
         if is_reading and COMMAND.match(line):
             # If the reader began the transaction, Enter is input for that transaction.
             return self._is_within_transaction(position)
-        return line.startswith(INPUT) == is_reading
+        is_input = line.startswith(INPUT)
+        return is_input == is_reading
 
     def _is_within_transaction(self, position: int) -> bool:
         """Whether the transcript has more input for a transaction that it has already begun."""

@@ -19,7 +19,7 @@ class RaftEditor(HasStill, Widget):
     _css = style_sheet()
 
     def __init__(self, handle_request: Callable[[dict[str, Any]], dict[str, object]]) -> None:
-        """`handle_request` returns the reply to a request."""
+        """Open the editor. `handle_request` returns the reply to each of its requests."""
         super().__init__()
         self._handle_request = handle_request
         self.on_msg(self._receive)
@@ -29,7 +29,7 @@ class RaftEditor(HasStill, Widget):
         return [sentence("The editor of `raft.py`")]
 
     def _receive(self, _widget: object, request: dict[str, Any], _buffers: object) -> None:
-        if "raft" not in request:
+        if "raft" not in request:  # not one of the editor's requests
             return
         try:
             reply = self._handle_request(request)

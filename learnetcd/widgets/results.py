@@ -50,7 +50,10 @@ class RunResult:
 
 
 class Evaluated(str):
-    """A value as Python prints it. It is false if the value is, so `if` can test a condition."""
+    """The printed value of an expression.
+
+    Unlike a plain string, "False" or "0" is falsy, so that `if c.evaluate("S2 leads"):` works.
+    """
 
     __slots__ = ()
 

@@ -18,7 +18,9 @@ from functools import cache
 from importlib.resources import files
 
 IMPORT = re.compile(r'^import (\{[^}]*\}|\w+) from "([^"]+)";$', re.MULTILINE)
+"""Captures what is imported (`{ a, b }` or `a`), and the path."""
 EXPORT = re.compile(r"^export ((?:const|class|function|async function) (\w+))", re.MULTILINE)
+"""Captures the start of a declaration without `export`, and the name that it declares."""
 
 
 def module(entry: str) -> str:
@@ -38,20 +40,29 @@ def script(entry: str) -> str:
 def add_module(path: str, bodies: dict[str, str]) -> None:
     """Add a module to `bodies`, after the modules that it imports."""
 
-    def resolve(found: re.Match[str]) -> str:
-        imported = posixpath.normpath(posixpath.join(posixpath.dirname(path), found[2]))
+    def link_import(statement: re.Match[str]) -> str:
+        """Add the imported module, and return the lookup that replaces the statement."""
+        names, relative_path = statement.groups()
+        imported = posixpath.normpath(posixpath.join(posixpath.dirname(path), relative_path))
         if imported not in bodies:
             add_module(imported, bodies)
-        names = found[1] if found[1].startswith("{") else f"{{ default: {found[1]} }}"
+        if not names.startswith("{"):
+            names = f"{{ default: {names} }}"
         return f'const {names} = modules["{imported}"];'
 
-    source = IMPORT.sub(resolve, source_of(path))
+    source = IMPORT.sub(link_import, source_of(path))
+    bodies[path] = _as_expression(source)
+
+
+def _as_expression(source: str) -> str:
+    """Wrap a module in a function that is called at once, and returns the module's exports."""
     exports = [name for _, name in EXPORT.findall(source)]
     source = EXPORT.sub(r"\1", source)
     if "\nexport default " in source:
         source = source.replace("\nexport default ", "\nconst defaultExport = ")
         exports.append("default: defaultExport")
-    bodies[path] = f"(() => {{\n{source}\nreturn {{ {', '.join(exports)} }};\n}})()"
+    names = ", ".join(exports)
+    return f"(() => {{\n{source}\nreturn {{ {names} }};\n}})()"
 
 
 def source_of(path: str) -> str:

@@ -98,7 +98,7 @@ class StageBridge:
                 controller.do("branch", branch.parent)
                 controller.do("seek", str(branch.parts_at))
             case {"do": "show_loss"}:
-                if command.get("words") != "selected":
+                if command.get("words") != "selected":  # any entry may be lost
                     controller.selected = None
                 controller.do("show_loss")
             case {"do": "show", "picture": str(picture)}:
@@ -107,7 +107,8 @@ class StageBridge:
                 self._shows_code = state == "open"
             case {"do": "toggle", "target": str(target)}:
                 if not controller.warn_if_simulated_past("cut"):
-                    self.stage.toggle_link(*map(int, target.split()[1:]))
+                    _, *members = target.split()  # as in "link 1 3"
+                    self.stage.toggle_link(*map(int, members))
             case {"do": str(action)} if action in ACTIONS:
                 if "target" in command and action != "heal":
                     controller.select(self._parse_target(command["target"]))
@@ -168,6 +169,7 @@ class StageBridge:
         return {"text": card.question, "options": card.options, "verdict": card.verdict}
 
     def _incident_script(self, attempt: on_call.OnCall) -> dict[str, Any]:
+        """What an on-call exercise shows: a prompt, and the cluster only once it is revealed."""
         view = attempt.view()
         notice = self.controller.notice
         if notice == self._greeting:
@@ -190,15 +192,17 @@ class StageBridge:
         return next((branch for branch in branches if branch.current and branch.parent), None)
 
     def _next(self) -> None:
+        """Play the next beat or, at the end of the run, the transcript's next command."""
         controller = self.controller
         if self._has_unplayed_script():
-            self._play_scene("")
+            self._play_scene("")  # the current scene
         is_at_end = controller.prompt.is_available and not controller.session.full().steps_ahead
         if is_at_end and self.prompt.run_next_command():
             return
         controller.do("next_beat")
 
     def _has_unplayed_script(self) -> bool:
+        """Whether a library scene has commands to play, but only its opening beat so far."""
         if not self.offers_next_scene or not self.controller.session.script():
             return False
         return len(self.stage.view().stops) == 1

@@ -46,11 +46,11 @@ if (!stage.script.is_guided) stage.autoplay();
 def render_stage_page(
     session: Session, first: int | None = None, last: int | None = None, *, light: bool = False
 ) -> str:
-    """The steps `first` to `last` of a run; without `light`, in the colors of the browser."""
+    """Build the page for steps `first` to `last`. Without `light`, the browser picks the theme."""
     stage = Stage(session)
     last = last or session.view().length
     if first is not None:
-        start = max(0, first - 1)
+        start = max(0, first - 1)  # open just before the step, so that it is played
     elif session.history.storyboard.question:  # the page opens with the question
         start = min(stage.opening_step(), last)
     else:

@@ -3,7 +3,9 @@
     build_script(stage)             every known beat, for a page without Python
     build_script(stage, reach=8)    the beats around the current one, for a notebook
 
-`stage/types.d.ts` describes the result as `Script`.
+`stage/types.d.ts` describes the result as `Script`. A *beat* is one captioned animation, and a
+*stop* is its mark on the timeline. `number` is the current beat's number, and `first` is that of
+the first one in `beats`.
 """
 
 from __future__ import annotations
@@ -14,7 +16,7 @@ from typing import Any
 from learnetcd.stage import Beat, Stage, to_json
 
 MAX_OTHER_BEATS = 300
-"""Raft needs several beats for each beat of another picture."""
+"""The limit for a page's second picture. Raft's needs several beats for each beat of another."""
 
 
 def build_script(stage: Stage, reach: int | None = None) -> dict[str, Any]:
@@ -60,7 +62,8 @@ def build_script_since(stage: Stage, step: int, max_beats: int) -> dict[str, Any
     """The beats from a step to the current one, and nothing that would give away what follows."""
     view = stage.view()
     missed = sum(stop.step > step for stop in view.stops[: view.number])
-    beats = [*stage.beats(view.number - min(missed, max_beats), view.number - 1), view.beat]
+    first = view.number - min(missed, max_beats)
+    beats = [*stage.beats(first, view.number - 1), view.beat]
     shown = {"layers": view.layers, "number": len(beats) - 1, "picture": view.picture}
     return build_film_script(heading(view.title), beats) | shown
 
@@ -73,9 +76,11 @@ def build_recorded_script(
     original_step = session.view().step
     session.seek(first_step)
     view = stage.view()
-    count = min(max_beats, sum(stop.step < last_step for stop in view.stops[view.number :]))
-    script = build_script(stage, count)
+    beats_ahead = sum(stop.step < last_step for stop in view.stops[view.number :])
+    count = min(max_beats, beats_ahead)
+    script = build_script(stage, reach=count)
     session.seek(original_step)
+    # That script reaches in both directions. Drop the earlier beats, and number the rest from 0.
     return script | {
         "stops": script["stops"][view.number : view.number + count + 1],
         "beats": script["beats"][view.number - script["first"] :],
@@ -92,7 +97,8 @@ def build_switchable_script(
     if not script["switch"]:
         return script
     stage.show(script["switch"]["picture"])
-    other = build_recorded_script(stage, MAX_OTHER_BEATS, first_step, script["stops"][-1]["step"])
+    end_step = script["stops"][-1]["step"]
+    other = build_recorded_script(stage, MAX_OTHER_BEATS, first_step, end_step)
     stage.show(script["picture"])
     return script | {"other": other}
 
@@ -106,7 +112,7 @@ def build_poster(stage: Stage, max_beats: int | None = None) -> dict[str, Any]:
 
 
 def heading(title: str) -> str:
-    """A scene without a title has only its name: `my-scene` becomes `My scene`."""
+    """Format a title. An untitled scene has only its name, so `my-scene` becomes `My scene`."""
     if re.fullmatch("[a-z0-9_-]+", title):
         return re.sub("[-_]", " ", title).capitalize()
     return title

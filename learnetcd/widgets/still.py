@@ -23,7 +23,11 @@ KEEP_PLACE = (
     "  if (!this.isConnected && cell.querySelector('.le-stage')) { observer.disconnect(); back(); }"
     "}).observe(cell, { childList: true, subtree: true });"
 )
-"""Running all cells scrolls to the last one. Return to the reader's, and again once it is live."""
+"""The click handler of a still's button.
+
+Running all cells scrolls to the last one. This returns to the reader's cell, and does so again when
+the widget has replaced the still.
+"""
 
 
 class HasStill:
@@ -38,7 +42,10 @@ class HasStill:
 
     def update_still(self) -> None:
         """Replace the still in the notebook, if the widget is displayed and has changed."""
-        if self._displayed_still and (html := render_still(*self.still())) != self._displayed_still:
+        if not self._displayed_still:
+            return
+        html = render_still(*self.still())
+        if html != self._displayed_still:
             self._displayed_still = html
             publish(self._still_bundle(), display_id=self.model_id, update=True)
 
@@ -68,13 +75,20 @@ def render_still(heading: Markup, *blocks: Markup) -> str:
     """The HTML of a still. Its button runs a command of JupyterLab, Notebook 7 and JupyterLite."""
     command = {"data_commandlinker_command": "notebook:run-all-cells", "onclick": KEEP_PLACE}
     resume = element("button", "Run all cells to continue", **command)
-    style = element("style", Markup(" ".join(source_of("still.css").partition("*/")[2].split())))
+    style = element("style", _minified_css())
     top = element("header", heading, resume)
+    # The last two classes keep MathJax from reading a prompt's `$` as the start of a formula.
     return element("div", style, top, *blocks, class_="le-still tex2jax_ignore mathjax_ignore")
 
 
+def _minified_css() -> Markup:
+    """The style sheet without its opening comment or line breaks, since every still repeats it."""
+    _, _, rules = source_of("still.css").partition("*/")
+    return Markup(" ".join(rules.split()))
+
+
 def picture(svg: str, description: str) -> Markup:
-    """An image, and not an inline SVG, which Jupyter removes from a notebook it does not trust."""
+    """Embed an SVG as an `<img>`, because Jupyter removes inline SVG from untrusted notebooks."""
     source = quote(svg, safe=" =/:,()")
     return element("img", src=f"data:image/svg+xml,{source}", alt=description)
 

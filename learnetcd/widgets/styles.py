@@ -15,7 +15,7 @@ from learnetcd.widgets.scripts import source_of
 
 
 def style_sheet() -> str:
-    """The colors, then the style sheets of Inspect and of the stage."""
+    """Return the widget's CSS: the colors, then the rules of the Inspect view and of the stage."""
     color_rules = "".join(
         f".learnetcd .{name},.learnetcd .learnetcd-figure .{name},"
         f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
@@ -27,7 +27,7 @@ def style_sheet() -> str:
 
 
 def page_style_sheet(colors: Mapping[str, tuple[str, str]] = PALETTE) -> str:
-    """The same for a page of our own, in which every element can use these colors."""
+    """Return the widget's CSS for a whole page, in which every element can use these colors."""
     return f":root{{{_variables(colors)}}}\n{style_sheet()}"
 
 
@@ -38,6 +38,7 @@ def stage_style_sheet(*panes: str) -> str:
 
 
 def _variables(colors: Mapping[str, tuple[str, str]]) -> str:
+    """Declare a CSS variable for each color, with its values in the light and dark themes."""
     return "".join(
         f"--{name}:light-dark({light},{dark});" for name, (light, dark) in colors.items()
     )

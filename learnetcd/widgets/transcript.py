@@ -55,15 +55,17 @@ class Transcript:
         return Session(start_history(scene.setup.with_hold_proposals(), Origin.of(scene)))
 
     def progress(self, lines: Iterable[PromptLine]) -> tuple[int, dict[str, str]]:
-        """The index of the next command, and the real ID for each ID of the text so far.
+        """The index of the next command, and the real ID for each example ID seen so far.
 
         The lines are all that the prompt has shown, and may include the reader's own commands.
+        IDs, such as a lease's, differ from those in the chapter. They are found by matching each
+        command's output against its `id_lines`.
         """
         commands = [*self.earlier, *self.commands]
         position = 0
         ids: dict[str, str] = {}
         awaited: Sequence[str] = ()
-        for kind, text, ps1 in lines:
+        for kind, text, ps1 in lines:  # ps1 is the shell's prompt, such as `Ann$ `
             if kind == "command" and position < len(commands):
                 next_command = with_real_ids(commands[position], ids)
                 if _words(_as_transcript_line(ps1, text)) == _words(next_command):
